@@ -55,7 +55,7 @@ struct ComparisonTests {
                 #expect(cluster == singleNode, "\(write)")
                 continue
             }
-            let cause = "\"cause\":\"\(ComparisonRule.refusal)\",\"index\":2"
+            let cause = "\"cause\":\"\(ComparisonRule.rejectionMessage)\",\"index\":2"
             #expect(cluster.text == "412 {\"errorCode\":101,\"message\":\"Compare failed\",\(cause)}\n", "\(write)")
             #expect(cluster.refused == 1 && cluster.text.contains("--etcd-compare local"))
         }

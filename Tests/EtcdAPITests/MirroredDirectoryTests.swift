@@ -96,7 +96,7 @@ struct MirroredDirectoryTests {
     @Test func anOperationRoundTrips() throws {
         var note = V2WriteContext(action: .update, key: Array("/a b/\u{e9}".utf8) + [0xff], isRefresh: true)
         note.directory = KeyspaceNode(
-            key: note.key, kind: .directory(nodes: nil), expiry: KeyspaceExpiry(endsAt: 77, millisecondsLeft: 5),
+            key: note.key, kind: .directory(nodes: nil), expiry: KeyspaceExpiry(expiresAt: 77, millisecondsLeft: 5),
             modifiedIndex: 0, createdIndex: 3)
         note.previous = KeyspaceNode(
             key: note.key, kind: .directory(nodes: nil), modifiedIndex: 3, createdIndex: 3)

@@ -87,7 +87,7 @@ struct TenantIsolationTests {
     func tenantsShareLimits() throws {
         let node = try Node()
         let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: node.base))
-        try set("/k", bytes: 5_000, in: try tenants.use(of: Namespace("a")).handler.keyspace)
+        try set("/k", bytes: 5_000, in: try tenants.handlerReference(for: Namespace("a")).handler.keyspace)
         #expect(tenants.defaultHandler.counters.historyBytes > 5_000)
     }
 

@@ -28,7 +28,8 @@ struct TextTests {
     @Test(arguments: [(KeyspaceEvent.Action.expire, false), (.delete, true)])
     func anExpiredNodeHasNoTTL(_ action: KeyspaceEvent.Action, _ isShown: Bool) {
         let node = KeyspaceNode(
-            key: Array("/k".utf8), kind: .file(value: [0x31]), expiry: KeyspaceExpiry(endsAt: 0, millisecondsLeft: 200),
+            key: Array("/k".utf8), kind: .file(value: [0x31]),
+            expiry: KeyspaceExpiry(expiresAt: 0, millisecondsLeft: 200),
             modifiedIndex: 1, createdIndex: 1)
         let event = KeyspaceEvent(action: action, node: node.removed, previous: node, index: 2)
         #expect(String(decoding: event.json(), as: UTF8.self).contains("\"ttl\":1") == isShown)

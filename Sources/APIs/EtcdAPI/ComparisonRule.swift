@@ -7,11 +7,11 @@ import RegistryStore
 /// service keys, where the later write simply wins; other keys only allow conditions that cannot elect a winner.
 struct ComparisonRule: Hashable, Sendable {
     /// The error for a conditional write that `--etcd-compare local` would allow.
-    static let refusal =
+    static let rejectionMessage =
         "regdns: locks and elections need --store etcd; to let each node evaluate this condition against its own "
         + "state, which can produce two winners, use --etcd-compare local"
     /// The error for a recognisable lock or election, which no gossiping node serves.
-    static let lockRefusal = "regdns: locks and elections need --store etcd, even with --etcd-compare local"
+    static let lockRejectionMessage = "regdns: locks and elections need --store etcd, even with --etcd-compare local"
     static let singleNode = ComparisonRule(serviceKeys: nil, comparesLocally: true)
 
     /// The keys below the SkyDNS prefix; nil on a single node.

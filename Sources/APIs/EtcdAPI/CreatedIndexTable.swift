@@ -2,12 +2,12 @@ import RegistryStore
 
 /// Remembers `createdIndex` across v2 updates, because the flat store does not preserve it.
 ///
-/// A key without a note was last written by a set, which recreates it. When the limit is reached, stale notes are
-/// dropped. If that frees no room, new notes are not recorded, and those keys report their `modifiedIndex` as
-/// `createdIndex`. With a data directory, notes are persisted across restarts.
+/// A key without a record was last written by a set, which recreates it. When the limit is reached, stale records are
+/// dropped. If that frees no room, new records are not recorded, and those keys report their `modifiedIndex` as
+/// `createdIndex`. With a data directory, records are persisted across restarts.
 struct CreatedIndexTable: Sendable {
     /// The `createdIndex` of one key. It is stale once the key no longer has this `modifiedIndex`.
-    struct Note: Sendable {
+    struct Record: Sendable {
         let modifiedIndex: Int64
         let createdIndex: Int64
 
@@ -16,7 +16,7 @@ struct CreatedIndexTable: Sendable {
             self.createdIndex = createdIndex
         }
 
-        /// Decodes a persisted note. Returns nil if the bytes are malformed.
+        /// Decodes a persisted record. Returns nil if the bytes are malformed.
         init?(_ bytes: [UInt8]) {
             var reader = ByteReader(bytes)
             guard let modified = try? reader.fixed64(), let created = try? reader.fixed64(), reader.isAtEnd else {
@@ -33,9 +33,9 @@ struct CreatedIndexTable: Sendable {
         }
     }
 
-    private(set) var notes: [[UInt8]: Note] = [:]
+    private(set) var records: [[UInt8]: Record] = [:]
     private var writesUntilPrune = 0
-    /// The number of notes that were rejected or dropped because of the limit.
+    /// The number of records that were rejected or dropped because of the limit.
     private(set) var forgotten = 0
     let capacity: Int
 
@@ -43,36 +43,36 @@ struct CreatedIndexTable: Sendable {
 
     /// Returns the `createdIndex` of the version of `key` that was written at `modifiedIndex`.
     func createdIndex(of key: [UInt8], modifiedIndex: Int64) -> Int64 {
-        guard let note = notes[key], note.modifiedIndex == modifiedIndex else { return modifiedIndex }
-        return note.createdIndex
+        guard let record = records[key], record.modifiedIndex == modifiedIndex else { return modifiedIndex }
+        return record.createdIndex
     }
 
-    /// Whether stale notes should be pruned to make room for a note on `key`.
+    /// Whether stale records should be pruned to make room for a record on `key`.
     func needsPruning(for key: [UInt8]) -> Bool {
-        notes[key] == nil && notes.count >= capacity && writesUntilPrune <= 0
+        records[key] == nil && records.count >= capacity && writesUntilPrune <= 0
     }
 
-    /// Replaces the notes with those that are still valid, and returns the keys of the dropped ones.
-    mutating func prune(to current: [[UInt8]: Note]) -> [[UInt8]] {
-        let gone = notes.keys.filter { current[$0] == nil }
-        forgotten += gone.count
-        notes = current
-        // Avoid rescanning on every write when the table is full of valid notes.
+    /// Replaces the records with those that are still valid, and returns the keys of the dropped ones.
+    mutating func prune(to current: [[UInt8]: Record]) -> [[UInt8]] {
+        let droppedKeys = records.keys.filter { current[$0] == nil }
+        forgotten += droppedKeys.count
+        records = current
+        // Avoid rescanning on every write when the table is full of valid records.
         writesUntilPrune = capacity / 4
-        return gone
+        return droppedKeys
     }
 
-    /// Records a note. Returns false if there is no room.
-    mutating func insert(_ note: Note, of key: [UInt8]) -> Bool {
-        guard notes[key] != nil || notes.count < capacity else {
+    /// Records a record. Returns false if there is no room.
+    mutating func insert(_ record: Record, of key: [UInt8]) -> Bool {
+        guard records[key] != nil || records.count < capacity else {
             writesUntilPrune -= 1
             forgotten += 1
             return false
         }
-        notes[key] = note
+        records[key] = record
         return true
     }
 
-    /// Removes the note of a key that was recreated or deleted. Returns false if there was none.
-    mutating func drop(_ key: [UInt8]) -> Bool { !notes.isEmpty && notes.removeValue(forKey: key) != nil }
+    /// Removes the record of a key that was recreated or deleted. Returns false if there was none.
+    mutating func drop(_ key: [UInt8]) -> Bool { !records.isEmpty && records.removeValue(forKey: key) != nil }
 }

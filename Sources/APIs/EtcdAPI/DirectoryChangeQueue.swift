@@ -10,20 +10,20 @@ final class DirectoryChangeQueue: RegistryObserver {
         /// A directory was created or updated. Its `createdIndex` is at most `index`.
         case put([UInt8], index: Int64, end: DirectoryExpiry?)
         /// The directory's `DirectoryMarker` was removed.
-        case released([UInt8])
+        case markerRemoved([UInt8])
         /// The directory was removed with all its contents.
-        case taken([UInt8])
+        case subtreeRemoved([UInt8])
     }
 
-    struct Waiting: Sendable {
+    struct PendingChanges: Sendable {
         /// Whether the recorded directories are invalid, so that the markers must be reloaded from the store first.
         var mustReload = true
         var items: [Item] = []
     }
 
     private struct State {
-        var hasBegun = false
-        var waiting: Waiting? = Waiting()
+        var hasSeenFirstBatch = false
+        var pending: PendingChanges? = PendingChanges()
     }
 
     /// The maximum number of queued items. Exceeding it triggers a full reload.
@@ -45,8 +45,8 @@ final class DirectoryChangeQueue: RegistryObserver {
     }
 
     /// Returns the changes since the last call, or nil if there are none.
-    func take() -> Waiting? {
-        state.withLock { $0.waiting.take() }
+    func take() -> PendingChanges? {
+        state.withLock { $0.pending.take() }
     }
 
     var readsContent: Bool { false }
@@ -54,20 +54,20 @@ final class DirectoryChangeQueue: RegistryObserver {
     func registryDidChange(_ batch: ChangeBatch) {
         if batch.restarts { return reload() }
         // Skip the first batch: the initial reload reads the existing content.
-        guard state.withLock({ $0.hasBegun }) else { return state.withLock { $0.hasBegun = true } }
+        guard state.withLock({ $0.hasSeenFirstBatch }) else { return state.withLock { $0.hasSeenFirstBatch = true } }
         let items = items(of: batch)
         guard !items.isEmpty else { return }
         state.withLock { state in
-            var waiting = state.waiting ?? Waiting(mustReload: false)
-            waiting.items += items
-            state.waiting = waiting.items.count > Self.maxItems ? Waiting() : waiting
+            var pending = state.pending ?? PendingChanges(mustReload: false)
+            pending.items += items
+            state.pending = pending.items.count > Self.maxItems ? PendingChanges() : pending
         }
     }
 
     private func reload() {
         state.withLock { state in
-            state.hasBegun = true
-            state.waiting = Waiting()
+            state.hasSeenFirstBatch = true
+            state.pending = PendingChanges()
         }
     }
 
@@ -75,21 +75,21 @@ final class DirectoryChangeQueue: RegistryObserver {
         guard batch.concerns(markers) else { return [] }
         var items: [Item] = []
         if let operation = DirectoryOperation(in: batch, of: namespace), operation.removes {
-            items.append(.taken(operation.path))
+            items.append(.subtreeRemoved(operation.path))
         }
         // A marker that is put and deleted in the same batch serves only to advance the revision.
         var existedBefore: [[UInt8]: Bool] = [:]
-        var last: [[UInt8]: Entry?] = [:]
+        var finalMarkers: [[UInt8]: Entry?] = [:]
         for change in batch.changes where change.namespace == markers {
             guard let path = DirectoryMarker.path(of: change.key) else { continue }
             if existedBefore[path] == nil { existedBefore[path] = change.previous != nil }
-            last[path] = .some(change.current)
+            finalMarkers[path] = .some(change.current)
         }
-        for (path, entry) in last {
+        for (path, entry) in finalMarkers {
             if let entry {
                 items.append(put(path, entry))
             } else if existedBefore[path] == true {
-                items.append(.released(path))
+                items.append(.markerRemoved(path))
             }
         }
         return items

@@ -17,8 +17,8 @@ struct DirectoryTree: Sendable {
     private var root = DirectoryTreeNode(createdIndex: 0)
     private var writesUntilPrune = 0
     /// The expiry times of the directories that this key space expires.
-    private var ends: [[UInt8]: DirectoryExpiry] = [:]
-    /// `ends` in expiry order. May contain stale items for directories that were renewed or removed.
+    private var expiries: [[UInt8]: DirectoryExpiry] = [:]
+    /// `expiries` in expiry order. May contain stale items for directories that were renewed or removed.
     private var queue = DirectoryExpiryQueue()
     private(set) var counts = Counts()
     /// The maximum number of directories.
@@ -37,10 +37,10 @@ struct DirectoryTree: Sendable {
     ///   - path: A clean path. The root is the empty path and is not recorded.
     ///   - hasKeys: Whether the store has keys below a path. Called only when the limit is reached.
     ///   - createdIndex: Returns the index to record for a directory that is not known yet.
-    mutating func remember(
+    mutating func record(
         _ path: ArraySlice<UInt8>, hasKeys: ([UInt8]) -> Bool, createdIndex: (ArraySlice<UInt8>) -> Int64
     ) {
-        let missing = missing(path)
+        let missing = missingCount(path)
         guard missing > 0 else { return }
         guard makeRoom(for: missing, hasKeys: hasKeys) else { return counts.forgotten += missing }
         root.insert(path, from: path.startIndex + 1, createdIndex: createdIndex)
@@ -49,11 +49,11 @@ struct DirectoryTree: Sendable {
 
     /// Whether there is room to record a directory. Prunes the tree if necessary.
     mutating func hasRoom(for path: ArraySlice<UInt8>, hasKeys: ([UInt8]) -> Bool) -> Bool {
-        makeRoom(for: missing(path), hasKeys: hasKeys)
+        makeRoom(for: missingCount(path), hasKeys: hasKeys)
     }
 
     /// Returns how many of `path` and its ancestors are not recorded.
-    private func missing(_ path: ArraySlice<UInt8>) -> Int {
+    private func missingCount(_ path: ArraySlice<UInt8>) -> Int {
         let names = path.split(separator: UInt8(ascii: "/"))
         var known = root
         for (depth, name) in names.enumerated() {
@@ -83,43 +83,43 @@ struct DirectoryTree: Sendable {
     /// Marks a recorded directory as explicitly created and sets its expiry (nil for no TTL).
     ///
     /// - Parameter expiresLocally: False if another key space expires the directory.
-    mutating func hold(_ path: [UInt8], until end: DirectoryExpiry?, expiresLocally: Bool = true) {
+    mutating func markExplicit(_ path: [UInt8], until end: DirectoryExpiry?, expiresLocally: Bool = true) {
         root.update(path.split(separator: UInt8(ascii: "/"))[...]) { directory in
             directory.isExplicit = true
             directory.end = end
         }
-        ends[path] = expiresLocally ? end : nil
+        expiries[path] = expiresLocally ? end : nil
         guard expiresLocally, let end else { return }
         queue.add(path, end: end.monotonic)
         // Rebuild the queue once most of its items are stale.
-        guard queue.count > 2 * ends.count + 64 else { return }
+        guard queue.count > 2 * expiries.count + 64 else { return }
         queue = DirectoryExpiryQueue()
-        for (path, end) in ends { queue.add(path, end: end.monotonic) }
+        for (path, end) in expiries { queue.add(path, end: end.monotonic) }
     }
 
     /// Resets every directory's TTL after a process pause longer than half the shortest TTL, because clients could not
     /// refresh during the pause. Leases are extended in the same way. O(n).
     mutating func extend(afterPause milliseconds: Int64, now: Moment) {
-        guard let shortest = ends.values.map(\.length).min(), milliseconds > shortest / 2 else { return }
-        for (path, end) in ends { hold(path, until: end.extended(now: now)) }
+        guard let shortest = expiries.values.map(\.length).min(), milliseconds > shortest / 2 else { return }
+        for (path, end) in expiries { markExplicit(path, until: end.extended(now: now)) }
     }
 
     /// Whether any directory is scheduled to expire.
-    var hasExpiringDirectories: Bool { !ends.isEmpty }
+    var hasExpiringDirectories: Bool { !expiries.isEmpty }
 
     /// Marks a directory as no longer explicit. It remains only if it has subdirectories.
-    mutating func release(_ path: [UInt8]) {
-        ends[path] = nil
+    mutating func markImplicit(_ path: [UInt8]) {
+        expiries[path] = nil
         root.update(path.split(separator: UInt8(ascii: "/"))[...]) { directory in
             directory.isExplicit = false
             directory.end = nil
         }
-        if root.directory(at: path[...])?.children.isEmpty == true { forget(path[...]) }
+        if root.directory(at: path[...])?.children.isEmpty == true { removeSubtree(path[...]) }
     }
 
     mutating func reset() {
         root = DirectoryTreeNode(createdIndex: 0)
-        ends = [:]
+        expiries = [:]
         queue = DirectoryExpiryQueue()
         counts.directories = 0
     }
@@ -127,19 +127,19 @@ struct DirectoryTree: Sendable {
     /// Returns the directory with the earliest expiry at or before `now` (monotonic milliseconds).
     mutating func firstExpired(now: Int64) -> [UInt8]? {
         while let first = queue.first, first.end <= now {
-            if ends[first.path]?.monotonic == first.end { return first.path }
+            if expiries[first.path]?.monotonic == first.end { return first.path }
             queue.removeFirst()
         }
         return nil
     }
 
     /// Removes a directory and its descendants.
-    mutating func forget(_ path: ArraySlice<UInt8>) {
+    mutating func removeSubtree(_ path: ArraySlice<UInt8>) {
         let removed = root.remove(path.split(separator: UInt8(ascii: "/"))[...])
         counts.directories -= removed?.size ?? 0
-        guard !ends.isEmpty else { return }
-        ends[Array(path)] = nil
-        removed?.forEach(below: Array(path)) { ends[$0] = nil }
+        guard !expiries.isEmpty else { return }
+        expiries[Array(path)] = nil
+        removed?.forEach(below: Array(path)) { expiries[$0] = nil }
     }
 }
 
@@ -163,7 +163,7 @@ struct DirectoryTreeNode: Sendable {
     }
 
     /// Whether this directory or a descendant was created explicitly.
-    var holdsExplicit: Bool { isExplicit || children.values.contains { $0.holdsExplicit } }
+    var containsExplicit: Bool { isExplicit || children.values.contains { $0.containsExplicit } }
 
     fileprivate mutating func update(
         _ names: ArraySlice<ArraySlice<UInt8>>, _ change: (inout DirectoryTreeNode) -> Void
@@ -210,7 +210,7 @@ struct DirectoryTreeNode: Sendable {
     fileprivate mutating func prune(at path: [UInt8], keeping hasKeys: ([UInt8]) -> Bool) {
         for name in children.keys {
             let below = path + [UInt8(ascii: "/")] + name
-            if children[name]?.holdsExplicit == true || hasKeys(below) {
+            if children[name]?.containsExplicit == true || hasKeys(below) {
                 children[name]?.prune(at: below, keeping: hasKeys)
             } else {
                 children[name] = nil
@@ -234,5 +234,5 @@ struct DirectoryExpiry: Sendable, Equatable {
         return DirectoryExpiry(monotonic: monotonic &+ more, unix: unix &+ more, length: length)
     }
 
-    func expiry(now: Int64) -> KeyspaceExpiry { KeyspaceExpiry(endsAt: unix, millisecondsLeft: monotonic &- now) }
+    func expiry(now: Int64) -> KeyspaceExpiry { KeyspaceExpiry(expiresAt: unix, millisecondsLeft: monotonic &- now) }
 }

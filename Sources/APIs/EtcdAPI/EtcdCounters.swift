@@ -119,7 +119,7 @@ final class EtcdMetrics: Sendable {
 
 extension EtcdCounters {
     /// Copies in the counters of the etcd port's listener.
-    mutating func take(_ listener: HTTPCounters.Snapshot) {
+    mutating func copyListenerCounts(_ listener: HTTPCounters.Snapshot) {
         func total(_ events: HTTPCounters.Event...) -> Int { events.reduce(0) { $0 + listener.events[$1, default: 0] } }
         connectionsOpen = listener.openConnections
         connectionsAccepted = total(.accepted)

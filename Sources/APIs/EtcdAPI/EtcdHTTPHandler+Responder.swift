@@ -10,15 +10,15 @@ extension EtcdHTTPHandler: HTTPResponder {
             return .respond(
                 Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.httpResponse)
         }
-        switch pages?.decision(on: head) {
+        switch authorizer?.decision(on: head) {
         case nil: return .read { call in begin(call).map(\.httpResponse) }
-        case .now(.refused(let refusal))?: return .respond(refusal.reply.httpResponse)
+        case .now(.refused(let denial))?: return .respond(denial.reply.httpResponse)
         case .now(.admitted(let namespace))?: return .read { call in respond(to: call, of: namespace) }
         case .later(let wait)?, .longPoll(let wait)?, .cancelOnDisconnect(let wait)?:
             return .read { call in
                 .longPoll {
                     switch await wait() {
-                    case .refused(let refusal): return refusal.reply.httpResponse
+                    case .refused(let denial): return denial.reply.httpResponse
                     case .admitted(let namespace):
                         switch respond(to: call, of: namespace) {
                         case .now(let response): return response
@@ -42,19 +42,19 @@ extension EtcdHTTPHandler: HTTPResponder {
     package func errorResponse(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
         let response: EtcdResponse
         switch rejection {
-        case .hosts(0): response = .refusal(400, "400 Bad Request: missing required Host header")
-        case .hosts: response = .refusal(400, "400 Bad Request: too many Host headers")
+        case .hosts(0): response = .protocolError(400, "400 Bad Request: missing required Host header")
+        case .hosts: response = .protocolError(400, "400 Bad Request: too many Host headers")
         case .malformed: response = .badRequest
-        case .expectation: response = .refusal(417, "417 Expectation Failed")
-        case .unsupportedTransferCoding: response = .refusal(501, "Unsupported transfer encoding")
+        case .expectation: response = .protocolError(417, "417 Expectation Failed")
+        case .unsupportedTransferCoding: response = .protocolError(501, "Unsupported transfer encoding")
         case .crossOrigin(let origin): response = Self.rejection(.crossOrigin(origin))
         case .foreignHost(let host): response = Self.rejection(.foreignHost(host))
-        case .headTooLong: response = .refusal(431, "431 Request Header Fields Too Large")
-        case .bodyTooLong(let limit): response = Self.refusal(.tooLarge, "body: more than \(limit) bytes")
+        case .headTooLong: response = .protocolError(431, "431 Request Header Fields Too Large")
+        case .bodyTooLong(let limit): response = Self.v2ErrorResponse(.tooLarge, "body: more than \(limit) bytes")
         case .noMemory:
-            var refusal = Self.refusal(.overloaded, "too much request and response data in flight")
-            refusal.fields.append((.retryAfter, "1"))
-            response = refusal
+            var overloaded = Self.v2ErrorResponse(.overloaded, "too much request and response data in flight")
+            overloaded.fields.append((.retryAfter, "1"))
+            response = overloaded
         // The other errors occur only on listeners with routes and tenants, or close the connection without a response.
         default: return nil
         }
@@ -75,7 +75,7 @@ extension EtcdHTTPHandler: HTTPResponder {
         return EtcdResponse(status: error.status.code, contentType: .json, body: body, hasCORSHeaders: false)
     }
 
-    private static func refusal(_ code: V2Error.Code, _ cause: String) -> EtcdResponse {
+    private static func v2ErrorResponse(_ code: V2Error.Code, _ cause: String) -> EtcdResponse {
         let error = V2Error(code, cause: cause)
         return EtcdResponse(status: error.httpStatus, contentType: .json, body: error.json)
     }

@@ -32,7 +32,7 @@ package struct EtcdHTTPHandler: Sendable {
     /// Serves the v2 keys outside `keyspace`. Nil if `keyspace` has all keys.
     package let fullKeyspace: FullKeyspace?
     /// Authorizes HTTP requests on the etcd port. Nil if authentication is disabled.
-    let pages: HTTPAuthorizer?
+    let authorizer: HTTPAuthorizer?
     /// Provides the handlers of other tenants. Nil if authentication is disabled.
     let tenantHandlers: TenantHandlers?
 
@@ -60,14 +60,14 @@ package struct EtcdHTTPHandler: Sendable {
         self.node = V2NodeEndpoints(
             keyspace: keyspace, urls: ClientURLs(advertised: advertised, listening: etcdAddresses))
         let tenantHandlers = TenantHandlers()
-        let open: GRPCRoutes
+        let unguardedRoutes: GRPCRoutes
         if let proxy {
             self.v3 = nil
-            open = proxy
+            unguardedRoutes = proxy
         } else {
             let v3 = v3 ?? EtcdV3(keyspace: keyspace, advertised: advertised, etcdAddresses: etcdAddresses)
             self.v3 = v3
-            open = v3.routes
+            unguardedRoutes = v3.routes
         }
         let context = self.v3?.context
         routes =
@@ -76,9 +76,9 @@ package struct EtcdHTTPHandler: Sendable {
                     authenticator: authenticator, context: context, tenantHandlers: tenantHandlers,
                     otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys }
                 )
-                .guarding(open)
-            } ?? open
-        pages = authenticator.map { HTTPAuthorizer(authenticator: $0) }
+                .guarding(unguardedRoutes)
+            } ?? unguardedRoutes
+        authorizer = authenticator.map { HTTPAuthorizer(authenticator: $0) }
         self.tenantHandlers = authenticator == nil ? nil : tenantHandlers
         gateway = V3Gateway(routes)
         self.fullKeyspace = fullKeyspace
@@ -99,7 +99,7 @@ package struct EtcdHTTPHandler: Sendable {
         v3 = other.v3 == nil ? nil : tenantV3
         routes = other.v3 == nil ? tenantV3.routes(refusedWith: .defaultTenantOnly) : tenantV3.routes
         gateway = V3Gateway(routes)
-        pages = nil
+        authorizer = nil
         tenantHandlers = nil
         fullKeyspace = nil
         isServing = other.isServing
@@ -109,7 +109,7 @@ package struct EtcdHTTPHandler: Sendable {
 
     /// Creates a handler with the same configuration for another tenant's keys. If v3 is proxied, the tenant's v3 calls
     /// are rejected, because the external cluster has no tenants.
-    func api(of tenant: Namespace) -> EtcdHTTPHandler { EtcdHTTPHandler(of: tenant, beside: self) }
+    func handler(for tenant: Namespace) -> EtcdHTTPHandler { EtcdHTTPHandler(of: tenant, beside: self) }
 
     /// A snapshot of the handler's counters.
     package var counters: EtcdCounters {
@@ -124,14 +124,14 @@ package struct EtcdHTTPHandler: Sendable {
     var tenantCounters: EtcdCounters {
         var counters = EtcdCounters()
         let tree = keyspace.withDirectoryTree { $0.counts }
-        let creations = keyspace.creationCounts
+        let createdIndices = keyspace.createdIndexCounts
         counters.rememberedDirectories = tree.directories
-        counters.rememberedCreations = creations.notes
-        counters.treeForgotten = tree.forgotten + creations.forgotten
+        counters.rememberedCreations = createdIndices.records
+        counters.treeForgotten = tree.forgotten + createdIndices.forgotten
         let watches = keyspace.history.counts
         counters.watches = watches.watches
         counters.watchesRefused = watches.refused
-        counters.watchesCut = watches.cut
+        counters.watchesCut = watches.overflowed
         if let v3 { counters.v3 = v3.counters }
         return counters
     }
@@ -193,7 +193,7 @@ package struct EtcdHTTPHandler: Sendable {
         do throws(V2Error) {
             request.keyspace = try await fullKeyspace.keyspace()
         } catch {
-            return request.refusal(error)
+            return request.errorResponse(error)
         }
         switch request.respond() {
         case .now(let response): return response
@@ -275,24 +275,24 @@ struct EtcdResponse: Sendable {
     var hasCORSHeaders = true
 
     var reply: EtcdReply {
-        var headers = hasCORSHeaders ? Self.allowingAll : [:]
+        var headers = hasCORSHeaders ? Self.corsHeaders : [:]
         if let contentType { headers.append(.contentType, contentType.rawValue) }
         for (name, value) in fields { headers.append(name, value) }
         return EtcdReply(status: HTTPStatus(status), headers: headers, body: events.map { .events($0) } ?? .bytes(body))
     }
 
     /// etcd's CORS headers. The listener rejects cross-origin requests, or narrows these to the allowed origin.
-    private static let allowingAll: HTTPFields = [
+    private static let corsHeaders: HTTPFields = [
         .accessControlAllowHeaders: "accept, content-type, authorization",
         .accessControlAllowMethods: "POST, GET, OPTIONS, PUT, DELETE", .accessControlAllowOrigin: "*",
     ]
 
     static let notFound = plain(404, "404 page not found")
 
-    static let badRequest = refusal(400, "400 Bad Request")
+    static let badRequest = protocolError(400, "400 Bad Request")
 
     /// Returns the response of Go's HTTP server to a malformed request.
-    static func refusal(_ status: Int, _ text: String) -> EtcdResponse {
+    static func protocolError(_ status: Int, _ text: String) -> EtcdResponse {
         EtcdResponse(status: status, contentType: .text, body: Array(text.utf8), hasCORSHeaders: false)
     }
 

@@ -19,14 +19,14 @@ package final class EtcdTenants: Sendable {
     }
 
     /// A reference to a tenant's handler that prevents its eviction.
-    final class Use: Sendable {
+    final class HandlerReference: Sendable {
         let handler: EtcdHTTPHandler
         init(_ handler: EtcdHTTPHandler) { self.handler = handler }
     }
 
     private struct Slot {
         let handler: EtcdHTTPHandler
-        weak var use: Use?
+        weak var reference: HandlerReference?
         var lastUse: Int64
     }
 
@@ -78,33 +78,33 @@ package final class EtcdTenants: Sendable {
     /// Handles a request with the tenant's handler.
     package func respond(to call: HTTPCall, of namespace: Namespace) async -> HTTPResponse {
         guard !namespace.hasSameTenant(as: .default) else { return await defaultHandler.reply(to: call).httpResponse }
-        let use: Use
+        let reference: HandlerReference
         do throws(V2Error) {
-            use = try enter(namespace.with(.registrations))
+            reference = try retainHandler(namespace.with(.registrations))
         } catch {
             return EtcdResponse(status: error.httpStatus, contentType: .json, body: error.json).reply.httpResponse
         }
-        defer { withExtendedLifetime(use) {} }
-        let response = await use.handler.reply(to: call).httpResponse
+        defer { withExtendedLifetime(reference) {} }
+        let response = await reference.handler.reply(to: call).httpResponse
         guard case .stream(let body) = response.body else { return response }
         return HTTPResponse(
             status: response.status, headers: response.headers,
             body: .stream { send in
                 try await body(send)
-                _ = use
+                _ = reference
             })
     }
 
     /// Returns a tenant's handler for a v3 call.
-    func use(of namespace: Namespace) throws(GRPCStatus) -> Use {
+    func handlerReference(for namespace: Namespace) throws(GRPCStatus) -> HandlerReference {
         do throws(V2Error) {
-            return try enter(namespace.with(.registrations))
+            return try retainHandler(namespace.with(.registrations))
         } catch {
             throw GRPCStatus(.resourceExhausted, "regdns: \(String(decoding: error.cause, as: UTF8.self))")
         }
     }
 
-    private func enter(_ tenant: Namespace) throws(V2Error) -> Use {
+    private func retainHandler(_ tenant: Namespace) throws(V2Error) -> HandlerReference {
         do throws(RegistryError) {
             try tenant.checkName()
         } catch {
@@ -116,9 +116,9 @@ package final class EtcdTenants: Sendable {
                 state.counts.refused += 1
                 throw V2Error(.overloaded, cause: "namespaces: at most \(maxTenants) can be active concurrently")
             }
-            let use = state.slots[tenant]?.use ?? Use(handler)
-            state.slots[tenant]?.use = use
-            return use
+            let reference = state.slots[tenant]?.reference ?? HandlerReference(handler)
+            state.slots[tenant]?.reference = reference
+            return reference
         }
     }
 
@@ -129,20 +129,20 @@ package final class EtcdTenants: Sendable {
             return slot.handler
         }
         guard state.slots.count < maxTenants || makeRoom(&state) else { return nil }
-        let handler = defaultHandler.api(of: tenant)
+        let handler = defaultHandler.handler(for: tenant)
         state.slots[tenant] = Slot(handler: handler, lastUse: now)
         return handler
     }
 
     private func makeRoom(_ state: inout State) -> Bool {
-        let idle = state.slots.filter { $0.value.use == nil && !$0.value.handler.keyspace.hasDirectoriesToExpire }
+        let idle = state.slots.filter { $0.value.reference == nil && !$0.value.handler.keyspace.hasDirectoriesToExpire }
         guard let (tenant, slot) = idle.min(by: { $0.value.lastUse < $1.value.lastUse }) else { return false }
         registry.removeObservers(of: tenant)
         state.slots[tenant] = nil
-        var done = slot.handler.tenantCounters
+        var finalCounters = slot.handler.tenantCounters
         // These are gauges, and their state is discarded with the handler.
-        (done.rememberedDirectories, done.rememberedCreations) = (0, 0)
-        state.evictedCounters.add(done)
+        (finalCounters.rememberedDirectories, finalCounters.rememberedCreations) = (0, 0)
+        state.evictedCounters.add(finalCounters)
         state.counts.dropped += 1
         return true
     }

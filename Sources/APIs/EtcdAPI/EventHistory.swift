@@ -21,17 +21,17 @@ final class EventHistory: RegistryObserver {
         var watches = 0
         var refused = 0
         /// Watches that ended because their client was too slow.
-        var cut = 0
+        var overflowed = 0
         var expirations = 0
     }
 
     /// The lookups needed to build an event's nodes from a change.
-    struct Views: Sendable {
+    struct Lookups: Sendable {
         let namespace: Namespace
         /// Returns an entry's expiry from its lease deadline. Must not call the store.
         let expiry: @Sendable (Entry) -> KeyspaceExpiry?
         /// Returns the expiry that a write grants, for when the store does not have the deadline yet.
-        let granted: @Sendable (V2WriteContext) -> KeyspaceExpiry?
+        let grantedExpiry: @Sendable (V2WriteContext) -> KeyspaceExpiry?
         /// Returns the expiry of a directory from a deadline in Unix milliseconds.
         let directoryExpiry: @Sendable (Int64) -> KeyspaceExpiry
         /// Returns the `createdIndex` of a key at a given `modifiedIndex`. Must not call the store.
@@ -39,12 +39,12 @@ final class EventHistory: RegistryObserver {
     }
 
     private struct State {
-        var hasBegun = false
+        var hasSeenFirstBatch = false
         var revision: Int64 = 0
         /// The first index that the history covers.
-        var begin: Int64 = 0
+        var firstIndex: Int64 = 0
         /// The contexts of v2 writes in flight to an external cluster.
-        var expected = PendingV2Writes()
+        var pendingWrites = PendingV2Writes()
         /// A ring buffer whose oldest event is at `start`.
         var ring: [HistoryEvent?] = []
         var start = 0
@@ -57,14 +57,14 @@ final class EventHistory: RegistryObserver {
 
     private let state: Mutex<State>
     private let limits: Limits
-    private let views: Views
+    private let lookups: Lookups
     private let budget: HistoryBudget
     /// `State.bytes` as last reported to the budget; readable without the lock.
     private let chargedBytes = Atomic(0)
 
-    init(limits: Limits, views: Views, budget: HistoryBudget) {
+    init(limits: Limits, lookups: Lookups, budget: HistoryBudget) {
         self.limits = limits
-        self.views = views
+        self.lookups = lookups
         self.budget = budget
         state = Mutex(State())
         budget.register(self)
@@ -112,7 +112,7 @@ final class EventHistory: RegistryObserver {
             if let since {
                 first = Int64(clamping: since)
                 let oldest = oldestIndex(state)
-                guard first >= oldest else { throw .cleared(oldest: oldest, asked: since, index: index) }
+                guard first >= oldest else { throw .cleared(oldest: oldest, requested: since, index: index) }
                 backlog = events(state, since: first, path, recursive: recursive, limit: stream ? .max : 1)
             }
             let queue = WatchQueue(
@@ -155,7 +155,7 @@ final class EventHistory: RegistryObserver {
     }
 
     private func oldestIndex(_ state: State) -> Int64 {
-        guard state.hasDropped, state.count > 0 else { return state.begin }
+        guard state.hasDropped, state.count > 0 else { return state.firstIndex }
         return state.ring[state.start]?.index ?? state.revision
     }
 
@@ -185,28 +185,30 @@ final class EventHistory: RegistryObserver {
     // MARK: Observing the store
 
     /// Registers a v2 write's context before it is sent to an external cluster, because its events arrive through the
-    /// watch and not within the writer's call. Unregister it with `forget`. Another client's concurrent write to the
+    /// watch and not within the writer's call. Unregister it with `unregisterPendingWrite`. Another client's concurrent write to the
     /// same key may be reported with this context's action.
-    func expect(_ writeContext: V2WriteContext) -> UInt64 { state.withLock { $0.expected.add(writeContext) } }
+    func registerPendingWrite(_ writeContext: V2WriteContext) -> UInt64 {
+        state.withLock { $0.pendingWrites.add(writeContext) }
+    }
 
-    func forget(_ token: UInt64) { state.withLock { $0.expected.remove(token) } }
+    func unregisterPendingWrite(_ token: UInt64) { state.withLock { $0.pendingWrites.remove(token) } }
 
     /// Fills the history from the store's retained changes, which record only put, delete or expiry and not the v2
     /// action. Call once, after registering as an observer.
     func rebuild(from registry: Registry) {
         var revision = registry.counts().compactedRevision
-        let begin = revision == 0 ? 0 : revision &+ 1
-        var rebuilt = State(hasBegun: true, begin: begin)
+        let firstIndex = revision == 0 ? 0 : revision &+ 1
+        var rebuilt = State(hasSeenFirstBatch: true, firstIndex: firstIndex)
         while let batches = try? registry.changes(after: revision, limit: Self.changesPerPage), let last = batches.last
         {
-            for batch in batches { take(batch, nil, &rebuilt) }
+            for batch in batches { record(batch, nil, &rebuilt) }
             revision = last.revision
         }
         rebuilt.counts = Counts()
         state.withLock { state in
             // Events that arrived in the meantime are also in `rebuilt` and were already delivered, so discard it.
-            guard state.count == 0, state.watches.isEmpty, state.begin == 0 else {
-                return state.begin = state.revision &+ 1
+            guard state.count == 0, state.watches.isEmpty, state.firstIndex == 0 else {
+                return state.firstIndex = state.revision &+ 1
             }
             rebuilt.revision = max(state.revision, revision)
             state = rebuilt
@@ -226,11 +228,11 @@ final class EventHistory: RegistryObserver {
             state.revision = batch.revision
             if batch.restarts { return restart(at: batch.revision, &state) }
             // The first batch is the store's existing content and produces no events.
-            guard state.hasBegun else {
-                state.hasBegun = true
+            guard state.hasSeenFirstBatch else {
+                state.hasSeenFirstBatch = true
                 return []
             }
-            take(batch, ownContext, &state)
+            record(batch, ownContext, &state)
             return []
         }
         budget.enforce()
@@ -242,42 +244,43 @@ final class EventHistory: RegistryObserver {
     private func restart(at revision: Int64, _ state: inout State) -> [WatchQueue] {
         let ended = state.watches.values.flatMap { $0 }
         state = State(
-            hasBegun: true, revision: revision, begin: revision &+ 1,
-            expected: state.expected, counts: state.counts)
+            hasSeenFirstBatch: true, revision: revision, firstIndex: revision &+ 1,
+            pendingWrites: state.pendingWrites, counts: state.counts)
         state.counts.watches = 0
         return ended
     }
 
     /// Converts a batch to events, records them and notifies the watches. `ownContext` is set if the batch comes from a
     /// v2 write that this node applies directly to the registry.
-    private func take(_ batch: ChangeBatch, _ ownContext: V2WriteContext?, _ state: inout State) {
+    private func record(_ batch: ChangeBatch, _ ownContext: V2WriteContext?, _ state: inout State) {
         let index = batch.revision
         // Fast path: most batches are a single write through another API.
-        if ownContext == nil, batch.changes.count == 1, state.expected.isEmpty, batch.concerns(views.namespace) {
+        if ownContext == nil, batch.changes.count == 1, state.pendingWrites.isEmpty, batch.concerns(lookups.namespace) {
             let change = batch.changes[0]
             guard !change.isSideEffect, Self.isPath(change.key) else { return }
             let event = event(of: change, index)
             append(event, to: &state)
             return notify(event, &state)
         }
-        let operation = ownContext == nil ? DirectoryOperation(in: batch, of: views.namespace) : nil
+        let operation = ownContext == nil ? DirectoryOperation(in: batch, of: lookups.namespace) : nil
         let replicatedContext = operation.map {
-            state.expected.writeContext(of: $0) ?? $0.writeContext(expiry: views.directoryExpiry)
+            state.pendingWrites.writeContext(of: $0) ?? $0.writeContext(expiry: lookups.directoryExpiry)
         }
         if let writeContext = ownContext ?? replicatedContext, let directory = writeContext.directory {
             let event = event(of: directory, writeContext, index, in: batch)
             append(event, to: &state)
             if !event.isRefresh { notify(event, &state) }
-            if event.removedDirectory { notifyBelow(event, batch, writeContext.remembered, &state) }
+            if event.removedDirectory { notifyBelow(event, batch, writeContext.treeNode, &state) }
             return
         }
         // If a batch is longer than the history and there are no watches, its first events could never be read, so skip
         // them.
         let skippedCount = state.watches.isEmpty ? max(0, batch.changes.count - limits.events) : 0
         if skippedCount > 0 { skip(batch.changes.prefix(skippedCount), at: index, &state) }
-        for change in batch.changes.dropFirst(skippedCount) where isShown(change) {
+        for change in batch.changes.dropFirst(skippedCount) where isVisibleInV2(change) {
             let event: HistoryEvent
-            if let writeContext = ownContext ?? state.expected.writeContext(of: change), writeContext.key == change.key
+            if let writeContext = ownContext ?? state.pendingWrites.writeContext(of: change),
+                writeContext.key == change.key
             {
                 event = self.event(of: change, writeContext, index)
             } else {
@@ -288,17 +291,17 @@ final class EventHistory: RegistryObserver {
         }
     }
 
-    private func isShown(_ change: Change) -> Bool {
-        change.namespace == views.namespace && !change.isSideEffect && Self.isPath(change.key)
+    private func isVisibleInV2(_ change: Change) -> Bool {
+        change.namespace == lookups.namespace && !change.isSideEffect && Self.isPath(change.key)
     }
 
     /// Skips `changes` without creating events, and clears the history because it now has a gap.
     private func skip(_ changes: ArraySlice<Change>, at index: Int64, _ state: inout State) {
         state.counts.expirations += changes.indices.count {
-            changes[$0].kind == .expiry && changes[$0].current == nil && isShown(changes[$0])
+            changes[$0].kind == .expiry && changes[$0].current == nil && isVisibleInV2(changes[$0])
         }
         while state.count > 0 { dropOldest(&state) }
-        state.begin = index &+ 1
+        state.firstIndex = index &+ 1
         state.hasDropped = true
     }
 
@@ -311,40 +314,41 @@ final class EventHistory: RegistryObserver {
         return HistoryEvent(
             action: writeContext.action, key: writeContext.key, index: index, node: .node(node),
             previous: writeContext.previous.map { .node($0) }
-                ?? batch.changes.first { $0.namespace == views.namespace && $0.key == writeContext.key }?.previous.map(
-                    side),
+                ?? batch.changes.first { $0.namespace == lookups.namespace && $0.key == writeContext.key }?.previous
+                .map(
+                    nodeSource),
             isRefresh: writeContext.isRefresh)
     }
 
     private func event(of change: Change, _ writeContext: V2WriteContext, _ index: Int64) -> HistoryEvent {
-        let previous = change.previous.map { entry -> HistoryEvent.Side in
+        let previous = change.previous.map { entry -> HistoryEvent.NodeSource in
             if let node = writeContext.previous, writeContext.existing === entry { return .node(node) }
             // If the entry's lease was replaced, this reports the new expiry.
-            return side(of: entry)
+            return nodeSource(of: entry)
         }
         guard let current = change.current else { return event(of: change, writeContext.action, over: previous, index) }
         return HistoryEvent(
             action: writeContext.action, key: change.key, index: index,
             node: .entry(
-                current, views.expiry(current) ?? views.granted(writeContext),
+                current, lookups.expiry(current) ?? lookups.grantedExpiry(writeContext),
                 createdIndex: writeContext.preservedCreatedIndex ?? index),
             previous: writeContext.action == .create ? nil : previous, isRefresh: writeContext.isRefresh)
     }
 
     /// Returns the event for a change that was not made through the v2 API.
     private func event(of change: Change, _ index: Int64) -> HistoryEvent {
-        let previous = change.previous.map(side)
+        let previous = change.previous.map(nodeSource)
         guard let current = change.current else {
             return event(of: change, Self.action(of: change), over: previous, index)
         }
         return HistoryEvent(
             action: .set, key: current.key, index: index,
-            node: .entry(current, current.lease == nil ? nil : views.expiry(current), createdIndex: index),
+            node: .entry(current, current.lease == nil ? nil : lookups.expiry(current), createdIndex: index),
             previous: previous)
     }
 
     private func event(
-        of removal: Change, _ action: KeyspaceEvent.Action, over previous: HistoryEvent.Side?, _ index: Int64
+        of removal: Change, _ action: KeyspaceEvent.Action, over previous: HistoryEvent.NodeSource?, _ index: Int64
     ) -> HistoryEvent {
         let created: Int64 =
             switch previous {
@@ -357,10 +361,11 @@ final class EventHistory: RegistryObserver {
         return HistoryEvent(action: action, key: removal.key, index: index, node: .node(node), previous: previous)
     }
 
-    private func side(of entry: Entry) -> HistoryEvent.Side {
+    private func nodeSource(of entry: Entry) -> HistoryEvent.NodeSource {
         let modified = entry.modRevision
         return .entry(
-            entry, entry.lease == nil ? nil : views.expiry(entry), createdIndex: views.createdIndex(entry.key, modified)
+            entry, entry.lease == nil ? nil : lookups.expiry(entry),
+            createdIndex: lookups.createdIndex(entry.key, modified)
         )
     }
 
@@ -401,7 +406,7 @@ final class EventHistory: RegistryObserver {
     private func dropOldest(_ state: inout State) {
         if let event = state.ring[state.start] {
             state.bytes -= event.bytes
-            state.begin = event.index &+ 1
+            state.firstIndex = event.index &+ 1
         }
         state.ring[state.start] = nil
         state.start = (state.start + 1) % limits.events
@@ -416,9 +421,9 @@ final class EventHistory: RegistryObserver {
         guard !state.watches.isEmpty else { return }
         for end in event.key.indices where event.key[end] == UInt8(ascii: "/") {
             let rest = event.key[end...]
-            if !Self.isHidden(rest) { wake(Array(event.key[..<end]), for: event, &state) { $0.recursive } }
+            if !Self.isHidden(rest) { deliver(Array(event.key[..<end]), for: event, &state) { $0.recursive } }
         }
-        wake(event.key, for: event, &state) { _ in true }
+        deliver(event.key, for: event, &state) { _ in true }
     }
 
     /// Whether any component between the watched path and the key starts with `_`.
@@ -428,53 +433,53 @@ final class EventHistory: RegistryObserver {
 
     /// Notifies the watches on paths that were removed along with a directory.
     private func notifyBelow(
-        _ event: HistoryEvent, _ batch: ChangeBatch, _ remembered: DirectoryTreeNode?, _ state: inout State
+        _ event: HistoryEvent, _ batch: ChangeBatch, _ treeNode: DirectoryTreeNode?, _ state: inout State
     ) {
         let paths = state.watches.keys.filter { Self.isBelow($0, event.key) }
         guard !paths.isEmpty else { return }
         // The keys removed by the recursive delete come first in the batch, in key order.
-        func firstTaken(from lower: [UInt8]) -> Change? {
+        func firstRemoved(from lower: [UInt8]) -> Change? {
             var (low, high) = (0, batch.changes.count)
             while low < high {
                 let middle = (low + high) / 2
                 let change = batch.changes[middle]
                 let isBefore =
-                    change.namespace == views.namespace && Self.isBelow(change.key, event.key)
+                    change.namespace == lookups.namespace && Self.isBelow(change.key, event.key)
                     && change.key.lexicographicallyPrecedes(lower)
                 if isBefore { low = middle + 1 } else { high = middle }
             }
-            return low < batch.changes.count && batch.changes[low].namespace == views.namespace
+            return low < batch.changes.count && batch.changes[low].namespace == lookups.namespace
                 ? batch.changes[low] : nil
         }
         let markers = Set(
             batch.changes.compactMap { change -> [UInt8]? in
-                guard change.namespace.isDirectories(of: views.namespace), change.current == nil else { return nil }
+                guard change.namespace.isDirectories(of: lookups.namespace), change.current == nil else { return nil }
                 return DirectoryMarker.path(of: change.key)
             })
         for path in paths
-        where markers.contains(path) || firstTaken(from: path)?.key == path
-            || firstTaken(from: path + [UInt8(ascii: "/")]).map({ Self.isBelow($0.key, path) }) == true
-            || remembered?.directory(at: path[(event.key.count + 1)...]) != nil
+        where markers.contains(path) || firstRemoved(from: path)?.key == path
+            || firstRemoved(from: path + [UInt8(ascii: "/")]).map({ Self.isBelow($0.key, path) }) == true
+            || treeNode?.directory(at: path[(event.key.count + 1)...]) != nil
         {
-            wake(path, for: event, &state) { _ in true }
+            deliver(path, for: event, &state) { _ in true }
         }
     }
 
-    /// Delivers an event to the watches on `path` that `isMeant` selects, and removes those that are finished or full.
-    private func wake(
-        _ path: [UInt8], for event: HistoryEvent, _ state: inout State, if isMeant: (WatchQueue) -> Bool
+    /// Delivers an event to the watches on `path` that `isSelected` selects, and removes those that are finished or full.
+    private func deliver(
+        _ path: [UInt8], for event: HistoryEvent, _ state: inout State, if isSelected: (WatchQueue) -> Bool
     ) {
         guard let queues = state.watches[path] else { return }
-        var left: Set<ObjectIdentifier> = []
-        for queue in queues where event.index >= queue.first && isMeant(queue) {
-            let isTaken = queue.offer(event)
-            if !isTaken { state.counts.cut += 1 }
-            if !isTaken || !queue.stream { left.insert(ObjectIdentifier(queue)) }
+        var finished: Set<ObjectIdentifier> = []
+        for queue in queues where event.index >= queue.first && isSelected(queue) {
+            let isAccepted = queue.offer(event)
+            if !isAccepted { state.counts.overflowed += 1 }
+            if !isAccepted || !queue.stream { finished.insert(ObjectIdentifier(queue)) }
         }
-        guard !left.isEmpty else { return }
+        guard !finished.isEmpty else { return }
         // Remove them in one pass: thousands of watches may be on one key, and the store's lock is held.
-        let remaining = queues.filter { !left.contains(ObjectIdentifier($0)) }
+        let remaining = queues.filter { !finished.contains(ObjectIdentifier($0)) }
         state.watches[path] = remaining.isEmpty ? nil : remaining
-        state.counts.watches -= left.count
+        state.counts.watches -= finished.count
     }
 }

@@ -16,7 +16,7 @@ package final class FullKeyspace: Sendable {
         /// Whether the cluster has more data than the mirror may hold.
         let isOverLimit: @Sendable () -> Bool
         /// Waits, with a timeout, until the mirror reaches a revision.
-        let show: @Sendable (Int64) async -> Void
+        let waitForRevision: @Sendable (Int64) async -> Void
 
         package init(
             keyspace: Keyspace, writer: any RegistryWriter, run: @escaping @Sendable () async -> Void,
@@ -28,7 +28,7 @@ package final class FullKeyspace: Sendable {
             self.run = run
             self.hasContent = hasContent
             self.isOverLimit = isOverLimit
-            self.show = show
+            self.waitForRevision = show
         }
     }
 
@@ -45,12 +45,12 @@ package final class FullKeyspace: Sendable {
     }
 
     private struct State {
-        var following: RunningMirror?
+        var mirror: RunningMirror?
         var lastUse: Int64 = 0
         var blockedUntil: Int64 = 0
         var isStopping = false
         /// The last revision of the main mirror that this mirror was awaited for.
-        var shown: Int64 = 0
+        var awaitedRevision: Int64 = 0
         var counts = Counts()
     }
 
@@ -94,7 +94,7 @@ package final class FullKeyspace: Sendable {
     package var counts: Counts {
         state.withLock { state in
             var counts = state.counts
-            counts.isFollowed = state.following != nil
+            counts.isFollowed = state.mirror != nil
             return counts
         }
     }
@@ -105,14 +105,14 @@ package final class FullKeyspace: Sendable {
     /// Returns the whole key space, at least as recent as the main mirror. Starts the mirror if necessary.
     func keyspace() async throws(V2Error) -> Keyspace {
         do throws(V2Error) {
-            let following = try take()
-            try await following.waitForContent(within: Self.loadTimeout)
+            let mirror = try runningMirror()
+            try await mirror.waitForContent(within: Self.loadTimeout)
             let revision = revision()
-            if state.withLock({ $0.shown < revision }) {
-                await following.source.show(revision)
-                state.withLock { $0.shown = max($0.shown, revision) }
+            if state.withLock({ $0.awaitedRevision < revision }) {
+                await mirror.source.waitForRevision(revision)
+                state.withLock { $0.awaitedRevision = max($0.awaitedRevision, revision) }
             }
-            return following.source.keyspace
+            return mirror.source.keyspace
         } catch {
             state.withLock { $0.counts.refused += 1 }
             throw error
@@ -120,7 +120,7 @@ package final class FullKeyspace: Sendable {
     }
 
     /// Returns the running mirror, starting it if necessary, and restarts its idle timeout.
-    private func take() throws(V2Error) -> RunningMirror {
+    private func runningMirror() throws(V2Error) -> RunningMirror {
         let now = clock.monotonicMilliseconds()
         return try state.withLock { (state) throws(V2Error) in
             guard !state.isStopping else { throw V2Error(.internalError, cause: "the server is shutting down") }
@@ -131,19 +131,19 @@ package final class FullKeyspace: Sendable {
                 )
             }
             state.lastUse = now
-            if let following = state.following { return following }
-            let following = RunningMirror(make())
-            state.following = following
+            if let mirror = state.mirror { return mirror }
+            let mirror = RunningMirror(make())
+            state.mirror = mirror
             state.counts.starts += 1
-            return following
+            return mirror
         }
     }
 
     /// Stops a mirror that has exceeded its limits, because an incomplete one is useless.
     private static func stopIfOverLimit(_ state: inout State, now: Int64) {
-        guard let following = state.following, following.source.isOverLimit() else { return }
-        following.end()
-        state.following = nil
+        guard let mirror = state.mirror, mirror.source.isOverLimit() else { return }
+        mirror.stop()
+        state.mirror = nil
         state.blockedUntil = now &+ blockMilliseconds
         state.counts.overLimit += 1
     }
@@ -153,25 +153,25 @@ package final class FullKeyspace: Sendable {
         while (try? await Task.sleep(for: .seconds(1))) != nil { dropIdle() }
         let last = state.withLock { state in
             state.isStopping = true
-            return state.following.take()
+            return state.mirror.take()
         }
-        last?.end()
-        await last?.ended()
+        last?.stop()
+        await last?.waitUntilStopped()
     }
 
     func dropIdle() {
         let now = clock.monotonicMilliseconds()
         let idle = state.withLock { state -> RunningMirror? in
             Self.stopIfOverLimit(&state, now: now)
-            guard let following = state.following, now &- state.lastUse >= idleMilliseconds else { return nil }
-            guard !following.isNeeded else {
+            guard let mirror = state.mirror, now &- state.lastUse >= idleMilliseconds else { return nil }
+            guard !mirror.isNeeded else {
                 state.lastUse = now
                 return nil
             }
-            state.shown = 0
-            return state.following.take()
+            state.awaitedRevision = 0
+            return state.mirror.take()
         }
-        idle?.end()
+        idle?.stop()
     }
 }
 
@@ -204,12 +204,12 @@ private final class RunningMirror: Sendable {
         source.keyspace.history.counts.watches > 0 || source.keyspace.hasDirectoriesToExpire
     }
 
-    func end() {
+    func stop() {
         task.cancel()
         source.keyspace.history.end()
     }
 
-    func ended() async { await task.value }
+    func waitUntilStopped() async { await task.value }
 
     func waitForContent(within loadTimeout: Duration) async throws(V2Error) {
         if source.hasContent() { return }

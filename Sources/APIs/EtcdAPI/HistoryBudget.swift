@@ -5,14 +5,14 @@ import Synchronization
 /// Above the limit, the largest history drops its oldest events. A tenant that writes a lot therefore shortens its own
 /// history, not those of tenants that use less.
 final class HistoryBudget: Sendable {
-    private struct Member {
+    private struct WeakHistory {
         weak var history: EventHistory?
     }
 
     let limit: Int
     private let used = Atomic(0)
     /// Locked before a history's own lock, never after it.
-    private let members = Mutex<[Member]>([])
+    private let registered = Mutex<[WeakHistory]>([])
 
     init(limit: Int) { self.limit = limit }
 
@@ -20,9 +20,9 @@ final class HistoryBudget: Sendable {
     var bytes: Int { used.load(ordering: .relaxed) }
 
     func register(_ history: EventHistory) {
-        members.withLock { members in
-            members.removeAll { $0.history == nil }
-            members.append(Member(history: history))
+        registered.withLock { registered in
+            registered.removeAll { $0.history == nil }
+            registered.append(WeakHistory(history: history))
         }
     }
 
@@ -32,8 +32,8 @@ final class HistoryBudget: Sendable {
     /// Drops events until the total is within the limit. The caller must not hold a history's lock.
     func enforce() {
         guard bytes > limit else { return }
-        members.withLock { members in
-            let histories = members.compactMap(\.history)
+        registered.withLock { registered in
+            let histories = registered.compactMap(\.history)
             while bytes > limit {
                 guard let largest = histories.max(by: { $0.bytes < $1.bytes }), largest.evictOldest() else { return }
             }

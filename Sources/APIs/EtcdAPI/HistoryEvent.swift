@@ -4,7 +4,7 @@ import Synchronization
 /// A v2 watch event. Its JSON is rendered on first delivery and shared by all watches.
 final class HistoryEvent: Sendable {
     /// The current or previous node of an event: either a ready-made node, or an entry that is rendered lazily.
-    enum Side: Sendable {
+    enum NodeSource: Sendable {
         case node(KeyspaceNode)
         case entry(Entry, KeyspaceExpiry?, createdIndex: Int64)
     }
@@ -17,12 +17,13 @@ final class HistoryEvent: Sendable {
     let removedDirectory: Bool
     /// The approximate memory that the event retains.
     let bytes: Int
-    private let node: Side
-    private let previous: Side?
+    private let node: NodeSource
+    private let previous: NodeSource?
     private let rendered = Mutex<[UInt8]?>(nil)
 
     init(
-        action: KeyspaceEvent.Action, key: [UInt8], index: Int64, node: Side, previous: Side?, isRefresh: Bool = false
+        action: KeyspaceEvent.Action, key: [UInt8], index: Int64, node: NodeSource, previous: NodeSource?,
+        isRefresh: Bool = false
     ) {
         self.action = action
         self.key = key
@@ -39,8 +40,8 @@ final class HistoryEvent: Sendable {
         }
     }
 
-    private static func bytes(of side: Side?) -> Int {
-        switch side {
+    private static func bytes(of nodeSource: NodeSource?) -> Int {
+        switch nodeSource {
         case .entry(let entry, _, _)?: return entry.key.count + (entry.storedValue?.count ?? 256)
         case .node(let node)?:
             guard case .file(let value) = node.kind else { return node.key.count }
@@ -64,8 +65,8 @@ final class HistoryEvent: Sendable {
         }
     }
 
-    private static func node(of side: Side, in keyspace: Keyspace) -> KeyspaceNode {
-        switch side {
+    private static func node(of nodeSource: NodeSource, in keyspace: Keyspace) -> KeyspaceNode {
+        switch nodeSource {
         case .node(let node): node
         case .entry(let entry, let expiry, let createdIndex):
             KeyspaceNode(

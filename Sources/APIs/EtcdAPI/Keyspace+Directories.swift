@@ -66,7 +66,7 @@ extension Keyspace {
                 preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
         return PlannedKeyspaceWrite(intents: intents + operationIntents(writeContext), writeContext: writeContext) {
             [self, writeContext] receipt throws(V2Error) in
-            if writeContext.existing != nil { dropCreation(of: path) }
+            if writeContext.existing != nil { dropCreatedIndex(of: path) }
             let index = index(of: receipt.revision)
             var node = writeContext.directory ?? directoryNode(path)
             node.modifiedIndex = index
@@ -93,7 +93,7 @@ extension Keyspace {
     func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> PlannedKeyspaceWrite
     {
         let before = directoryNode(path)
-        let remembered = withDirectoryTree { $0.directory(at: path[...]) }
+        let treeNode = withDirectoryTree { $0.directory(at: path[...]) }
         // Another node may have extended the directory and written below it, so an expiry spares unseen keys.
         let isExpiry = action == .expire
         var intents: [Intent] = []
@@ -107,11 +107,11 @@ extension Keyspace {
             }
         }
         let writeContext = V2WriteContext(
-            action: action, key: path, previous: before, directory: before.removed, remembered: remembered)
+            action: action, key: path, previous: before, directory: before.removed, treeNode: treeNode)
         intents += markerIntents(path, isConditional: isExpiry) + operationIntents(writeContext)
         return PlannedKeyspaceWrite(intents: intents, writeContext: writeContext) { [self] receipt throws(V2Error) in
             // With an external cluster, the `DirectoryOperation` reports the removal in revision order.
-            if writer == nil { withDirectoryTree { $0.forget(path[...]) } }
+            if writer == nil { withDirectoryTree { $0.removeSubtree(path[...]) } }
             return removal(of: before, action, revision: receipt.revision)
         }
     }
@@ -143,7 +143,7 @@ extension Keyspace {
     // MARK: Expiry
 
     func expiry(until unix: Int64) -> KeyspaceExpiry {
-        KeyspaceExpiry(endsAt: unix, millisecondsLeft: unix &- clock.unixMilliseconds())
+        KeyspaceExpiry(expiresAt: unix, millisecondsLeft: unix &- clock.unixMilliseconds())
     }
 
     /// The maximum number of directories that one call to `expireDirectories` removes.
@@ -161,7 +161,9 @@ extension Keyspace {
         for _ in 0..<Self.maxExpiriesPerCall {
             guard let path = firstExpired(now: now) else { return true }
             // If the delete fails, a later call retries it.
-            guard (try? planAndApply({ () throws(V2Error) in try end(path, now: now) })) != nil else { return true }
+            guard (try? planAndApply({ () throws(V2Error) in try planExpiry(path, now: now) })) != nil else {
+                return true
+            }
         }
         return false
     }
@@ -180,7 +182,7 @@ extension Keyspace {
             let now = clock.monotonicMilliseconds()
             guard let path = firstExpired(now: now) else { return true }
             do throws(V2Error) {
-                _ = try await plannedWrite(through: writer) { () throws(V2Error) in try end(path, now: now) }
+                _ = try await plannedWrite(through: writer) { () throws(V2Error) in try planExpiry(path, now: now) }
             } catch {
                 if error.code != .keyNotFound { return false }
             }
@@ -194,7 +196,7 @@ extension Keyspace {
     private func firstExpired(now: Int64) -> [UInt8]? { withDirectoryTree { $0.firstExpired(now: now) } }
 
     /// Plans the removal of an expired directory.
-    private func end(_ path: [UInt8], now: Int64) throws(V2Error) -> PlannedKeyspaceWrite {
+    private func planExpiry(_ path: [UInt8], now: Int64) throws(V2Error) -> PlannedKeyspaceWrite {
         // The directory may have been refreshed or deleted in the meantime.
         guard firstExpired(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }
         return deleteDirectory(path, .expire)
@@ -203,7 +205,7 @@ extension Keyspace {
     // MARK: Applying marker changes
 
     /// Applies the queued directory changes to `tree`.
-    func updateTree(_ directoryChanges: DirectoryChangeQueue.Waiting, _ tree: inout DirectoryTree) {
+    func updateTree(_ directoryChanges: DirectoryChangeQueue.PendingChanges, _ tree: inout DirectoryTree) {
         if directoryChanges.mustReload {
             tree.reset()
             updateTree(DirectoryMarker.all(in: registry, of: markers), &tree)
@@ -224,16 +226,16 @@ extension Keyspace {
 
     private func updateTree(_ item: DirectoryChangeQueue.Item, _ tree: inout DirectoryTree) {
         switch item {
-        case .put(let path, let marked, let end):
-            tree.remember(
+        case .put(let path, let markerIndex, let end):
+            tree.record(
                 path[...], hasKeys: { hasKeys(below: $0) },
                 createdIndex: { path in
-                    min(marked, firstEntry(below: Array(path)).map { index(of: $0.createRevision) } ?? marked)
+                    min(markerIndex, firstEntry(below: Array(path)).map { index(of: $0.createRevision) } ?? markerIndex)
                 })
-            tree.hold(path, until: end, expiresLocally: !isExpiredExternally(path))
-        case .released(let path): tree.release(path)
-        case .taken(let path):
-            tree.forget(path[...])
+            tree.markExplicit(path, until: end, expiresLocally: !isExpiredExternally(path))
+        case .markerRemoved(let path): tree.markImplicit(path)
+        case .subtreeRemoved(let path):
+            tree.removeSubtree(path[...])
             // Any client of the cluster can write a false operation record, so restore the directories that still have
             // markers.
             updateTree(DirectoryMarker.all(in: registry, of: markers, at: path), &tree)

@@ -5,7 +5,7 @@ extension Keyspace {
     private static let pageEntries = 256
 
     /// Values from this total size on make a listing too slow for an event loop.
-    private static let longBytes = 1 << 20
+    private static let largeListingBytes = 1 << 20
 
     /// Whether the keys below a path are so many or so large that listing them takes long.
     func hasManyKeys(below path: [UInt8]) -> Bool {
@@ -13,7 +13,7 @@ extension Keyspace {
         let found = registry.range(
             namespace: namespace, lower: bounds.lower, upper: bounds.upper, limit: LargeResponseBuilder.keys)
         return found.totalCount > LargeResponseBuilder.keys
-            || found.entries.reduce(0) { $0 + ($1.storedValue?.count ?? 0) } > Self.longBytes
+            || found.entries.reduce(0) { $0 + ($1.storedValue?.count ?? 0) } > Self.largeListingBytes
     }
 
     /// Returns false if a listing is certain to exceed the response limit. It walks the keys without collecting nodes
@@ -35,26 +35,26 @@ extension Keyspace {
 
     private func list(_ empty: Children, recursive: Bool) -> [KeyspaceNode] {
         let path = empty.directory
-        let remembered = withDirectoryTree { $0.directory(at: path[...]) }
+        let treeNode = withDirectoryTree { $0.directory(at: path[...]) }
         let bounds = Self.bounds(below: path)
         var children = empty
         if recursive {
             let found = registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper)
-            collect(found.entries[...], into: &children, remembered: remembered)
+            collect(found.entries[...], into: &children, treeNode: treeNode)
         } else {
             var lower = bounds.lower
             repeat {
                 let page = registry.range(
                     namespace: namespace, lower: lower, upper: bounds.upper, limit: Self.pageEntries)
-                lower = collectPage(page.entries, into: &children, remembered: remembered)
+                lower = collectPage(page.entries, into: &children, treeNode: treeNode)
             } while !lower.isEmpty && !children.isOverLimit
         }
-        addEmpties(of: remembered, into: &children, recursive: recursive)
+        addEmptyDirectories(of: treeNode, into: &children, recursive: recursive)
         return children.sorted()
     }
 
     /// Adds a directory's children, with their descendants, from the subtree's entries in key order.
-    private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: DirectoryTreeNode?) {
+    private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, treeNode: DirectoryTreeNode?) {
         var position = entries.startIndex
         while position < entries.endIndex, !children.isOverLimit {
             let key = entries[position].key
@@ -67,13 +67,13 @@ extension Keyspace {
             let group = key[...slash]
             let end = entries[position...].firstIndex { !$0.key.starts(with: group) } ?? entries.endIndex
             let name = Array(key[start..<slash])
-            let known = remembered?.children[name]
-            let created = known?.createdIndex ?? index(of: entries[position].createRevision)
+            let childNode = treeNode?.children[name]
+            let created = childNode?.createdIndex ?? index(of: entries[position].createRevision)
             if children.accepts(name[...]) {
                 var below = Children(directory: Array(key[..<slash]), meter: children.meter)
-                collect(entries[position..<end], into: &below, remembered: known)
-                addEmpties(of: known, into: &below, recursive: true)
-                children.add(directory: name, nodes: below.sorted(), created, expiry(of: known))
+                collect(entries[position..<end], into: &below, treeNode: childNode)
+                addEmptyDirectories(of: childNode, into: &below, recursive: true)
+                children.add(directory: name, nodes: below.sorted(), created, expiry(of: childNode))
             }
             position = end
         }
@@ -83,7 +83,7 @@ extension Keyspace {
     ///
     /// - Returns: The first key of the next page, or an empty key after the last page.
     private func collectPage(
-        _ entries: [Entry], into children: inout Children, remembered: DirectoryTreeNode?
+        _ entries: [Entry], into children: inout Children, treeNode: DirectoryTreeNode?
     ) -> [UInt8] {
         var skipped: [UInt8] = []
         for entry in entries where skipped.isEmpty || !entry.key.starts(with: skipped) {
@@ -95,9 +95,10 @@ extension Keyspace {
             }
             skipped = Array(entry.key[...slash])
             let name = Array(entry.key[start..<slash])
-            let known = remembered?.children[name]
+            let childNode = treeNode?.children[name]
             children.add(
-                directory: name, nodes: nil, known?.createdIndex ?? index(of: entry.createRevision), expiry(of: known))
+                directory: name, nodes: nil, childNode?.createdIndex ?? index(of: entry.createRevision),
+                expiry(of: childNode))
         }
         guard entries.count == Self.pageEntries, let last = entries.last else { return [] }
         // Continue after the last key, or after the skipped directory: `0` is the byte that follows `/`.
@@ -105,12 +106,12 @@ extension Keyspace {
     }
 
     /// Adds the recorded empty directories, unless another API has put a key at the same path.
-    private func addEmpties(of remembered: DirectoryTreeNode?, into children: inout Children, recursive: Bool) {
-        for (name, directory) in remembered?.children ?? [:] where !children.contains(name) {
+    private func addEmptyDirectories(of treeNode: DirectoryTreeNode?, into children: inout Children, recursive: Bool) {
+        for (name, directory) in treeNode?.children ?? [:] where !children.contains(name) {
             let path = children.directory + [UInt8(ascii: "/")] + name
             guard registry.entry(namespace: namespace, key: path) == nil else { continue }
             var below = Children(directory: path, meter: children.meter)
-            if recursive { addEmpties(of: directory, into: &below, recursive: true) }
+            if recursive { addEmptyDirectories(of: directory, into: &below, recursive: true) }
             children.add(
                 directory: name, nodes: recursive ? below.sorted() : nil, directory.createdIndex, expiry(of: directory))
         }

@@ -13,7 +13,7 @@ extension Keyspace {
         let first = Int64(clamping: since)
         guard since == 0 || registry.canFollow(fromRevision: first) else {
             let index = registry.revision(above: first, for: namespace)
-            throw .cleared(oldest: index, asked: since, index: index)
+            throw .cleared(oldest: index, requested: since, index: index)
         }
         // The history sees only its own tenant's changes, so its index can lag. It has seen every change up to this
         // index.
@@ -30,7 +30,7 @@ extension Keyspace {
 }
 
 extension V2Error {
-    static func cleared(oldest: Int64, asked: UInt64, index: Int64) -> V2Error {
-        V2Error(.historyCleared, cause: "the requested history has been cleared [\(oldest)/\(asked)]", index: index)
+    static func cleared(oldest: Int64, requested: UInt64, index: Int64) -> V2Error {
+        V2Error(.historyCleared, cause: "the requested history has been cleared [\(oldest)/\(requested)]", index: index)
     }
 }

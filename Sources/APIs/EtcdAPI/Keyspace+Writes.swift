@@ -82,10 +82,10 @@ extension Keyspace {
             try await plannedWrite(through: writer) { () throws(V2Error) in try plan(operation) }
         }
         guard case .append = operation else { return try await write() }
-        guard await appends.enter() else {
+        guard await inOrderWriteLock.enter() else {
             throw V2Error(.overloaded, cause: "too many concurrent in-order key creations; retry", index: index)
         }
-        defer { appends.leave() }
+        defer { inOrderWriteLock.leave() }
         return try await write()
     }
 
@@ -94,23 +94,23 @@ extension Keyspace {
         through writer: any RegistryWriter, _ plan: () throws(V2Error) -> PlannedKeyspaceWrite
     ) async throws(V2Error) -> KeyspaceEvent {
         for _ in 0..<Self.maxRemoteAttempts {
-            let step = try withWriterLock(plan)
-            let token = history.expect(step.writeContext)
-            defer { history.forget(token) }
+            let planned = try withWriterLock(plan)
+            let token = history.registerPendingWrite(planned.writeContext)
+            defer { history.unregisterPendingWrite(token) }
             let receipt: Receipt
             do throws(RegistryError) {
-                receipt = try await writer.apply(step.intents)
+                receipt = try await writer.apply(planned.intents)
             } catch {
                 let error = v2Error(error)
                 if Self.isWriteConflict(error) { continue }
                 throw error
             }
-            return try withWriterLock { () throws(V2Error) in try step.finish(receipt) }
+            return try withWriterLock { () throws(V2Error) in try planned.finish(receipt) }
         }
         throw V2Error(.overloaded, cause: "the key is being modified concurrently; retry", index: index)
     }
 
-    /// Plans an operation against the current tree. The caller must hold the `writers` lock.
+    /// Plans an operation against the current tree. The caller must hold `writerLock`.
     private func plan(_ operation: KeyspaceOperation) throws(V2Error) -> PlannedKeyspaceWrite {
         switch operation {
         case .set(let path, let write): try set(path, write)
@@ -120,7 +120,7 @@ extension Keyspace {
         case .update(let path, let write): try update(path, write)
         case .compareAndSwap(let path, let comparison, let write): try compareAndSwap(path, comparison, write)
         case .compareAndDelete(let path, let comparison):
-            try delete(compared(path, comparison), .compareAndDelete, isCompared: true)
+            try delete(comparedEntry(path, comparison), .compareAndDelete, isCompared: true)
         case .delete(let path, let directory, let recursive):
             try delete(path, directory: directory, recursive: recursive)
         }
@@ -129,7 +129,7 @@ extension Keyspace {
     private func set(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         let existing = try file(at: path)
-        if existing == nil && write.refresh { throw missing(path, index: index) }
+        if existing == nil && write.refresh { throw notFoundError(path, index: index) }
         var writeContext = V2WriteContext(action: .set, key: path, isRefresh: write.refresh)
         writeContext.existing = existing
         writeContext.previous = existing.map { node($0) }
@@ -140,17 +140,17 @@ extension Keyspace {
     private func create(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         guard find(path) == nil else { throw V2Error(.keyExists, cause: path, index: index) }
-        return try create(fresh: path, write)
+        return try create(new: path, write)
     }
 
     private func append(below path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         if case .file = find(path) { throw V2Error(.notADirectory, cause: path, index: index) }
         let digits = String(index &+ 1)
         let name = String(repeating: "0", count: max(0, 20 - digits.utf8.count)) + digits
-        return try create(fresh: path + Array("/\(name)".utf8), write)
+        return try create(new: path + Array("/\(name)".utf8), write)
     }
 
-    private func create(fresh path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
+    private func create(new path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         let writeContext = V2WriteContext(action: .create, key: path)
         if write.directory { return try putDirectory(path, write, writeContext) }
         return try put(path, write, writeContext, preconditions: [.absent])
@@ -158,7 +158,7 @@ extension Keyspace {
 
     private func update(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
-        guard let found = find(path) else { throw missing(path, index: index) }
+        guard let found = find(path) else { throw notFoundError(path, index: index) }
         var writeContext = V2WriteContext(action: .update, key: path, isRefresh: write.refresh)
         guard case .file(let entry) = found else {
             guard write.value.isEmpty else { throw V2Error(.notAFile, cause: path, index: index) }
@@ -175,7 +175,7 @@ extension Keyspace {
         _ path: [UInt8], _ comparison: KeyspaceComparison, _ write: KeyspaceWrite
     ) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
-        let entry = try compared(path, comparison)
+        let entry = try comparedEntry(path, comparison)
         var writeContext = V2WriteContext(action: .compareAndSwap, key: path, isRefresh: write.refresh)
         writeContext.existing = entry
         writeContext.previous = node(entry)
@@ -186,7 +186,7 @@ extension Keyspace {
     private func delete(_ path: [UInt8], directory: Bool, recursive: Bool) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         switch find(path) {
-        case nil: throw missing(path, index: index)
+        case nil: throw notFoundError(path, index: index)
         case .file(let entry): return delete(entry, .delete, isCompared: false)
         case .directory:
             guard directory || recursive else { throw V2Error(.notAFile, cause: path, index: index) }
@@ -197,14 +197,14 @@ extension Keyspace {
 
     // MARK: Steps
 
-    /// Plans and applies a write under the `writers` lock, and retries if it conflicts with a write through another
+    /// Plans and applies a write under `writerLock`, and retries if it conflicts with a write through another
     /// API.
     func planAndApply(_ plan: () throws(V2Error) -> PlannedKeyspaceWrite) throws(V2Error) -> KeyspaceEvent {
         try withWriterLock { () throws(V2Error) in
             for _ in 1..<Self.maxAttempts {
                 do throws(V2Error) {
-                    let step = try plan()
-                    return try step.finish(try apply(step))
+                    let planned = try plan()
+                    return try planned.finish(try apply(planned))
                 } catch {
                     if !Self.isWriteConflict(error) { throw error }
                 }
@@ -213,9 +213,9 @@ extension Keyspace {
         }
     }
 
-    /// Runs `body` under the `writers` lock.
+    /// Runs `body` under `writerLock`.
     private func withWriterLock<Outcome>(_ body: () throws(V2Error) -> Outcome) throws(V2Error) -> Outcome {
-        let result: Result<Outcome, V2Error> = writing {
+        let result: Result<Outcome, V2Error> = whileWriterLocked {
             do throws(V2Error) { return .success(try body()) } catch { return .failure(error) }
         }
         return try result.get()
@@ -240,8 +240,8 @@ extension Keyspace {
     }
 
     /// Returns the file at `path`. Throws if it is missing or the comparison fails.
-    private func compared(_ path: [UInt8], _ comparison: KeyspaceComparison) throws(V2Error) -> Entry {
-        guard let entry = try file(at: path) else { throw missing(path, index: index) }
+    private func comparedEntry(_ path: [UInt8], _ comparison: KeyspaceComparison) throws(V2Error) -> Entry {
+        guard let entry = try file(at: path) else { throw notFoundError(path, index: index) }
         let failure = comparison.failure(value: registry.value(of: entry), index: index(of: entry.modRevision))
         if let failure { throw V2Error(.compareFailed, cause: failure, index: index) }
         return entry
@@ -257,7 +257,7 @@ extension Keyspace {
     ) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkDirectories(above: path)
         let parent = path[..<(path.lastIndex(of: UInt8(ascii: "/")) ?? 0)]
-        let known = createdIndices(above: parent)
+        let knownIndices = createdIndices(above: parent)
         let intent = Intent.put(
             namespace: namespace, key: path, value: value(of: write, over: writeContext.existing), lease: write.lease,
             preconditions: preconditions)
@@ -272,11 +272,11 @@ extension Keyspace {
                     .internalError, cause: "the key is missing after the write", index: index(of: receipt.revision))
             }
             let index = index(of: receipt.revision)
-            remember(parent, known, index)
+            recordDirectories(parent, knownIndices, index)
             if let createdIndex = writeContext.preservedCreatedIndex {
                 save(createdIndex: createdIndex, of: path, modifiedIndex: index)
             } else {
-                dropCreation(of: path)
+                dropCreatedIndex(of: path)
             }
             var node = node(entry)
             node.createdIndex = writeContext.preservedCreatedIndex ?? index
@@ -289,24 +289,26 @@ extension Keyspace {
         }
     }
 
-    /// Records a directory and its ancestors in `DirectoryTree`. Their `createdIndex` is taken from `known`, or else is
+    /// Records a directory and its ancestors in `DirectoryTree`. Their `createdIndex` is taken from `knownIndices`, or else is
     /// `index`.
-    func remember(_ path: ArraySlice<UInt8>, _ known: [[UInt8]: Int64], _ index: Int64) {
+    func recordDirectories(_ path: ArraySlice<UInt8>, _ knownIndices: [[UInt8]: Int64], _ index: Int64) {
         withDirectoryTree {
-            $0.remember(path, hasKeys: { hasKeys(below: $0) }, createdIndex: { known[Array($0)] ?? index })
+            $0.record(path, hasKeys: { hasKeys(below: $0) }, createdIndex: { knownIndices[Array($0)] ?? index })
         }
     }
 
     /// Returns the `createdIndex` of `path` and its ancestors, for those that contain keys but are not in
     /// `DirectoryTree`.
     func createdIndices(above path: ArraySlice<UInt8>) -> [[UInt8]: Int64] {
-        var known: [[UInt8]: Int64] = [:]
+        var knownIndices: [[UInt8]: Int64] = [:]
         var path = path
         while !path.isEmpty, withDirectoryTree({ $0.directory(at: path) }) == nil {
-            if let entry = firstEntry(below: Array(path)) { known[Array(path)] = index(of: entry.createRevision) }
+            if let entry = firstEntry(below: Array(path)) {
+                knownIndices[Array(path)] = index(of: entry.createRevision)
+            }
             path = path[..<(path.lastIndex(of: UInt8(ascii: "/")) ?? path.startIndex)]
         }
-        return known
+        return knownIndices
     }
 
     /// The value to put. A refresh keeps the current one, including a registration that was made through another API.
@@ -325,7 +327,7 @@ extension Keyspace {
             namespace: namespace, key: entry.key,
             preconditions: isCompared ? [.modRevision(entry.modRevision)] : [.exists])
         return PlannedKeyspaceWrite(intents: [intent], writeContext: writeContext) { [self] receipt throws(V2Error) in
-            dropCreation(of: entry.key)
+            dropCreatedIndex(of: entry.key)
             return removal(of: before, action, revision: receipt.revision)
         }
     }
@@ -339,10 +341,10 @@ extension Keyspace {
     }
 
     /// Applies a planned write to the registry.
-    private func apply(_ step: PlannedKeyspaceWrite) throws(V2Error) -> Receipt {
-        let result = V2WriteContext.$current.withValue(step.writeContext) { () -> Result<Receipt, RegistryError> in
+    private func apply(_ planned: PlannedKeyspaceWrite) throws(V2Error) -> Receipt {
+        let result = V2WriteContext.$current.withValue(planned.writeContext) { () -> Result<Receipt, RegistryError> in
             do throws(RegistryError) {
-                return .success(try registry.apply(step.intents))
+                return .success(try registry.apply(planned.intents))
             } catch {
                 return .failure(error)
             }
@@ -359,11 +361,11 @@ extension Keyspace {
         case .preconditionFailed, .notFound:
             // An empty cause means that the key changed after planning, which triggers a retry.
             V2Error(.compareFailed, cause: [])
-        case .limitExceeded(let limit, let value, let bound):
+        case .limitExceeded(let limit, let value, let maximum):
             V2Error(
                 ["key_bytes", "value_bytes", "namespace_bytes", "lease_milliseconds", "intents"].contains(limit)
                     ? .tooLarge : .storeFull,
-                cause: "\(limit): \(value), at most \(bound)", index: index)
+                cause: "\(limit): \(value), at most \(maximum)", index: index)
         case .invalid(let field, let value, let expected):
             V2Error(.invalidForm, cause: "\(field): \(value): expected \(expected)", index: index)
         case .unavailable(let reason, _):

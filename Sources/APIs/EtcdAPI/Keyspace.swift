@@ -32,22 +32,24 @@ package final class Keyspace: Sendable {
     let clusterID: UInt64
     /// The recent v2 events and the v2 watches.
     let history: EventHistory
+    /// The limits on memory and watches that this key space shares with those of other tenants.
     let shared: SharedLimits
     let clock: RegistryClock
     let statistics = OperationCounts()
     let largeResponseBuilder = LargeResponseBuilder()
     /// Held by a v2 writer from planning until its batch is applied.
-    private let writers = Mutex<Void>(())
-    /// Serializes the creation of in-order keys in an external cluster.
-    let appends = WriterQueue()
+    private let writerLock = Mutex<Void>(())
+    /// Serializes the creation of in-order keys (v2 `POST`, named by the next index) in an external cluster.
+    let inOrderWriteLock = WriterQueue()
     /// Hold this lock only for short lookups, which may call the store.
     private let tree: Mutex<DirectoryTree>
     /// The directory changes that have not been applied to `tree` yet.
     let directoryChanges: DirectoryChangeQueue
-    /// Hold this lock only for short lookups. Observers take it too, so the holder must not call the store.
-    private let creations: Creations
+    /// The `createdIndex` of updated keys. Hold this lock only for short lookups. Observers take it too, so the holder
+    /// must not call the store.
+    private let createdIndexTable: LockedCreatedIndexTable
 
-    private final class Creations: Sendable {
+    private final class LockedCreatedIndexTable: Sendable {
         let table: Mutex<CreatedIndexTable>
         init(capacity: Int) { table = Mutex(CreatedIndexTable(capacity: capacity)) }
     }
@@ -72,21 +74,21 @@ package final class Keyspace: Sendable {
     ) {
         let numbers = numbers ?? RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
         let shared = shared ?? SharedLimits(registry.limits)
-        let creations = Creations(capacity: rememberedDirectories)
+        let createdIndexTable = LockedCreatedIndexTable(capacity: rememberedDirectories)
         let deadlines = registry.deadlines
         var historyLimits = EventHistory.Limits()
         historyLimits.watches = watches
-        let views = EventHistory.Views(
+        let lookups = EventHistory.Lookups(
             namespace: namespace,
             expiry: { Self.expiry(of: $0, by: deadlines, now: clock.now) },
-            granted: { writeContext in
+            grantedExpiry: { writeContext in
                 writeContext.seconds.map {
-                    KeyspaceExpiry(endsAt: clock.unixMilliseconds() &+ $0 &* 1000, millisecondsLeft: $0 &* 1000)
+                    KeyspaceExpiry(expiresAt: clock.unixMilliseconds() &+ $0 &* 1000, millisecondsLeft: $0 &* 1000)
                 }
             },
-            directoryExpiry: { KeyspaceExpiry(endsAt: $0, millisecondsLeft: $0 &- clock.unixMilliseconds()) },
+            directoryExpiry: { KeyspaceExpiry(expiresAt: $0, millisecondsLeft: $0 &- clock.unixMilliseconds()) },
             createdIndex: { key, modified in
-                creations.table.withLock { $0.createdIndex(of: key, modifiedIndex: modified) }
+                createdIndexTable.table.withLock { $0.createdIndex(of: key, modifiedIndex: modified) }
             })
         self.registry = registry
         self.writer = writer
@@ -98,9 +100,9 @@ package final class Keyspace: Sendable {
         self.clock = clock
         self.clusterID = Self.identifier(of: registry.node)
         self.tree = Mutex(DirectoryTree(capacity: rememberedDirectories))
-        self.creations = creations
+        self.createdIndexTable = createdIndexTable
         self.shared = shared
-        self.history = EventHistory(limits: historyLimits, views: views, budget: shared.history)
+        self.history = EventHistory(limits: historyLimits, lookups: lookups, budget: shared.history)
         directoryChanges = DirectoryChangeQueue(namespace: namespace, clock: clock, index: { $0 })
         loadCreatedIndices()
         // All tenants share one revision counter, and the default tenant's key space is always created first.
@@ -111,7 +113,7 @@ package final class Keyspace: Sendable {
     }
 
     /// The cluster ID in v2's hexadecimal format.
-    var clusterText: String { String(clusterID, radix: 16) }
+    var clusterIDText: String { String(clusterID, radix: 16) }
 
     /// The store's current index, which is at least that of any node in the tree.
     var index: Int64 { index(of: registry.revision) }
@@ -134,67 +136,67 @@ package final class Keyspace: Sendable {
 
     /// Returns the `createdIndex` of the version of `key` that was written at `modifiedIndex`.
     func createdIndex(of key: [UInt8], modifiedIndex: Int64) -> Int64 {
-        creations.table.withLock { $0.createdIndex(of: key, modifiedIndex: modifiedIndex) }
+        createdIndexTable.table.withLock { $0.createdIndex(of: key, modifiedIndex: modifiedIndex) }
     }
 
-    /// Records that an update preserved a key's `createdIndex`. The caller must hold the `writers` lock.
+    /// Records that an update preserved a key's `createdIndex`. The caller must hold `writerLock`.
     func save(createdIndex: Int64, of key: [UInt8], modifiedIndex: Int64) {
-        let full = creations.table.withLock { $0.needsPruning(for: key) ? $0.notes : nil }
-        let current = full?.filter { key, note in
-            registry.entry(namespace: namespace, key: key).map { index(of: $0.modRevision) } == note.modifiedIndex
+        let recordsToPrune = createdIndexTable.table.withLock { $0.needsPruning(for: key) ? $0.records : nil }
+        let current = recordsToPrune?.filter { key, record in
+            registry.entry(namespace: namespace, key: key).map { index(of: $0.modRevision) } == record.modifiedIndex
         }
-        let note = CreatedIndexTable.Note(modifiedIndex: modifiedIndex, createdIndex: createdIndex)
-        let (gone, isStored) = creations.table.withLock { table -> ([[UInt8]], Bool) in
-            let gone = current.map { table.prune(to: $0) } ?? []
-            return (gone, table.insert(note, of: key))
+        let record = CreatedIndexTable.Record(modifiedIndex: modifiedIndex, createdIndex: createdIndex)
+        let (droppedKeys, isStored) = createdIndexTable.table.withLock { table -> ([[UInt8]], Bool) in
+            let droppedKeys = current.map { table.prune(to: $0) } ?? []
+            return (droppedKeys, table.insert(record, of: key))
         }
-        for key in gone { durability?.persist(note: nil, of: storageKey(ofNote: key)) }
-        if isStored { durability?.persist(note: note.bytes, of: storageKey(ofNote: key)) }
+        for key in droppedKeys { durability?.persist(note: nil, of: storageKey(ofRecord: key)) }
+        if isStored { durability?.persist(note: record.bytes, of: storageKey(ofRecord: key)) }
     }
 
     /// Removes the recorded `createdIndex` of a key that was recreated or deleted.
-    func dropCreation(of key: [UInt8]) {
-        let isKnown = creations.table.withLock { $0.drop(key) }
-        if isKnown { durability?.persist(note: nil, of: storageKey(ofNote: key)) }
+    func dropCreatedIndex(of key: [UInt8]) {
+        let isKnown = createdIndexTable.table.withLock { $0.drop(key) }
+        if isKnown { durability?.persist(note: nil, of: storageKey(ofRecord: key)) }
     }
 
-    /// Returns the persistence key of a note. All tenants share one table: the default tenant uses the key itself,
+    /// Returns the persistence key of a record. All tenants share one table: the default tenant uses the key itself,
     /// which is a path, and other tenants prefix it with their namespace between zero bytes.
-    private func storageKey(ofNote key: [UInt8]) -> [UInt8] { startOfNotes + key }
+    private func storageKey(ofRecord key: [UInt8]) -> [UInt8] { storageKeyPrefix + key }
 
-    private var startOfNotes: [UInt8] { namespace == .default ? [] : [0] + Array(namespace.text.utf8) + [0] }
+    private var storageKeyPrefix: [UInt8] { namespace == .default ? [] : [0] + Array(namespace.text.utf8) + [0] }
 
-    private static func ownerOfNote(at storageKey: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
+    private static func parseStorageKey(at storageKey: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
         guard storageKey.first == 0 else { return (.default, storageKey) }
         let text = storageKey.dropFirst().prefix { $0 != 0 }
         return (Namespace(text: String(decoding: text, as: UTF8.self)), Array(storageKey.dropFirst(text.count + 2)))
     }
 
-    /// Loads the persisted `CreatedIndexTable` notes that are still valid.
+    /// Loads the persisted `CreatedIndexTable` records that are still valid.
     ///
-    /// The default tenant's key space, which is created first, also deletes other tenants' stale notes, because those
+    /// The default tenant's key space, which is created first, also deletes other tenants' stale records, because those
     /// tenants may never send another request.
     private func loadCreatedIndices() {
-        let start = startOfNotes
+        let start = storageKeyPrefix
         for (storageKey, bytes) in durability?.persistedNotes ?? [:] where storageKey.starts(with: start) {
-            let (owner, key) = Self.ownerOfNote(at: storageKey)
-            let note = CreatedIndexTable.Note(bytes).flatMap { note in
-                registry.entry(namespace: owner, key: key)?.modRevision == note.modifiedIndex ? note : nil
+            let (owner, key) = Self.parseStorageKey(at: storageKey)
+            let record = CreatedIndexTable.Record(bytes).flatMap { record in
+                registry.entry(namespace: owner, key: key)?.modRevision == record.modifiedIndex ? record : nil
             }
-            let isStored = note.map { note in
-                owner != namespace || creations.table.withLock { $0.insert(note, of: key) }
+            let isStored = record.map { record in
+                owner != namespace || createdIndexTable.table.withLock { $0.insert(record, of: key) }
             }
             if isStored != true { durability?.persist(note: nil, of: storageKey) }
         }
     }
 
-    /// The number of notes in `CreatedIndexTable`, and the number dropped because of its limit.
-    var creationCounts: (notes: Int, forgotten: Int) {
-        creations.table.withLock { ($0.notes.count, $0.forgotten) }
+    /// The number of records in `CreatedIndexTable`, and the number dropped because of its limit.
+    var createdIndexCounts: (records: Int, forgotten: Int) {
+        createdIndexTable.table.withLock { ($0.records.count, $0.forgotten) }
     }
 
-    /// Runs `body` under the `writers` lock.
-    func writing<Result>(_ body: () -> Result) -> Result { writers.withLock { _ in body() } }
+    /// Runs `body` under `writerLock`.
+    func whileWriterLocked<Result>(_ body: () -> Result) -> Result { writerLock.withLock { _ in body() } }
 
     // MARK: The tree
 
@@ -212,7 +214,7 @@ package final class Keyspace: Sendable {
     }
 
     /// Returns the error for a nonexistent path. It names the first missing component, or the ancestor that is a file.
-    func missing(_ path: [UInt8], index: Int64) -> V2Error {
+    func notFoundError(_ path: [UInt8], index: Int64) -> V2Error {
         for end in path.indices.dropFirst() where path[end] == UInt8(ascii: "/") {
             let ancestor = Array(path[..<end])
             switch find(ancestor) {
@@ -230,7 +232,7 @@ package final class Keyspace: Sendable {
         else {
             return
         }
-        let error = missing(path, index: index)
+        let error = notFoundError(path, index: index)
         if error.code == .notADirectory { throw error }
     }
 
@@ -249,13 +251,13 @@ package final class Keyspace: Sendable {
     ///
     /// - Parameter nodes: The children, or nil if they were not requested.
     func directoryNode(_ path: [UInt8], nodes: [KeyspaceNode]? = nil) -> KeyspaceNode {
-        let remembered = path.isEmpty ? nil : withDirectoryTree { $0.directory(at: path[...]) }
+        let treeNode = path.isEmpty ? nil : withDirectoryTree { $0.directory(at: path[...]) }
         let created =
             if path.isEmpty { Int64(0) } else {
-                remembered?.createdIndex ?? firstEntry(below: path).map { index(of: $0.createRevision) } ?? index
+                treeNode?.createdIndex ?? firstEntry(below: path).map { index(of: $0.createRevision) } ?? index
             }
         return KeyspaceNode(
-            key: path, kind: .directory(nodes: nodes), expiry: expiry(of: remembered), modifiedIndex: created,
+            key: path, kind: .directory(nodes: nodes), expiry: expiry(of: treeNode), modifiedIndex: created,
             createdIndex: created)
     }
 
@@ -281,18 +283,18 @@ package final class Keyspace: Sendable {
     /// Returns an entry's expiry, or nil if it is permanent or its lease is not running.
     func expiry(of entry: Entry) -> KeyspaceExpiry? {
         guard let lease = registry.leaseInfo(of: entry), let left = lease.remainingMilliseconds else { return nil }
-        return KeyspaceExpiry(endsAt: lease.renewedAt &+ lease.lengthMilliseconds, millisecondsLeft: left)
+        return KeyspaceExpiry(expiresAt: lease.renewedAt &+ lease.lengthMilliseconds, millisecondsLeft: left)
     }
 
     /// Like `expiry(of:)`, but safe in observers because it does not call the store. It also works for a removed entry.
     private static func expiry(of entry: Entry, by deadlines: LeaseDeadlines, now: Moment) -> KeyspaceExpiry? {
         guard entry.lease != nil else { return nil }
-        if deadlines.isPreserved(entry.deadlineSlot) { return KeyspaceExpiry(endsAt: now.unix, millisecondsLeft: 0) }
+        if deadlines.isPreserved(entry.deadlineSlot) { return KeyspaceExpiry(expiresAt: now.unix, millisecondsLeft: 0) }
         let deadline = deadlines.deadline(entry.deadlineSlot)
         // The lease is suspended or owned by another node, so the deadline is unknown.
         guard deadline >= 0, deadline != .max else { return nil }
         let left = deadline &- now.monotonic
-        return KeyspaceExpiry(endsAt: now.unix &+ left, millisecondsLeft: left)
+        return KeyspaceExpiry(expiresAt: now.unix &+ left, millisecondsLeft: left)
     }
 
     /// Reads a path, as for `GET`.
@@ -303,7 +305,7 @@ package final class Keyspace: Sendable {
         let index = self.index
         switch find(path) {
         case nil:
-            throw missing(path, index: index)
+            throw notFoundError(path, index: index)
         case .file(let entry):
             return KeyspaceEvent(action: .get, node: node(entry), index: index)
         case .directory:

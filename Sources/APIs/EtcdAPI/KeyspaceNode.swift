@@ -36,10 +36,10 @@ struct KeyspaceExpiry: Sendable, Equatable {
     let secondsLeft: Int64
 
     /// - Parameters:
-    ///   - endsAt: The expiry time in Unix milliseconds.
+    ///   - expiresAt: The expiry time in Unix milliseconds.
     ///   - millisecondsLeft: The remaining time on the monotonic clock. Negative if expired.
-    init(endsAt: Int64, millisecondsLeft: Int64) {
-        expiration = endsAt
+    init(expiresAt: Int64, millisecondsLeft: Int64) {
+        expiration = expiresAt
         secondsLeft = millisecondsLeft > 0 ? (millisecondsLeft &+ 999) / 1000 : 0
     }
 }

@@ -18,13 +18,13 @@ actor LargeResponseBuilder {
 }
 
 extension V3Context {
-    /// Builds a response immediately, or on `LargeResponseBuilder` if `isLong` is true.
+    /// Builds a response immediately, or on `LargeResponseBuilder` if `isLarge` is true.
     ///
     /// - Parameter mayWrite: Whether the response must wait until its writes are durable.
     func respond(
-        isLong: Bool, mayWrite: Bool = false, _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
+        isLarge: Bool, mayWrite: Bool = false, _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
     ) throws(GRPCStatus) -> GRPCResponse {
-        guard isLong else { return mayWrite ? try durably(body) : .now(try body()) }
+        guard isLarge else { return mayWrite ? try durably(body) : .now(try body()) }
         let largeResponseBuilder = keyspace.largeResponseBuilder
         return .later { () throws(GRPCStatus) in
             let response = try await largeResponseBuilder.make { () throws(GRPCStatus) in

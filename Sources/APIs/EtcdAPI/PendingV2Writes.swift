@@ -5,26 +5,28 @@ import RegistryStore
 struct PendingV2Writes: Sendable {
     private var contexts: [UInt64: V2WriteContext] = [:]
     /// The token of the latest write to each key. A token is a key of `contexts`.
-    private var byKey: [[UInt8]: UInt64] = [:]
-    private var last: UInt64 = 0
+    private var tokensByKey: [[UInt8]: UInt64] = [:]
+    private var lastToken: UInt64 = 0
 
     var isEmpty: Bool { contexts.isEmpty }
 
     mutating func add(_ writeContext: V2WriteContext) -> UInt64 {
-        last += 1
-        contexts[last] = writeContext
-        byKey[writeContext.key] = last
-        return last
+        lastToken += 1
+        contexts[lastToken] = writeContext
+        tokensByKey[writeContext.key] = lastToken
+        return lastToken
     }
 
     mutating func remove(_ token: UInt64) {
-        guard let writeContext = contexts.removeValue(forKey: token), byKey[writeContext.key] == token else { return }
-        byKey[writeContext.key] = nil
+        guard let writeContext = contexts.removeValue(forKey: token), tokensByKey[writeContext.key] == token else {
+            return
+        }
+        tokensByKey[writeContext.key] = nil
     }
 
     /// Returns the context of the write that caused `change`.
     func writeContext(of change: Change) -> V2WriteContext? {
-        guard !contexts.isEmpty, let writeContext = byKey[change.key].flatMap({ contexts[$0] }),
+        guard !contexts.isEmpty, let writeContext = tokensByKey[change.key].flatMap({ contexts[$0] }),
             writeContext.directory == nil,
             writeContext.action.removes == (change.current == nil)
         else { return nil }

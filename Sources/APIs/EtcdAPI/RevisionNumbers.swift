@@ -22,7 +22,7 @@ package struct RevisionNumbers: Sendable, Hashable {
         RevisionNumbers(tag: tag, startUnixMilliseconds: startUnixMilliseconds)
     }
 
-    /// For a registry that mirrors an etcd cluster and uses its revisions unchanged.
+    /// The numbering of a registry that mirrors an etcd cluster and uses the cluster's revisions unchanged.
     package static let clusters = RevisionNumbers(tag: 0, startUnixMilliseconds: nil)
 
     func begin(in registry: Registry) {

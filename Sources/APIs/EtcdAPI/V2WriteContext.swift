@@ -4,7 +4,7 @@ import RegistryStore
 /// changes do not.
 ///
 /// The store calls its observers within the writer's call, so a task-local value reaches the history with exactly the
-/// batch it belongs to. For a write to an external cluster, the context is registered ahead (`EventHistory.expect`).
+/// batch it belongs to. For a write to an external cluster, the context is registered with the history first.
 /// Batches without a context are writes through other APIs.
 struct V2WriteContext: Sendable {
     var action: KeyspaceEvent.Action
@@ -22,7 +22,7 @@ struct V2WriteContext: Sendable {
     /// For a directory operation, the resulting directory without its new indices.
     var directory: KeyspaceNode?
     /// The subtree that is removed with the directory.
-    var remembered: DirectoryTreeNode?
+    var treeNode: DirectoryTreeNode?
 
     @TaskLocal static var current: V2WriteContext?
 }

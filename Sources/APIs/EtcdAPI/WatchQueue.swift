@@ -35,7 +35,7 @@ final class WatchQueue: Sendable {
 
     /// Enqueues an event. Returns false if the queue is full, in which case it ends after the events it already holds.
     func offer(_ event: HistoryEvent) -> Bool {
-        let (waiter, isTaken) = state.withLock { state -> (Waiter?, Bool) in
+        let (waiter, isAccepted) = state.withLock { state -> (Waiter?, Bool) in
             guard !state.hasEnded else { return (nil, true) }
             if let waiter = state.waiter {
                 state.waiter = nil
@@ -50,7 +50,7 @@ final class WatchQueue: Sendable {
             return (nil, true)
         }
         waiter?.resume(returning: event)
-        return isTaken
+        return isAccepted
     }
 
     /// Whether the queue ended because its client was too slow.

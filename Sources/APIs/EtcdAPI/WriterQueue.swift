@@ -3,7 +3,7 @@ import Synchronization
 /// A FIFO asynchronous lock with a bounded wait queue.
 final class WriterQueue: Sendable {
     private struct State {
-        var isTaken = false
+        var isLocked = false
         var waiting: [CheckedContinuation<Void, Never>] = []
     }
 
@@ -16,9 +16,9 @@ final class WriterQueue: Sendable {
         guard state.withLock({ $0.waiting.count < Self.maxWaiting }) else { return false }
         await withCheckedContinuation { continuation in
             let isFree = state.withLock { state in
-                if state.isTaken { state.waiting.append(continuation) }
-                defer { state.isTaken = true }
-                return !state.isTaken
+                if state.isLocked { state.waiting.append(continuation) }
+                defer { state.isLocked = true }
+                return !state.isLocked
             }
             if isFree { continuation.resume() }
         }
@@ -27,7 +27,7 @@ final class WriterQueue: Sendable {
 
     func leave() {
         let next = state.withLock { state -> CheckedContinuation<Void, Never>? in
-            state.isTaken = !state.waiting.isEmpty
+            state.isLocked = !state.waiting.isEmpty
             return state.waiting.isEmpty ? nil : state.waiting.removeFirst()
         }
         next?.resume()

@@ -128,7 +128,7 @@ struct V3TenantTests {
             handler.received(request)
             stream.loop.run()
             if V3TenantTests.listening.contains(call.path) {
-                let theirs = try tenants.use(of: Namespace(others))
+                let theirs = try tenants.handlerReference(for: Namespace(others))
                 for key in ["k", "e/8"] { _ = try theirs.handler.v3?.kv.put(.put(key, "secret3")) }
                 stream.loop.run()
             }
@@ -143,7 +143,8 @@ struct V3TenantTests {
         /// Returns the other tenant's keys, its leases with their remaining time, and a historical read.
         func content() throws -> [String] {
             let (registry, tenant) = (api.registry, Namespace(others))
-            let past = try tenants.use(of: tenant).handler.v3?.kv.range(.range("k") { $0.revision = 4 }).kvs
+            let past = try tenants.handlerReference(for: tenant).handler.v3?.kv.range(.range("k") { $0.revision = 4 })
+                .kvs
             let entries = registry.range(namespace: tenant, lower: [], upper: nil).entries
             let leases = registry.leases(in: tenant).map { ($0, registry.lease($0, in: tenant)) }
             return entries.map { "\($0.key) \($0.modRevision)" }

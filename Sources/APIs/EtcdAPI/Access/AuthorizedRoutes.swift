@@ -27,32 +27,33 @@ struct AuthorizedRoutes: Sendable {
     }
 
     private func guarded(_ method: GRPCMethod, _ service: Substring, _ name: Substring) -> GRPCMethod {
-        let need = EtcdAccessLevel(service: service, method: name)
-        if case .open = need { return method }
+        let requiredLevel = EtcdAccessLevel(service: service, method: name)
+        if case .open = requiredLevel { return method }
         let path = "/\(service)/\(name)"
         switch method {
         case .immediate, .immediateOrLater:
             return .immediateOrLater { request, call throws(GRPCStatus) in
-                let caller = try caller(of: call, need)
+                let caller = try caller(of: call, requiredLevel)
                 try caller.permissions?.check(name, request)
-                return try Self.begin(caller.method(path, method), request, admitted(call), caller.api)
+                return try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
             }
         case .unary:
             return .unary { request, call async throws(GRPCStatus) in
-                let caller = try caller(of: call, need)
+                let caller = try caller(of: call, requiredLevel)
                 try caller.permissions?.check(name, request)
-                return try await Self.begin(caller.method(path, method), request, admitted(call), caller.api).bytes()
+                return try await Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
+                    .bytes()
             }
         case .streaming:
             return .streaming { stream, call throws(GRPCStatus) in
-                let caller = try caller(of: call, need)
+                let caller = try caller(of: call, requiredLevel)
                 // Reject before the handler starts, because it would not be notified that the call has ended. Any
                 // caller that knows a lease ID may renew the lease.
                 guard caller.permissions == nil || name == "Watch" || name == "LeaseKeepAlive" else {
                     throw .permissionDenied
                 }
-                var handler = try Self.open(caller.method(path, method), stream, admitted(call))
-                if let api = caller.api { handler = TenantStream(handler, api) }
+                var handler = try Self.open(caller.method(path, method), stream, forwardedCall(call))
+                if let tenant = caller.tenant { handler = TenantStream(handler, tenant) }
                 guard let permissions = caller.permissions, name == "Watch" else { return handler }
                 return AuthorizedWatch(handler, on: stream, permissions)
             }
@@ -61,26 +62,27 @@ struct AuthorizedRoutes: Sendable {
 
     /// Returns the call to pass to the method. Credentials are stripped for an external cluster: they are valid only on
     /// this node, and etcd rejects calls with credentials even when its authentication is disabled.
-    private func admitted(_ call: GRPCCall) -> GRPCCall { context == nil ? call.withoutCredentials : call }
+    private func forwardedCall(_ call: GRPCCall) -> GRPCCall { context == nil ? call.withoutCredentials : call }
 
     /// Starts a unary call.
     ///
-    /// - Parameter api: The tenant's handler, retained until the response is ready.
+    /// - Parameter tenant: The tenant's handler, retained until the response is ready.
     private static func begin(
-        _ method: GRPCMethod, _ request: ByteBuffer, _ call: GRPCCall, _ api: EtcdTenants.Use?
+        _ method: GRPCMethod, _ request: ByteBuffer, _ call: GRPCCall, _ tenant: EtcdTenants.HandlerReference?
     ) throws(GRPCStatus) -> GRPCResponse {
-        let begun: GRPCResponse
+        let pendingResponse: GRPCResponse
         switch method {
-        case .immediate(let handle): begun = .now(try handle(request, call))
-        case .immediateOrLater(let handle): begun = try handle(request, call)
-        case .unary(let handle): begun = .later { () async throws(GRPCStatus) in try await handle(request, call) }
+        case .immediate(let handle): pendingResponse = .now(try handle(request, call))
+        case .immediateOrLater(let handle): pendingResponse = try handle(request, call)
+        case .unary(let handle):
+            pendingResponse = .later { () async throws(GRPCStatus) in try await handle(request, call) }
         case .streaming: throw .permissionDenied
         }
-        if case .now = begun { return begun }
-        guard let api else { return begun }
+        if case .now = pendingResponse { return pendingResponse }
+        guard let tenant else { return pendingResponse }
         return .later { () async throws(GRPCStatus) in
-            defer { withExtendedLifetime(api) {} }
-            return try await begun.bytes()
+            defer { withExtendedLifetime(tenant) {} }
+            return try await pendingResponse.bytes()
         }
     }
 
@@ -90,7 +92,7 @@ struct AuthorizedRoutes: Sendable {
         switch method {
         case .streaming(let make): return try make(stream, call)
         // When an external cluster serves v3, a tenant's streaming methods are stubs that throw.
-        case .immediate(let refuse): _ = try refuse(ByteBuffer(), call)
+        case .immediate(let stub): _ = try stub(ByteBuffer(), call)
         case .immediateOrLater, .unary: break
         }
         throw .permissionDenied
@@ -99,7 +101,7 @@ struct AuthorizedRoutes: Sendable {
     /// An authenticated caller: its tenant and the keys that it may access.
     private struct Caller {
         /// The tenant's handler, or nil for the default tenant.
-        var api: EtcdTenants.Use?
+        var tenant: EtcdTenants.HandlerReference?
         /// The caller's key restrictions, or nil if it may access all keys.
         var permissions: KeyPermissions?
 
@@ -108,30 +110,32 @@ struct AuthorizedRoutes: Sendable {
         ///
         /// - Parameter defaultMethod: The default tenant's method.
         func method(_ path: String, _ defaultMethod: GRPCMethod) throws(GRPCStatus) -> GRPCMethod {
-            guard let api else { return defaultMethod }
-            guard let method = api.handler.routes.methods[path] else { throw .permissionDenied }
+            guard let tenant else { return defaultMethod }
+            guard let method = tenant.handler.routes.methods[path] else { throw .permissionDenied }
             return method
         }
     }
 
     /// Authenticates the caller. Throws if it does not have the required access level.
-    private func caller(of call: GRPCCall, _ need: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
+    private func caller(of call: GRPCCall, _ requiredLevel: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
         guard call.metadata("x-regdns-namespace") == nil else { throw .namespaceUnsupported }
-        if case .operators = need, authenticator.isOperator(peer: call.peerAddress, field: { call.metadata($0) }) {
+        if case .operators = requiredLevel,
+            authenticator.isOperator(peer: call.peerAddress, field: { call.metadata($0) })
+        {
             return Caller()
         }
         let token = try Self.token(of: call)
         switch authenticator.admit(token: token) {
         case .admitted(.operators): return Caller()
         case .admitted(.keys(let namespace, let prefixes)):
-            guard case .tenant = need else { throw .permissionDenied }
-            let api = try tenantHandlers.api(of: namespace)
-            let otherTenantsKeys = api == nil ? otherTenantsKeys : nil
-            guard !prefixes.isEmpty || otherTenantsKeys != nil else { return Caller(api: api) }
-            let context = api.map { $0.handler.v3?.context } ?? context
+            guard case .tenant = requiredLevel else { throw .permissionDenied }
+            let tenant = try tenantHandlers.handlerReference(for: namespace)
+            let otherTenantsKeys = tenant == nil ? otherTenantsKeys : nil
+            guard !prefixes.isEmpty || otherTenantsKeys != nil else { return Caller(tenant: tenant) }
+            let context = tenant.map { $0.handler.v3?.context } ?? context
             let permissions = KeyPermissions(
                 prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
-            return Caller(api: api, permissions: permissions)
+            return Caller(tenant: tenant, permissions: permissions)
         case .refused: throw token == nil ? .userEmpty : .invalidToken
         case .busy: throw .tooManyRequests
         }
@@ -165,9 +169,9 @@ struct AuthorizedRoutes: Sendable {
         routes.add(
             service: "etcdserverpb.Auth", "AuthStatus",
             .immediateOrLater { buffer, call throws(GRPCStatus) in
-                let begun = try Self.begin(status, buffer, admitted(call), nil)
-                if case .now(let message) = begun { return .now(try Self.enabled(message)) }
-                return .later { () async throws(GRPCStatus) in try Self.enabled(await begun.bytes()) }
+                let pendingResponse = try Self.begin(status, buffer, forwardedCall(call), nil)
+                if case .now(let message) = pendingResponse { return .now(try Self.enabled(message)) }
+                return .later { () async throws(GRPCStatus) in try Self.enabled(await pendingResponse.bytes()) }
             })
     }
 

@@ -18,8 +18,8 @@ struct HTTPAuthorizer: Sendable {
         guard head.method.text != "OPTIONS", let path = RequestTarget(head.target)?.cleanPath else {
             return .now(.admitted(.default))
         }
-        let need = EtcdAccessLevel(path: path)
-        switch need {
+        let requiredLevel = EtcdAccessLevel(path: path)
+        switch requiredLevel {
         case .open: return .now(.admitted(.default))
         case .operators:
             let isOperator = authenticator.isOperator(peer: head.origin.peer ?? "") { head.headers[HeaderName($0)] }
@@ -28,24 +28,24 @@ struct HTTPAuthorizer: Sendable {
         }
         switch Credentials.basic(in: head.headers) {
         case .password(let user, let password):
-            return .later { decision(await authenticator.admit(user: user, password: password), need, path) }
-        case .none: return .now(decision(authenticator.admit(token: nil), need, path))
+            return .later { decision(await authenticator.admit(user: user, password: password), requiredLevel, path) }
+        case .none: return .now(decision(authenticator.admit(token: nil), requiredLevel, path))
         case .malformed, .token:
             guard case .token(let token) = Credentials.bearer(in: head.headers) else {
                 return .now(.refused(Self.unauthorized))
             }
-            return .now(decision(authenticator.admit(token: token), need, path))
+            return .now(decision(authenticator.admit(token: token), requiredLevel, path))
         }
     }
 
-    private func decision(_ admission: EtcdAdmission, _ need: EtcdAccessLevel, _ path: [UInt8]) -> Decision {
+    private func decision(_ admission: EtcdAdmission, _ requiredLevel: EtcdAccessLevel, _ path: [UInt8]) -> Decision {
         switch admission {
         case .admitted(.operators): return .admitted(.default)
         case .admitted(.keys(let namespace, let prefixes)):
-            guard case .tenant = need else { return .refused(Self.unauthorized) }
+            guard case .tenant = requiredLevel else { return .refused(Self.unauthorized) }
             let keys = Array("/v2/keys".utf8)
             guard !prefixes.isEmpty, path.starts(with: keys) else { return .admitted(namespace) }
-            let isAllowed = KeyPermissions.admit(prefixes, path: path[keys.count...])
+            let isAllowed = KeyPermissions.allows(prefixes, path: path[keys.count...])
             return isAllowed ? .admitted(namespace) : .refused(Self.unauthorized)
         case .refused: return .refused(Self.unauthorized)
         case .busy:

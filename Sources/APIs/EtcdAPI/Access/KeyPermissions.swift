@@ -13,20 +13,20 @@ struct KeyPermissions: Sendable {
     let context: V3Context?
 
     /// Whether `prefixes` allow a v2 path. The prefix `/a/` also allows the directory `/a` itself.
-    static func admit(_ prefixes: [[UInt8]], path: ArraySlice<UInt8>) -> Bool {
+    static func allows(_ prefixes: [[UInt8]], path: ArraySlice<UInt8>) -> Bool {
         prefixes.contains { (path + [UInt8(ascii: "/")]).starts(with: $0) }
     }
 
-    private func admits(_ key: [UInt8]) -> Bool {
+    private func allows(_ key: [UInt8]) -> Bool {
         prefixes.contains { key.starts(with: $0) } && otherTenantsKeys?.contains(key) != true
     }
 
     /// Whether the whole range is allowed.
     ///
     /// - Parameter end: etcd's `range_end`: empty for a single key, a zero byte for all keys from `key` on.
-    private func admits(_ key: some Sequence<UInt8>, _ end: some Sequence<UInt8>) -> Bool {
+    private func allows(_ key: some Sequence<UInt8>, _ end: some Sequence<UInt8>) -> Bool {
         let (key, end) = (Array(key), Array(end))
-        if end.isEmpty { return admits(key) }
+        if end.isEmpty { return allows(key) }
         guard otherTenantsKeys?.common(with: KeyRange(lower: key, upper: end == [0] ? nil : end)) == nil else {
             return false
         }
@@ -41,38 +41,38 @@ struct KeyPermissions: Sendable {
 
     /// Throws `permissionDenied` unless the call is known to stay within the prefixes.
     func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
-        guard try admits(method, request) else { throw .permissionDenied }
+        guard try allows(method, request) else { throw .permissionDenied }
     }
 
-    private func admits(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) -> Bool {
+    private func allows(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) -> Bool {
         switch method {
-        case "Range": return admits(try Messages.read(request) as EtcdRangeRequest)
-        case "Put": return admits((try Messages.read(request) as EtcdPutRequest).key, [])
-        case "DeleteRange": return admits(try Messages.read(request) as EtcdDeleteRangeRequest)
-        case "Txn": return admits(try Messages.read(request) as EtcdTxnRequest, depth: 0)
+        case "Range": return allows(try Messages.read(request) as EtcdRangeRequest)
+        case "Put": return allows((try Messages.read(request) as EtcdPutRequest).key, [])
+        case "DeleteRange": return allows(try Messages.read(request) as EtcdDeleteRangeRequest)
+        case "Txn": return allows(try Messages.read(request) as EtcdTxnRequest, depth: 0)
         case "LeaseGrant", "MemberList": return true
         case "LeaseRevoke":
             let lease = (try Messages.read(request) as EtcdLeaseRevokeRequest).id
-            return context?.keys(ofLease: lease).allSatisfy(admits) ?? false
+            return context?.keys(ofLease: lease).allSatisfy(allows) ?? false
         case "LeaseTimeToLive": return !(try Messages.read(request) as EtcdLeaseTimeToLiveRequest).keys
         default: return false
         }
     }
 
-    private func admits(_ request: EtcdRangeRequest) -> Bool { admits(request.key, request.rangeEnd) }
-    private func admits(_ request: EtcdDeleteRangeRequest) -> Bool { admits(request.key, request.rangeEnd) }
-    func admits(_ request: EtcdWatchCreateRequest) -> Bool { admits(request.key, request.rangeEnd) }
+    private func allows(_ request: EtcdRangeRequest) -> Bool { allows(request.key, request.rangeEnd) }
+    private func allows(_ request: EtcdDeleteRangeRequest) -> Bool { allows(request.key, request.rangeEnd) }
+    func allows(_ request: EtcdWatchCreateRequest) -> Bool { allows(request.key, request.rangeEnd) }
 
-    private func admits(_ request: EtcdTxnRequest, depth: Int) -> Bool {
+    private func allows(_ request: EtcdTxnRequest, depth: Int) -> Bool {
         // The KV service rejects deeper nesting too.
         guard depth < 16 else { return false }
-        return request.compare.allSatisfy { admits($0.key, $0.rangeEnd) }
+        return request.compare.allSatisfy { allows($0.key, $0.rangeEnd) }
             && (request.success + request.failure).allSatisfy { operation in
                 switch operation.request {
-                case .requestRange(let range)?: admits(range)
-                case .requestPut(let put)?: admits(put.key, [])
-                case .requestDeleteRange(let range)?: admits(range)
-                case .requestTxn(let inner)?: admits(inner, depth: depth + 1)
+                case .requestRange(let range)?: allows(range)
+                case .requestPut(let put)?: allows(put.key, [])
+                case .requestDeleteRange(let range)?: allows(range)
+                case .requestTxn(let inner)?: allows(inner, depth: depth + 1)
                 case nil: true
                 }
             }
@@ -98,7 +98,7 @@ final class AuthorizedWatch: GRPCStreamHandler {
         } catch {
             return stream.finish(error)
         }
-        if case .createRequest(let creation)? = request.requestUnion, !permissions.admits(creation) {
+        if case .createRequest(let creation)? = request.requestUnion, !permissions.allows(creation) {
             return stream.finish(.permissionDenied)
         }
         inner.received(message)

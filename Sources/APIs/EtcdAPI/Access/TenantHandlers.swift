@@ -19,21 +19,21 @@ final class TenantHandlers: Sendable {
 
     /// Returns a tenant's handler, which is not evicted while the result is retained. Returns nil for the default
     /// tenant.
-    func api(of namespace: Namespace) throws(GRPCStatus) -> EtcdTenants.Use? {
+    func handlerReference(for namespace: Namespace) throws(GRPCStatus) -> EtcdTenants.HandlerReference? {
         guard !namespace.hasSameTenant(as: .default) else { return nil }
         guard let tenants else { throw .permissionDenied }
-        return try tenants.use(of: namespace)
+        return try tenants.handlerReference(for: namespace)
     }
 }
 
 /// A stream handler that keeps its tenant's handler from being evicted.
 final class TenantStream: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
-    private let use: EtcdTenants.Use
+    private let reference: EtcdTenants.HandlerReference
 
-    init(_ inner: any GRPCStreamHandler, _ use: EtcdTenants.Use) {
+    init(_ inner: any GRPCStreamHandler, _ reference: EtcdTenants.HandlerReference) {
         self.inner = inner
-        self.use = use
+        self.reference = reference
     }
 
     func received(_ message: ByteBuffer) { inner.received(message) }

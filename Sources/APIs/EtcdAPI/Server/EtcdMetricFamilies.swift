@@ -126,7 +126,7 @@ enum EtcdMetricFamilies {
         let calls = counters.calls.sorted { $0.key.rawValue < $1.key.rawValue }.map {
             MetricSample($0.value, labels: [("code", "\($0.key)")])
         }
-        let refusals = [
+        let rejections = [
             ("not_grpc", counters.notCalls), ("message_size", counters.messagesOverLimit),
             ("memory", counters.memoryOverLimit), ("slow_request", counters.deadlinesReceiving),
             ("unread_answer", counters.deadlinesSending),
@@ -144,7 +144,7 @@ enum EtcdMetricFamilies {
                 counters.messagesSent),
             MetricFamily(
                 "regdns_grpc_calls_refused_total", .counter,
-                help: "etcd v3 gRPC calls rejected or aborted, by reason.", samples: refusals),
+                help: "etcd v3 gRPC calls rejected or aborted, by reason.", samples: rejections),
             MetricFamily(
                 "regdns_grpc_connections_cut_total", .counter,
                 help: "etcd v3 gRPC connections that the server closed forcibly, by reason.",

@@ -32,12 +32,12 @@ package final class EtcdServer: Service {
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> EtcdServer {
         // HTTP/1.1 and gRPC connections share one budget for buffered bytes.
-        let held = MemoryBudget(limit: configuration.limits.heldBytes)
+        let memoryBudget = MemoryBudget(limit: configuration.limits.heldBytes)
         let routes = StartupGate.gating(routes, until: handler.initialLoad)
-        let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: held)
+        let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: memoryBudget)
         let listener = try await HTTPListener.bind(
             configuration.addresses, responder: handler, limits: configuration.limits, counters: HTTPCounters(),
-            budget: held, tls: configuration.tls,
+            budget: memoryBudget, tls: configuration.tls,
             http2: { try grpc.configure($0, requests: $1, farewell: $2) }, browserGuard: configuration.browserGuard,
             eventLoopGroup: eventLoopGroup)
         return EtcdServer(listener: listener, handler: handler, grpc: grpc, eventLoopGroup: eventLoopGroup)
@@ -55,7 +55,7 @@ package final class EtcdServer: Service {
     /// A snapshot of the handler, listener and gRPC counters.
     package var counters: EtcdCounters {
         var counters = handler.counters
-        counters.take(listener.counters.snapshot)
+        counters.copyListenerCounts(listener.counters.snapshot)
         counters.grpc = grpc.metrics.snapshot
         return counters
     }

@@ -3,7 +3,8 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Serves the etcd API on the HTTP port, next to the HTTP API. Each request sees only the keys of its namespace.
+/// Serves the etcd v2 API on the HTTP port, next to the native HTTP API. Each request sees only the keys of its
+/// namespace.
 extension EtcdTenants {
     /// - Parameter requiresTokens: Whether the request's credentials select its namespace.
     package func addRoutes(to routes: inout RouteTable<Operation>, requiresTokens: Bool) {

@@ -41,7 +41,7 @@ struct KeysRequest {
             guard comparisons.allows(operation) else {
                 metrics.count { $0.locksRefused += 1 }
                 keyspace.statistics.count(action, succeeded: false)
-                throw V2Error(.compareFailed, cause: ComparisonRule.refusal, index: keyspace.index)
+                throw V2Error(.compareFailed, cause: ComparisonRule.rejectionMessage, index: keyspace.index)
             }
             if let writer = keyspace.writer {
                 return .later { await respond(action, withNodes, operation, through: writer) }
@@ -49,10 +49,10 @@ struct KeysRequest {
             let write: @Sendable () -> EtcdResponse = {
                 respond(action, withNodes) { () throws(V2Error) in try keyspace.write(operation) }
             }
-            let isLong = action == .delete && parameters.recursive && keyspace.hasManyKeys(below: key)
-            return isLong ? slowWriteResponse(write) : durableResponse(write)
+            let isLarge = action == .delete && parameters.recursive && keyspace.hasManyKeys(below: key)
+            return isLarge ? slowWriteResponse(write) : durableResponse(write)
         } catch {
-            return .now(refusal(error))
+            return .now(errorResponse(error))
         }
     }
 
@@ -94,12 +94,12 @@ struct KeysRequest {
         case .failure(let error):
             if action == .get, error.code == .tooLarge { metrics.count { $0.responsesOverLimit += 1 } }
             keyspace.statistics.count(action, succeeded: false)
-            return refusal(error)
+            return errorResponse(error)
         }
     }
 
     /// Returns the HTTP response for an error, with `Retry-After` if the server is overloaded or could not persist.
-    func refusal(_ error: V2Error) -> EtcdResponse {
+    func errorResponse(_ error: V2Error) -> EtcdResponse {
         var fields = [clusterID, (.etcdIndex, String(error.index))]
         if [.overloaded, .notPersisted].contains(error.code) { fields.append((.retryAfter, "1")) }
         return EtcdResponse(status: error.httpStatus, contentType: .json, fields: fields, body: error.json)
@@ -114,7 +114,7 @@ struct KeysRequest {
             do throws(RegistryError) {
                 return try await durability.value(of: outcome)
             } catch {
-                return refusal(keyspace.v2Error(error))
+                return errorResponse(keyspace.v2Error(error))
             }
         }
     }
@@ -126,7 +126,7 @@ struct KeysRequest {
             do throws(RegistryError) {
                 try await keyspace.durability?.settle()
             } catch {
-                return refusal(keyspace.v2Error(error))
+                return errorResponse(keyspace.v2Error(error))
             }
             return response
         }
@@ -186,7 +186,7 @@ struct KeysRequest {
         [clusterID, (.etcdIndex, String(index)), (.raftIndex, String(index)), (.raftTerm, "1")]
     }
 
-    private var clusterID: (HeaderName, String) { (.etcdClusterID, keyspace.clusterText) }
+    private var clusterID: (HeaderName, String) { (.etcdClusterID, keyspace.clusterIDText) }
 }
 
 extension KeyspaceEvent.Action {

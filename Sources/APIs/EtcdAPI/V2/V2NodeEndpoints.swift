@@ -81,8 +81,9 @@ struct V2NodeEndpoints: Sendable {
         var name = JSONWriter(controlEscapes: .numeric)
         name.string(keyspace.registry.node)
         let started = CivilTime(unixMilliseconds: start.unix).rfc3339
-        let up = keyspace.clock.monotonicMilliseconds() &- start.monotonic
-        let leader = "{\"leader\":\"\(memberID)\",\"uptime\":\"\(Self.goDuration(up))\",\"startTime\":\"\(started)\"}"
+        let uptime = keyspace.clock.monotonicMilliseconds() &- start.monotonic
+        let leader =
+            "{\"leader\":\"\(memberID)\",\"uptime\":\"\(Self.goDuration(uptime))\",\"startTime\":\"\(started)\"}"
         return "{\"name\":\(String(decoding: name.bytes, as: UTF8.self)),\"id\":\"\(memberID)\","
             + "\"state\":\"StateLeader\",\"startTime\":\"\(started)\",\"leaderInfo\":\(leader),"
             + "\"recvAppendRequestCnt\":0,\"sendAppendRequestCnt\":0}"
@@ -93,13 +94,13 @@ struct V2NodeEndpoints: Sendable {
             ("gets", .get), ("sets", .set), ("delete", .delete), ("update", .update), ("create", .create),
             ("compareAndSwap", .compareAndSwap), ("compareAndDelete", .compareAndDelete),
         ]
-        var members = operations.map { name, action in
+        var fields = operations.map { name, action in
             let outcomes = keyspace.statistics[action]
             return "\"\(name)Success\":\(outcomes.succeeded),\"\(name)Fail\":\(outcomes.failed)"
         }
         let history = keyspace.history.counts
-        members += ["\"expireCount\":\(history.expirations)", "\"watchers\":\(history.watches)"]
-        return "{" + members.joined(separator: ",") + "}"
+        fields += ["\"expireCount\":\(history.expirations)", "\"watchers\":\(history.watches)"]
+        return "{" + fields.joined(separator: ",") + "}"
     }
 
     /// Formats a duration as Go does, for example `1h2m3.5s`.
@@ -139,7 +140,7 @@ struct V2NodeEndpoints: Sendable {
 
     private func json(_ status: Int, _ body: [UInt8]) -> EtcdResponse {
         EtcdResponse(
-            status: status, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterText)], body: body)
+            status: status, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterIDText)], body: body)
     }
 
     private static func message(_ text: String) -> [UInt8] {
@@ -152,6 +153,6 @@ extension EtcdResponse {
     fileprivate static func authRefused(_ keyspace: Keyspace) -> EtcdResponse {
         let error = V2Error(.unauthorized, cause: "regdns: users are configured with --users-file", index: 0)
         return EtcdResponse(
-            status: 403, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterText)], body: error.json)
+            status: 403, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterIDText)], body: error.json)
     }
 }

@@ -27,10 +27,10 @@ struct CompareRule: Sendable {
         case .lease: return holds(context.leaseNumber(entry.lease), number)
         case .value:
             let value = context.registry.value(of: entry)
-            guard case .value(let asked)? = compare.targetUnion else { return holds(value.count, 0) }
+            guard case .value(let requested)? = compare.targetUnion else { return holds(value.count, 0) }
             // The number pairs stand for the byte order: (0, 0) is equal, (0, 1) is less and (1, 0) is greater.
-            if value.elementsEqual(asked) { return holds(0, 0) }
-            return value.lexicographicallyPrecedes(asked) ? holds(0, 1) : holds(1, 0)
+            if value.elementsEqual(requested) { return holds(0, 0) }
+            return value.lexicographicallyPrecedes(requested) ? holds(0, 1) : holds(1, 0)
         case .UNRECOGNIZED: return holds(0, 0)
         }
     }
@@ -45,12 +45,12 @@ struct CompareRule: Sendable {
         }
     }
 
-    private func holds<Number: Comparable>(_ actual: Number, _ asked: Number) -> Bool {
+    private func holds<Number: Comparable>(_ actual: Number, _ requested: Number) -> Bool {
         switch compare.result {
-        case .equal: actual == asked
-        case .notEqual: actual != asked
-        case .greater: actual > asked
-        case .less: actual < asked
+        case .equal: actual == requested
+        case .notEqual: actual != requested
+        case .greater: actual > requested
+        case .less: actual < requested
         case .UNRECOGNIZED: true
         }
     }

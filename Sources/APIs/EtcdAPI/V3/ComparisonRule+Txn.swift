@@ -13,7 +13,7 @@ extension V3Context {
 
 extension ComparisonRule {
     /// The error for a transaction that this node must not evaluate; nil if it may.
-    func refusal(of request: EtcdTxnRequest) -> GRPCStatus? {
+    func rejection(of request: EtcdTxnRequest) -> GRPCStatus? {
         if self == .singleNode { return nil }
         if isLock(request, absent: []) { return .locksRefused }
         return comparesLocally || isSafe(request, under: Conditions()) ? nil : .comparisonRefused

@@ -52,7 +52,7 @@ package struct EtcdV3: Sendable {
         routes.add(service: "etcdserverpb.KV", "Put", kv.putMethod)
         routes.add(service: "etcdserverpb.KV", "DeleteRange", kv.deleteRangeMethod)
         routes.add(service: "etcdserverpb.KV", "Txn", kv.txnMethod)
-        routes.add(service: "etcdserverpb.KV", "Compact", .plain(kv.compact))
+        routes.add(service: "etcdserverpb.KV", "Compact", .synchronous(kv.compact))
         routes.add(
             service: "etcdserverpb.Lease", "LeaseGrant",
             context.durably { buffer, _ throws(GRPCStatus) in
@@ -95,20 +95,20 @@ package struct EtcdV3: Sendable {
             .immediate { buffer, call throws(GRPCStatus) in
                 try Messages.write(try node.memberList(try Messages.read(buffer), arrival: EtcdAddress(call.arrival)))
             })
-        routes.add(service: "etcdserverpb.Maintenance", "Status", .plain(node.status))
-        routes.add(service: "etcdserverpb.Maintenance", "Alarm", .plain(node.alarm))
-        routes.add(service: "etcdserverpb.Maintenance", "Defragment", .plain(node.defragment))
-        routes.add(service: "etcdserverpb.Auth", "Authenticate", .plain(node.authenticate))
-        routes.add(service: "etcdserverpb.Auth", "AuthStatus", .plain(node.authStatus))
-        routes.add(service: "etcdserverpb.Auth", "AuthDisable", .plain(node.authDisable))
-        routes.add(service: "etcdserverpb.Auth", "UserList", .plain(node.userList))
-        routes.add(service: "etcdserverpb.Auth", "RoleList", .plain(node.roleList))
-        routes.add(service: "grpc.health.v1.Health", "Check", .plain(node.health))
-        refuse(NodeServices.refused, in: &routes)
+        routes.add(service: "etcdserverpb.Maintenance", "Status", .synchronous(node.status))
+        routes.add(service: "etcdserverpb.Maintenance", "Alarm", .synchronous(node.alarm))
+        routes.add(service: "etcdserverpb.Maintenance", "Defragment", .synchronous(node.defragment))
+        routes.add(service: "etcdserverpb.Auth", "Authenticate", .synchronous(node.authenticate))
+        routes.add(service: "etcdserverpb.Auth", "AuthStatus", .synchronous(node.authStatus))
+        routes.add(service: "etcdserverpb.Auth", "AuthDisable", .synchronous(node.authDisable))
+        routes.add(service: "etcdserverpb.Auth", "UserList", .synchronous(node.userList))
+        routes.add(service: "etcdserverpb.Auth", "RoleList", .synchronous(node.roleList))
+        routes.add(service: "grpc.health.v1.Health", "Check", .synchronous(node.health))
+        addFailingRoutes(NodeServices.refused, in: &routes)
     }
 
-    private func refuse(_ refusals: [NodeServices.Refusal], in routes: inout GRPCRoutes) {
-        for (service, methods, status) in refusals {
+    private func addFailingRoutes(_ unsupported: [NodeServices.UnsupportedMethods], in routes: inout GRPCRoutes) {
+        for (service, methods, status) in unsupported {
             for method in methods {
                 routes.add(service: service, method, .immediate { _, _ throws(GRPCStatus) in throw status })
             }
@@ -118,18 +118,18 @@ package struct EtcdV3: Sendable {
     /// Adds the lock, election and hash methods, which work only on a single node and are rejected in a gossip cluster.
     private func addSingleNodeMethods(to routes: inout GRPCRoutes) {
         guard !context.configuration.isGossipEnabled else {
-            return refuse(NodeServices.refusedWithGossip, in: &routes)
+            return addFailingRoutes(NodeServices.refusedWithGossip, in: &routes)
         }
         let hash = KeyspaceHash(context: context)
-        routes.add(service: "etcdserverpb.Maintenance", "Hash", .waiting(hash.ofAll))
-        routes.add(service: "etcdserverpb.Maintenance", "HashKV", .waiting(hash.upToRevision))
+        routes.add(service: "etcdserverpb.Maintenance", "Hash", .asynchronous(hash.ofAll))
+        routes.add(service: "etcdserverpb.Maintenance", "HashKV", .asynchronous(hash.upToRevision))
         let (lock, election, watch, context) = (lock, election, watch, context)
-        routes.add(service: "v3lockpb.Lock", "Lock", .relayed(lock.lock))
-        routes.add(service: "v3lockpb.Lock", "Unlock", .relayed(lock.unlock))
-        routes.add(service: "v3electionpb.Election", "Campaign", .relayed(election.campaign))
-        routes.add(service: "v3electionpb.Election", "Proclaim", .relayed(election.proclaim))
-        routes.add(service: "v3electionpb.Election", "Leader", .relayed(election.leader))
-        routes.add(service: "v3electionpb.Election", "Resign", .relayed(election.resign))
+        routes.add(service: "v3lockpb.Lock", "Lock", .lockOrElection(lock.lock))
+        routes.add(service: "v3lockpb.Lock", "Unlock", .lockOrElection(lock.unlock))
+        routes.add(service: "v3electionpb.Election", "Campaign", .lockOrElection(election.campaign))
+        routes.add(service: "v3electionpb.Election", "Proclaim", .lockOrElection(election.proclaim))
+        routes.add(service: "v3electionpb.Election", "Leader", .lockOrElection(election.leader))
+        routes.add(service: "v3electionpb.Election", "Resign", .lockOrElection(election.resign))
         routes.add(
             service: "v3electionpb.Election", "Observe",
             .streaming { stream, _ throws(GRPCStatus) in
@@ -142,14 +142,14 @@ package struct EtcdV3: Sendable {
 
 extension GRPCMethod {
     /// Wraps a synchronous function of protobuf messages.
-    fileprivate static func plain<Request: Message, Response: Message>(
+    fileprivate static func synchronous<Request: Message, Response: Message>(
         _ body: @escaping @Sendable (Request) throws(GRPCStatus) -> Response
     ) -> GRPCMethod {
         .immediate { buffer, _ throws(GRPCStatus) in try Messages.write(try body(try Messages.read(buffer))) }
     }
 
     /// Wraps an asynchronous function of protobuf messages.
-    fileprivate static func waiting<Request: Message, Response: Message>(
+    fileprivate static func asynchronous<Request: Message, Response: Message>(
         _ body: @escaping @Sendable (Request) async throws(GRPCStatus) -> Response
     ) -> GRPCMethod {
         .unary { buffer, _ async throws(GRPCStatus) in
@@ -159,10 +159,10 @@ extension GRPCMethod {
 
     /// Wraps a method of the Lock or Election service. In etcd these services are clients of the KV service and report
     /// its errors with the code `Unknown`.
-    fileprivate static func relayed<Request: Message, Response: Message>(
+    fileprivate static func lockOrElection<Request: Message, Response: Message>(
         _ body: @escaping @Sendable (Request) async throws(GRPCStatus) -> Response
     ) -> GRPCMethod {
-        .waiting { (request: Request) async throws(GRPCStatus) -> Response in
+        .asynchronous { (request: Request) async throws(GRPCStatus) -> Response in
             do throws(GRPCStatus) {
                 return try await body(request)
             } catch {

@@ -26,8 +26,8 @@ extension GRPCStatus {
     static let defaultTenantOnly = GRPCStatus(
         .failedPrecondition,
         "regdns: with --store etcd, the v3 API serves only the default namespace; use the v2 API or the HTTP API")
-    static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.lockRefusal)
-    static let comparisonRefused = GRPCStatus(.failedPrecondition, ComparisonRule.refusal)
+    static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.lockRejectionMessage)
+    static let comparisonRefused = GRPCStatus(.failedPrecondition, ComparisonRule.rejectionMessage)
 
     /// Converts a store error to a v3 status.
     init(_ error: RegistryError) {
@@ -40,10 +40,10 @@ extension GRPCStatus {
         case .limitExceeded("value_bytes", _, _), .limitExceeded("intents", _, _): self = .requestTooLarge
         case .limitExceeded("memory_bytes", _, _), .limitExceeded("entries", _, _): self = .noSpace
         case .limitExceeded("lease_milliseconds", _, _): self = .leaseTooLong
-        case .limitExceeded("key_bytes", let value, let bound):
-            self.init(.invalidArgument, "regdns: the key is \(value) bytes long; the limit is \(bound)")
-        case .limitExceeded(let limit, let value, let bound):
-            self.init(.resourceExhausted, "regdns: \(limit): \(value) would exceed the limit of \(bound)")
+        case .limitExceeded("key_bytes", let value, let maximum):
+            self.init(.invalidArgument, "regdns: the key is \(value) bytes long; the limit is \(maximum)")
+        case .limitExceeded(let limit, let value, let maximum):
+            self.init(.resourceExhausted, "regdns: \(limit): \(value) would exceed the limit of \(maximum)")
         case .invalid(let field, let value, let expected):
             self.init(.invalidArgument, "regdns: \(field): \(value): expected \(expected)")
         case .unavailable(let reason, _): self.init(.unavailable, "regdns: \(reason)")

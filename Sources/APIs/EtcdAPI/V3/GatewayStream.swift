@@ -50,12 +50,12 @@ final class GatewayStream: GRPCServerStream {
         do throws(GRPCStatus) {
             let handler = try make(self)
             self.handler = handler
-            let bound = NIOLoopBound(self, eventLoop: eventLoop)
+            let loopBoundSelf = NIOLoopBound(self, eventLoop: eventLoop)
             lines.connect { [eventLoop] event in
                 eventLoop.execute {
                     switch event {
-                    case .hasRoom: bound.value.handler?.becameWritable()
-                    case .isGone: bound.value.close()
+                    case .hasRoom: loopBoundSelf.value.handler?.becameWritable()
+                    case .isDisconnected: loopBoundSelf.value.close()
                     }
                 }
             }
@@ -82,8 +82,8 @@ final class GatewayStream: GRPCServerStream {
         if status.code != .ok { lines.add(GatewayJSON.streamError(status)) }
         lines.finish()
         // Close later, because the handler is still on the call stack.
-        let bound = NIOLoopBound(self, eventLoop: eventLoop)
-        eventLoop.execute { bound.value.close() }
+        let loopBoundSelf = NIOLoopBound(self, eventLoop: eventLoop)
+        eventLoop.execute { loopBoundSelf.value.close() }
     }
 
     private func close() {
@@ -111,14 +111,14 @@ extension GatewayJSON {
 
 /// A queue of lines between a watch's event loop and the task that sends them.
 final class GatewayLines: Sendable {
-    enum Event { case hasRoom, isGone }
+    enum Event { case hasRoom, isDisconnected }
 
     private typealias Waiter = CheckedContinuation<[UInt8]?, Never>
 
     private struct State {
         var lines: [[UInt8]] = []
         var isFinished = false
-        var isGone = false
+        var isDisconnected = false
         /// Whether `hasRoom` has returned false, so that the watch is waiting for room.
         var isBlocked = false
         var waiter: Waiter?
@@ -131,11 +131,11 @@ final class GatewayLines: Sendable {
 
     /// - Parameter notify: Called when there is room again, and when the client disconnects.
     func connect(_ notify: @escaping @Sendable (Event) -> Void) {
-        let isGone = state.withLock { state in
+        let isDisconnected = state.withLock { state in
             state.notify = notify
-            return state.isGone
+            return state.isDisconnected
         }
-        if isGone { notify(.isGone) }
+        if isDisconnected { notify(.isDisconnected) }
     }
 
     var hasRoom: Bool {
@@ -147,7 +147,7 @@ final class GatewayLines: Sendable {
 
     func add(_ line: [UInt8]) {
         let waiter = state.withLock { state -> Waiter? in
-            guard !state.isGone, !state.isFinished else { return nil }
+            guard !state.isDisconnected, !state.isFinished else { return nil }
             guard state.waiter == nil else {
                 defer { state.waiter = nil }
                 return state.waiter
@@ -174,14 +174,14 @@ final class GatewayLines: Sendable {
     /// Discards the lines because the client has disconnected or cancelled.
     func end() {
         let (waiter, notify) = state.withLock { state in
-            let notify = state.isGone ? nil : state.notify
-            state.isGone = true
+            let notify = state.isDisconnected ? nil : state.notify
+            state.isDisconnected = true
             state.lines = []
             defer { state.waiter = nil }
             return (state.waiter, notify)
         }
         waiter?.resume(returning: nil)
-        notify?(.isGone)
+        notify?(.isDisconnected)
     }
 
     /// Returns the next line, or nil after the last one or if the task is cancelled. Call from a single task.
@@ -196,7 +196,7 @@ final class GatewayLines: Sendable {
                         return (.some(line), state.notify)
                     }
                     // An earlier cancellation found no waiter to resume, so check for it here.
-                    if state.isFinished || state.isGone || Task.isCancelled { return (.some(nil), nil) }
+                    if state.isFinished || state.isDisconnected || Task.isCancelled { return (.some(nil), nil) }
                     state.waiter = waiter
                     return (nil, nil)
                 }

@@ -25,15 +25,15 @@ extension KVService {
     var rangeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let query = try RangeQuery(try Messages.read(buffer), context)
-            return try context.respond(isLong: isLong(query)) { () throws(GRPCStatus) in try bytes(of: query) }
+            return try context.respond(isLarge: isLarge(query)) { () throws(GRPCStatus) in try bytes(of: query) }
         }
     }
 
     var deleteRangeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdDeleteRangeRequest = try Messages.read(buffer)
-            let isLong = hasManyKeys(KeyRange(key: request.key, end: request.rangeEnd))
-            return try context.respond(isLong: isLong, mayWrite: true) { () throws(GRPCStatus) in
+            let isLarge = hasManyKeys(KeyRange(key: request.key, end: request.rangeEnd))
+            return try context.respond(isLarge: isLarge, mayWrite: true) { () throws(GRPCStatus) in
                 try Messages.write(try deleteRange(request, bytes: buffer.readableBytes))
             }
         }
@@ -42,7 +42,7 @@ extension KVService {
     var txnMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdTxnRequest = try Messages.read(buffer)
-            return try context.respond(isLong: isLong(request), mayWrite: !TxnCheck.isReadOnly(request)) {
+            return try context.respond(isLarge: isLarge(request), mayWrite: !TxnCheck.isReadOnly(request)) {
                 () throws(GRPCStatus) in
                 try Messages.write(try txn(request, bytes: buffer.readableBytes))
             }
@@ -68,7 +68,7 @@ extension KVService {
     // MARK: Cost estimates
 
     /// Whether the read may take too long to run on the event loop.
-    private func isLong(_ query: RangeQuery) -> Bool {
+    private func isLarge(_ query: RangeQuery) -> Bool {
         // A historical read may have to scan every change since that revision, even for a single key.
         query.pastRevision != nil || query.storeLimit > LargeResponseBuilder.keys && hasManyKeys(query.keys)
     }
@@ -83,29 +83,29 @@ extension KVService {
         ).totalCount
     }
 
-    private func isLong(_ request: EtcdTxnRequest) -> Bool {
+    private func isLarge(_ request: EtcdTxnRequest) -> Bool {
         var budget = LargeResponseBuilder.keys
-        take(request, from: &budget)
+        subtractCost(request, from: &budget)
         return budget < 0
     }
 
     /// Subtracts a transaction's worst-case cost from `budget`, stopping once it is negative. Every lookup costs at
     /// least 1, even if it finds nothing.
-    private func take(_ request: EtcdTxnRequest, from budget: inout Int) {
+    private func subtractCost(_ request: EtcdTxnRequest, from budget: inout Int) {
         for compare in request.compare where budget >= 0 {
             budget -= 1 + count(KeyRange(key: compare.key, end: compare.rangeEnd))
         }
-        for operation in request.success + request.failure where budget >= 0 { take(operation, from: &budget) }
+        for operation in request.success + request.failure where budget >= 0 { subtractCost(operation, from: &budget) }
     }
 
-    private func take(_ operation: EtcdRequestOp, from budget: inout Int) {
+    private func subtractCost(_ operation: EtcdRequestOp, from budget: inout Int) {
         budget -= 1
         switch operation.request {
         case .requestRange(let request):
             let keys = KeyRange(key: request.key, end: request.rangeEnd)
             budget -= request.revision > 0 ? LargeResponseBuilder.keys + 1 : request.countOnly ? 0 : count(keys)
         case .requestDeleteRange(let request): budget -= count(KeyRange(key: request.key, end: request.rangeEnd))
-        case .requestTxn(let request): take(request, from: &budget)
+        case .requestTxn(let request): subtractCost(request, from: &budget)
         case .requestPut, nil: break
         }
     }

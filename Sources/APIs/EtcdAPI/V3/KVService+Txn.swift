@@ -7,9 +7,9 @@ extension KVService {
     func txn(_ request: EtcdTxnRequest, bytes: Int = 0) throws(GRPCStatus) -> EtcdTxnResponse {
         try TxnCheck.check(request)
         if !TxnCheck.isReadOnly(request) { try Self.check(bytes: bytes) }
-        if let refusal = context.comparisons.refusal(of: request) {
+        if let rejection = context.comparisons.rejection(of: request) {
             context.metrics.count { $0.locksRefused += 1 }
-            throw refusal
+            throw rejection
         }
         let steps = [try step(request)]
         let (results, receipt): ([StepResult], Receipt)

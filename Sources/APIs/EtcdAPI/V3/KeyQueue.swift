@@ -109,9 +109,9 @@ final class KeyQueue: Sendable {
         while true {
             // Read the predecessor before our own key. No new key can get ahead of ours.
             let predecessors = try lastBefore(ticket)
-            let present = try kv.range(ticketRequest)
-            guard present.kvs.first?.createRevision == ticket.createRevision else { throw .sessionExpired }
-            guard let last = predecessors.kvs.first else { return present.header }
+            let ownKey = try kv.range(ticketRequest)
+            guard ownKey.kvs.first?.createRevision == ticket.createRevision else { throw .sessionExpired }
+            guard let last = predecessors.kvs.first else { return ownKey.header }
             try await removals.wait(for: [last.key, ticket.key], after: predecessors.header.revision)
         }
     }

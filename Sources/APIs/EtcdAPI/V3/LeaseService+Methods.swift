@@ -7,7 +7,7 @@ extension LeaseService {
     var revokeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseRevokeRequest = try Messages.read(buffer)
-            return try context.respond(isLong: hasManyKeys(request.id), mayWrite: true) { () throws(GRPCStatus) in
+            return try context.respond(isLarge: hasManyKeys(request.id), mayWrite: true) { () throws(GRPCStatus) in
                 try Messages.write(try revoke(request))
             }
         }
@@ -16,7 +16,7 @@ extension LeaseService {
     var timeToLiveMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseTimeToLiveRequest = try Messages.read(buffer)
-            return try context.respond(isLong: request.keys && hasManyKeys(request.id)) { () throws(GRPCStatus) in
+            return try context.respond(isLarge: request.keys && hasManyKeys(request.id)) { () throws(GRPCStatus) in
                 try Messages.write(try timeToLive(request))
             }
         }
@@ -25,8 +25,8 @@ extension LeaseService {
     var leasesMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseLeasesRequest = try Messages.read(buffer)
-            let isLong = context.registry.counts().leases > LargeResponseBuilder.keys
-            return try context.respond(isLong: isLong) { () throws(GRPCStatus) in
+            let isLarge = context.registry.counts().leases > LargeResponseBuilder.keys
+            return try context.respond(isLarge: isLarge) { () throws(GRPCStatus) in
                 try Messages.write(try leases(request))
             }
         }

@@ -104,10 +104,10 @@ struct NodeServices: Sendable {
             + "GET /api/v1/cluster/sync")
 
     /// Methods of a service, and the status that they fail with.
-    typealias Refusal = (service: String, methods: [String], status: GRPCStatus)
+    typealias UnsupportedMethods = (service: String, methods: [String], status: GRPCStatus)
 
     /// The methods that are recognized but never supported.
-    static let refused: [Refusal] = [
+    static let refused: [UnsupportedMethods] = [
         ("etcdserverpb.Cluster", ["MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote"], membersFixed),
         ("etcdserverpb.Maintenance", ["MoveLeader", "Downgrade"], noLeader),
         ("etcdserverpb.Maintenance", ["Snapshot"], noSnapshots),
@@ -124,7 +124,7 @@ struct NodeServices: Sendable {
     ]
 
     /// The methods that are rejected in a gossip cluster.
-    static let refusedWithGossip: [Refusal] = [
+    static let refusedWithGossip: [UnsupportedMethods] = [
         ("v3lockpb.Lock", ["Lock", "Unlock"], .locksRefused),
         ("v3electionpb.Election", ["Campaign", "Proclaim", "Leader", "Observe", "Resign"], .locksRefused),
         ("etcdserverpb.Maintenance", ["Hash", "HashKV"], hashesDiffer),

@@ -30,7 +30,7 @@ struct RangeQuery {
         }
     }
 
-    /// The result after filtering, sorting and limiting.
+    /// The result after filtering, sorting and limiting. `count` is the number of keys in the whole range.
     struct Selection {
         var entries: [Entry]
         var more = false

@@ -68,12 +68,12 @@ final class V3Context: Sendable {
     /// Validates the revision of a historical read. Throws `compacted` if clients have compacted it or this node did
     /// not issue it, or `futureRevision`. The store checks separately whether it still has the history.
     func storeRevision(ofPast number: Int64) throws(GRPCStatus) -> Int64 {
-        let revision = try known(number)
+        let revision = try validatedRevision(number)
         if revision < clientCompaction.load(ordering: .relaxed) { throw .compacted }
         return revision
     }
 
-    private func known(_ number: Int64) throws(GRPCStatus) -> Int64 {
+    private func validatedRevision(_ number: Int64) throws(GRPCStatus) -> Int64 {
         switch registry.status(ofRevision: number) {
         case .unknown: throw .compacted
         case .future: throw .futureRevision
@@ -92,7 +92,7 @@ final class V3Context: Sendable {
     /// All tenants share one history, and only the default tenant's compaction discards it. Another tenant's compaction
     /// only hides older revisions from that tenant.
     func compact(through number: Int64) throws(GRPCStatus) {
-        let revision = try known(number)
+        let revision = try validatedRevision(number)
         let counts = registry.counts()
         let before = max(clientCompaction.load(ordering: .relaxed), counts.compactedRevision)
         if revision <= before { throw .compacted }

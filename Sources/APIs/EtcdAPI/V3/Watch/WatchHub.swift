@@ -11,7 +11,7 @@ final class WatchHub {
     let context: V3Context
     let responses: WatchResponses
     /// Whether the hub has watches and must be woken on changes.
-    let need = HubActiveFlag()
+    let activeFlag = HubActiveFlag()
     /// The revision up to which synced watches have received events.
     private(set) var position: Int64
     private let loop: any EventLoop
@@ -45,7 +45,7 @@ final class WatchHub {
             return false
         }
         watchers += 1
-        need.set(true)
+        activeFlag.set(true)
         // Writes did not wake the hub while it had no watches, so one may have arrived since the last `catchUp`.
         if watchers == 1 { catchUp() }
         context.metrics.count { $0.watchers += 1 }
@@ -57,7 +57,7 @@ final class WatchHub {
         count.remove(number)
         context.keyspace.shared.v3Watches.release(number, for: context.namespace)
         watchers -= number
-        if watchers == 0 { need.set(false) }
+        if watchers == 0 { activeFlag.set(false) }
         context.metrics.count { $0.watchers -= number }
     }
 
@@ -71,10 +71,10 @@ final class WatchHub {
         if group.members.isEmpty { index.remove(group) }
     }
 
-    /// Registers a stream with a watch that starts at a future revision, so that `wake` advances it. `forget` undoes
+    /// Registers a stream with a watch that starts at a future revision, so that `wake` advances it. `removeFutureStream` undoes
     /// this.
-    func expect(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = stream }
-    func forget(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = nil }
+    func addFutureStream(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = stream }
+    func removeFutureStream(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = nil }
 
     /// Advances this node's revision past `foreign`, a revision that it did not issue.
     func move(above foreign: Int64) {
@@ -102,7 +102,7 @@ final class WatchHub {
             do throws(RegistryError) {
                 feed = try context.registry.changesAndRevision(after: position, limit: Self.changesPerRead)
             } catch {
-                return loseHistory()
+                return unsyncAll()
             }
             guard feed.through > position else { return }
             distribute(feed.batches, through: feed.through)
@@ -110,7 +110,7 @@ final class WatchHub {
     }
 
     /// Unsyncs every watch, because the feed has dropped changes that the hub had not read.
-    private func loseHistory() {
+    private func unsyncAll() {
         var streams: [ObjectIdentifier: WatchStream] = [:]
         for watcher in index.all.flatMap(\.members) {
             markUnsynced(watcher, at: position)
@@ -131,7 +131,7 @@ final class WatchHub {
         for batch in batches {
             for change in batch.changes where isWatched(change) {
                 var event: WatchEvent?
-                index.forEach(concernedBy: change.key) { group in
+                index.forEach(matching: change.key) { group in
                     guard group.interest.wants(change) else { return }
                     let shared = event ?? WatchEvent(change, revision: batch.revision)
                     event = shared

@@ -45,7 +45,7 @@ struct WatchIndex {
         }
     }
 
-    func forEach(concernedBy key: [UInt8], _ body: (WatchGroup) -> Void) {
+    func forEach(matching key: [UInt8], _ body: (WatchGroup) -> Void) {
         if !keys.isEmpty { keys[key]?.forEach(body) }
         for (length, _) in lengths {
             guard length <= key.count else { break }

@@ -25,7 +25,7 @@ final class Watcher {
     var group: WatchGroup?
     var offset = 0
     /// Whether no event was sent since the last progress tick.
-    var isQuiet = true
+    var hasNoRecentEvents = true
 
     init(id: Int64, interest: WatchInterest, wantsProgress: Bool, stream: WatchStream, position: Int64) {
         self.id = id

@@ -30,7 +30,7 @@ final class WatchService: RegistryObserver {
     var readsContent: Bool { false }
 
     func registryDidChange(_ batch: ChangeBatch) {
-        wakers.withLock { wakers in for waker in wakers.values { waker.ring() } }
+        wakers.withLock { wakers in for waker in wakers.values { waker.scheduleWake() } }
     }
 }
 
@@ -39,17 +39,17 @@ final class HubWaker: Sendable {
     let hub: NIOLoopBound<WatchHub>
     private let loop: any EventLoop
     private let isWakeUpPending = Atomic(false)
-    private let need: HubActiveFlag
+    private let activeFlag: HubActiveFlag
 
     init(hub: WatchHub, loop: any EventLoop) {
         self.hub = NIOLoopBound(hub, eventLoop: loop)
         self.loop = loop
-        need = hub.need
+        activeFlag = hub.activeFlag
     }
 
     /// Schedules `WatchHub.wake`, unless the hub has no watches or a wake-up is already pending.
-    func ring() {
-        guard need.exists, !isWakeUpPending.exchange(true, ordering: .acquiringAndReleasing) else { return }
+    func scheduleWake() {
+        guard activeFlag.isActive, !isWakeUpPending.exchange(true, ordering: .acquiringAndReleasing) else { return }
         loop.execute {
             // Reset before the hub reads, so that any later change triggers another wake-up.
             self.isWakeUpPending.store(false, ordering: .releasing)
@@ -60,10 +60,10 @@ final class HubWaker: Sendable {
 
 /// Whether a hub has any watches. Written on the hub's event loop and read by the store's writers.
 final class HubActiveFlag: Sendable {
-    private let needed = Atomic(false)
+    private let flag = Atomic(false)
 
-    var exists: Bool { needed.load(ordering: .acquiring) }
-    func set(_ value: Bool) { needed.store(value, ordering: .releasing) }
+    var isActive: Bool { flag.load(ordering: .acquiring) }
+    func set(_ value: Bool) { flag.store(value, ordering: .releasing) }
 }
 
 /// The number of watches across all streams.

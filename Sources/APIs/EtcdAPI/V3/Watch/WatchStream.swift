@@ -71,7 +71,7 @@ final class WatchStream: GRPCStreamHandler {
         guard !isClosed else { return }
         isClosed = true
         progressTicker?.cancel()
-        hub.forget(self)
+        hub.removeFutureStream(self)
         for watcher in watchers.values { hub.leave(watcher) }
         hub.release(watchers.count)
         watchers = [:]
@@ -86,13 +86,13 @@ final class WatchStream: GRPCStreamHandler {
         // Catch up first, so that a watch from the current revision does not receive earlier changes.
         hub.catchUp()
         let keys = KeyRange(key: request.key.isEmpty ? Data([0]) : request.key, end: request.rangeEnd)
-        guard !keys.isEmpty else { return refuse("mvcc: watcher range is empty") }
+        guard !keys.isEmpty else { return rejectWatch("mvcc: watcher range is empty") }
         guard request.watchID == 0 || watchers[request.watchID] == nil else {
-            return refuse("mvcc: duplicate watch ID provided on the WatchStream")
+            return rejectWatch("mvcc: duplicate watch ID provided on the WatchStream")
         }
         guard watchers.count < context.configuration.maxWatchersPerStream, hub.admit() else {
             context.metrics.count { $0.watchersOverLimit += 1 }
-            return refuse("regdns: too many watches")
+            return rejectWatch("regdns: too many watches")
         }
         let id = request.watchID == 0 ? freshID() : request.watchID
         let interest = WatchInterest(
@@ -124,7 +124,7 @@ final class WatchStream: GRPCStreamHandler {
         return nextID
     }
 
-    private func refuse(_ reason: String) {
+    private func rejectWatch(_ reason: String) {
         enqueue(hub.responses.notice(id: -1, revision: hub.position, created: true, canceled: true, reason: reason))
     }
 
@@ -159,7 +159,7 @@ final class WatchStream: GRPCStreamHandler {
 
     /// Queues responses for a watch. Returns true if they are the first since the last `flush`.
     func send(_ responses: [ByteBuffer], of watcher: Watcher) -> Bool {
-        watcher.isQuiet = false
+        watcher.hasNoRecentEvents = false
         defer { hasUnflushed = true }
         for response in responses { put(response) }
         return !hasUnflushed
@@ -207,8 +207,8 @@ final class WatchStream: GRPCStreamHandler {
             if isClosed { return }
         }
         unsynced = waiting + unsynced
-        let expects = unsynced.contains { $0.position > hub.position }
-        if expects { hub.expect(self) } else { hub.forget(self) }
+        let hasFutureWatch = unsynced.contains { $0.position > hub.position }
+        if hasFutureWatch { hub.addFutureStream(self) } else { hub.removeFutureStream(self) }
         respondToProgressRequests()
         flush()
         if stream.isWritable, unsynced.contains(where: { $0.position < hub.position }) { advanceLater() }
@@ -260,9 +260,9 @@ final class WatchStream: GRPCStreamHandler {
     private func startTicker() {
         guard progressTicker == nil else { return }
         let interval = TimeAmount(context.configuration.progressInterval)
-        let bound = NIOLoopBound(self, eventLoop: stream.eventLoop)
+        let loopBoundSelf = NIOLoopBound(self, eventLoop: stream.eventLoop)
         progressTicker = stream.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
-            bound.value.notifyProgress()
+            loopBoundSelf.value.notifyProgress()
         }
     }
 
@@ -270,10 +270,10 @@ final class WatchStream: GRPCStreamHandler {
     private func notifyProgress() {
         hub.catchUp()
         for watcher in watchers.values where watcher.wantsProgress {
-            if watcher.isQuiet, watcher.group != nil, stream.isWritable {
+            if watcher.hasNoRecentEvents, watcher.group != nil, stream.isWritable {
                 enqueue(hub.responses.notice(id: watcher.id, revision: hub.position))
             }
-            watcher.isQuiet = true
+            watcher.hasNoRecentEvents = true
         }
         flush()
     }
