@@ -53,7 +53,7 @@ struct HTMLWriterTests {
             (7_200_000, "2 h"), (172_800_000, "2 d"),
         ] as [(Int64, String)])
     func lease(milliseconds: Int64, shown: String) {
-        #expect(HTMLWriter.left(milliseconds) == shown)
+        #expect(HTMLWriter.duration(milliseconds) == shown)
     }
 
     @Test(
@@ -63,6 +63,6 @@ struct HTMLWriterTests {
             ([0, 0], "M0.0 39.0L240.0 39.0"), ([.nan, 10], "M240.0 1.0"), ([10], "M240.0 1.0"),
         ] as [([Double?], String)])
     func charts(values: [Double?], path: String) {
-        #expect(TrafficCharts.path(values, top: values.contains(10) ? 10 : 0, room: max(values.count, 2)) == path)
+        #expect(TrafficCharts.path(values, top: values.contains(10) ? 10 : 0, capacity: max(values.count, 2)) == path)
     }
 }

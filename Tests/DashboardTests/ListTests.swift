@@ -53,7 +53,7 @@ struct ListTests {
         "The first, last and nearby pages have links",
         arguments: [(1, [1, 2, 3, 10]), (6, [1, 4, 5, 6, 7, 8, 10]), (99, [1, 8, 9, 10])])
     func linkedPages(page: Int, expected: [Int]) {
-        #expect(ListPart(1_000, page: page).linkedPages == expected)
+        #expect(ListPage(1_000, page: page).linkedPages == expected)
     }
 
     @Test("Any tag can be found and used, however many there are", arguments: ["/ui/?", "/ui/service?name=web&"])

@@ -70,7 +70,7 @@ struct KeyRotationTests {
         let nodes = try await cluster(own)
         let entry = try APIClient(http: ServerPool(ServerClient(server: ServerURL(nodes[0].server.http), token: nil)))
         let (old, new) = (try GossipKey(base64: Self.old), try GossipKey(base64: Self.new))
-        var rotation = try KeyRotation(new: [new], old: [old], entry: entry, onStep: { _ in })
+        var rotation = try KeyRotation(new: [new], old: [old], servers: entry, onStep: { _ in })
         rotation.retryTimeout = .seconds(1)
         for (place, content) in [
             ("the new key is installed on n1, n2 but not on n3", [old, new]),

@@ -15,7 +15,7 @@ extension DashboardAPI {
     }
 
     func keys(_ pageRequest: PageRequest) async -> HTTPResponse {
-        let prefix = KeyText.unescape(pageRequest.exact("prefix"))
+        let prefix = KeyText.unescape(pageRequest.untrimmed("prefix"))
         let (keys, error) = await tenantKeys(pageRequest.namespace)
         let list = await KeyList(keys, prefix: prefix, page: pageRequest.page)
         let content = KeysPage(
@@ -26,7 +26,7 @@ extension DashboardAPI {
     }
 
     func key(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        let key = KeyText.unescape(pageRequest.exact("key"))
+        let key = KeyText.unescape(pageRequest.untrimmed("key"))
         let (keys, error) = await tenantKeys(pageRequest.namespace)
         let item = keys.item(key)
         if item == nil, let error { throw error }

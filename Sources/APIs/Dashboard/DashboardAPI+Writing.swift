@@ -5,7 +5,7 @@ import RegistryStore
 
 /// The handlers for forms that register, change, drain and deregister instances.
 extension DashboardAPI {
-    private func checkWriting(_ pageRequest: PageRequest) throws(APIError) {
+    private func requireWriteAccess(_ pageRequest: PageRequest) throws(APIError) {
         guard !pageRequest.mayWrite else { return }
         throw APIError(
             .forbidden, "Read-only access",
@@ -13,7 +13,7 @@ extension DashboardAPI {
     }
 
     func instance(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        let id = pageRequest.exact("id")
+        let id = pageRequest.untrimmed("id")
         let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self)
         return await page(pageRequest, id, .services).render { html in
             if let instance {
@@ -25,7 +25,7 @@ extension DashboardAPI {
     }
 
     func registration(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        try checkWriting(pageRequest)
+        try requireWriteAccess(pageRequest)
         return await registration(pageRequest, problem: nil) { pageRequest[$0] }
     }
 
@@ -39,7 +39,7 @@ extension DashboardAPI {
     }
 
     func register(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        try checkWriting(pageRequest)
+        try requireWriteAccess(pageRequest)
         let form = try PostedForm(pageRequest.call)
         do throws(APIError) {
             let body = try RegisterPage.body(of: form)
@@ -52,8 +52,9 @@ extension DashboardAPI {
     }
 
     /// Returns the instance to change. Throws if it does not exist or the user may not write.
-    private func changed(_ id: String, _ pageRequest: PageRequest) async throws(APIError) -> InstanceViewModel {
-        try checkWriting(pageRequest)
+    private func instanceToChange(_ id: String, _ pageRequest: PageRequest) async throws(APIError) -> InstanceViewModel
+    {
+        try requireWriteAccess(pageRequest)
         guard let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self) else {
             throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
         }
@@ -61,7 +62,7 @@ extension DashboardAPI {
     }
 
     /// Returns the confirmation page, or throws if the instance does not allow the requested change.
-    private func checked(_ page: ChangePage) throws(APIError) -> ChangePage {
+    private func validated(_ page: ChangePage) throws(APIError) -> ChangePage {
         guard !page.instance.allows(page.change) else { return page }
         let detail =
             switch page.change {
@@ -74,17 +75,17 @@ extension DashboardAPI {
     }
 
     func confirmation(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        let instance = try await changed(pageRequest.exact("id"), pageRequest)
-        let content = try checked(
+        let instance = try await instanceToChange(pageRequest.untrimmed("id"), pageRequest)
+        let content = try validated(
             ChangePage(pageRequest: pageRequest, instance: instance, change: InstanceChange(pageRequest["to"])))
         return await page(pageRequest, content.title, .services, isLive: false).render { content.write(into: &$0) }
     }
 
     func change(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let form = try PostedForm(pageRequest.call)
-        let instance = try await changed(form.exact("id"), pageRequest)
+        let instance = try await instanceToChange(form.untrimmed("id"), pageRequest)
         let change = InstanceChange(form["to"])
-        _ = try checked(ChangePage(pageRequest: pageRequest, instance: instance, change: change))
+        _ = try validated(ChangePage(pageRequest: pageRequest, instance: instance, change: change))
         let done: String
         switch change {
         case .deregister:

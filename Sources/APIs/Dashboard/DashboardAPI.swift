@@ -72,7 +72,7 @@ package struct DashboardAPI: Sendable {
         }
         open(.post, Link.Destination.signOut.rawValue, "SignOut") { invocation throws(APIError) in
             _ = try PostedForm(invocation.call)
-            return SignIn.end(for: invocation.call)
+            return SignIn.signOut(for: invocation.call)
         }
 
         func add(
@@ -123,7 +123,9 @@ package struct DashboardAPI: Sendable {
 
     /// The namespaces to list: all of them for an operator who has not selected one, and otherwise the request's.
     private func namespaces(_ pageRequest: PageRequest) -> [Namespace] {
-        guard pageRequest.visibility == .all, pageRequest.exact("ns").isEmpty else { return [pageRequest.namespace] }
+        guard pageRequest.visibility == .all, pageRequest.untrimmed("ns").isEmpty else {
+            return [pageRequest.namespace]
+        }
         return registry.namespaces().filter { $0.kind == .registrations }
     }
 
@@ -138,7 +140,7 @@ package struct DashboardAPI: Sendable {
     private func services(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let filter = ListFilter(pageRequest)
         let list = await ServiceList(registry, namespaces(pageRequest), filter)
-        let all = pageRequest.visibility == .all && pageRequest.exact("ns").isEmpty
+        let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
         let content = ServicesPage(
             pageRequest: pageRequest, filter: filter,
             order: ListOrder(pageRequest, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
@@ -153,11 +155,11 @@ package struct DashboardAPI: Sendable {
     }
 
     private func service(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        let name = pageRequest.exact("name")
+        let name = pageRequest.untrimmed("name")
         let filter = ListFilter(pageRequest)
         let order = ListOrder(pageRequest, default: .id, or: [.endpoint, .status, .source])
         let list = await InstanceList(registry, pageRequest.namespace, service: name, filter)
-        let part = ListPart(list.matching.count, page: pageRequest.page)
+        let part = ListPage(list.matching.count, page: pageRequest.page)
         var instances: [InstanceViewModel] = []
         for id in list.ids(part, order) {
             if let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self) {
@@ -173,7 +175,7 @@ package struct DashboardAPI: Sendable {
     }
 
     private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {
-        let all = pageRequest.visibility == .all && pageRequest.exact("ns").isEmpty
+        let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
         let content = ChangesPage(
             pageRequest: pageRequest,
             changes: ChangeViewModel.latest(registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows))

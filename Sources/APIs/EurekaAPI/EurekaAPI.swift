@@ -35,7 +35,7 @@ package struct EurekaAPI: Sendable {
         let dialect: Dialect
         let httpDialect: any APIDialect
         /// The number of path parameters in the prefix.
-        var skipped = 0
+        var prefixParameterCount = 0
     }
 
     private typealias Handler = @Sendable (EurekaRequest) async throws(APIError) -> HTTPResponse
@@ -47,7 +47,7 @@ package struct EurekaAPI: Sendable {
             Mount(prefix: "/eureka/v2", dialect: .netflix, httpDialect: netflix),
             Mount(
                 prefix: "/api/eureka/{token}/v2", dialect: .amalgam8,
-                httpDialect: TokenPathDialect(base: baseDialect, hasToken: true), skipped: 1),
+                httpDialect: TokenPathDialect(base: baseDialect, hasToken: true), prefixParameterCount: 1),
             // An empty token segment means no token.
             Mount(
                 prefix: "/api/eureka//v2", dialect: .amalgam8,
@@ -63,9 +63,9 @@ package struct EurekaAPI: Sendable {
         _ method: RequestMethod, _ path: String, _ name: String, _ mount: Mount,
         isList: Bool = false, to routes: inout RouteTable<Operation>, _ handle: @escaping Handler
     ) {
-        let (dialect, skipped) = (mount.dialect, mount.skipped)
+        let (dialect, prefixParameterCount) = (mount.dialect, mount.prefixParameterCount)
         let operation = Operation("Eureka\(name)", access: .tenant, dialect: mount.httpDialect) { invocation in
-            let request = EurekaRequest(invocation, dialect, skipping: skipped)
+            let request = EurekaRequest(invocation, dialect, skipping: prefixParameterCount)
             return .later {
                 do throws(APIError) {
                     try changes.writer.checkContent(failing: Self.notReady)
@@ -99,7 +99,7 @@ package struct EurekaAPI: Sendable {
             return response
         }
         add(.get, "/apps/{app}/{id}", "GetInstance", mount, to: &routes) { request throws(APIError) in
-            let view = try await changes.seek(request, failing: "Failed to look up the instance")
+            let view = try await changes.findOrFetch(request, failing: "Failed to look up the instance")
             guard let view else { throw InstanceChanges.unknown(.notFound) }
             return lists.instance(request, view)
         }

@@ -7,20 +7,20 @@ struct EurekaRequest: Sendable {
     let dialect: Dialect
     private let invocation: Invocation
     /// The number of path parameters that belong to the mount prefix.
-    private let skipped: Int
+    private let prefixParameterCount: Int
 
-    init(_ invocation: Invocation, _ dialect: Dialect, skipping skipped: Int) {
+    init(_ invocation: Invocation, _ dialect: Dialect, skipping prefixParameterCount: Int) {
         self.invocation = invocation
         self.dialect = dialect
-        self.skipped = skipped
+        self.prefixParameterCount = prefixParameterCount
     }
 
     var namespace: Namespace { invocation.namespace }
     var body: [UInt8] { invocation.call.body }
     /// The first path parameter: an application, a VIP address or an instance ID.
-    var name: String { invocation.parameters[skipped] }
+    var name: String { invocation.parameters[prefixParameterCount] }
     /// The instance ID, which follows the application in the path.
-    var id: String { invocation.parameters[skipped + 1] }
+    var id: String { invocation.parameters[prefixParameterCount + 1] }
 
     /// A new response writer, for XML or JSON depending on the dialect and the `Accept` header.
     var writer: DocumentWriter {

@@ -22,9 +22,9 @@ struct InstanceChanges: Sendable {
     }
 
     /// Throws for an instance from a source. As in Amalgam8's registry, clients cannot change those.
-    private static func checkIsNotFromSource(_ view: EurekaView, _ refusal: APIError) throws(APIError) {
+    private static func checkIsNotFromSource(_ view: EurekaView, _ baseError: APIError) throws(APIError) {
         if let origin = view.entry.catalogOrigin {
-            throw refusal.with(detail: APIError.managedInstanceDetail(origin: origin))
+            throw baseError.with(detail: APIError.managedInstanceDetail(origin: origin))
         }
     }
 
@@ -57,7 +57,7 @@ struct InstanceChanges: Sendable {
     }
 
     /// Like `find`, but also finds an instance that another node has just registered.
-    func seek(_ request: EurekaRequest, failing message: String) async throws(APIError) -> EurekaView? {
+    func findOrFetch(_ request: EurekaRequest, failing message: String) async throws(APIError) -> EurekaView? {
         let revision = registry.revision
         if let found = find(request) { return found }
         var ids = ["\(request.name):\(request.id)"]
@@ -78,9 +78,10 @@ struct InstanceChanges: Sendable {
 
     /// Returns the service to register an instance under. The service is part of the ID that a drain names, so a
     /// drained instance retains its spelling until it is undrained.
-    private func service(for instance: EurekaInstance, replacing known: EurekaView?, _ request: EurekaRequest) -> String
+    private func service(for instance: EurekaInstance, replacing existing: EurekaView?, _ request: EurekaRequest)
+        -> String
     {
-        let spellings = (known.map { [$0.service] } ?? []) + [instance.app, instance.app.lowercased()]
+        let spellings = (existing.map { [$0.service] } ?? []) + [instance.app, instance.app.lowercased()]
         return spellings.first { hasDrain(id: "\($0):\(instance.instanceID)", request) }
             ?? serviceToJoin(instance.app, request) ?? instance.app
     }
@@ -108,12 +109,12 @@ struct InstanceChanges: Sendable {
             find(request, id: instance.instanceID).flatMap {
                 $0.entry.instance?.origin == EurekaInstance.origin ? $0 : nil
             }
-        } by: { known in
+        } by: { existing in
             var instance = instance
-            instance.app = service(for: instance, replacing: known, request)
+            instance.app = service(for: instance, replacing: existing, request)
             // A status override survives re-registration.
-            if let known = known?.entry.instance {
-                instance.override(by: InstanceFields(of: known).text(.overriddenStatus))
+            if let existing = existing?.entry.instance {
+                instance.override(by: InstanceFields(of: existing).text(.overriddenStatus))
             }
             return (instance.registration, .own(milliseconds: length))
         }
@@ -122,7 +123,7 @@ struct InstanceChanges: Sendable {
     func renew(_ request: EurekaRequest) async throws(APIError) {
         let lastDirty = try request.lastDirty()
         let failure = "Failed to renew instance registration"
-        guard let view = try await seek(request, failing: failure), let id = view.entry.identity?.id else {
+        guard let view = try await findOrFetch(request, failing: failure), let id = view.entry.identity?.id else {
             throw Self.gone(request)
         }
         let instance = view.entry.instance
@@ -140,14 +141,16 @@ struct InstanceChanges: Sendable {
             throw APIError(error, failing: failure)
         }
         // The client has changes that this server does not know, so it must register again.
-        if let lastDirty, let instance, let known = InstanceFields(of: instance).number(.lastDirty), lastDirty > known {
+        if let lastDirty, let instance, let existing = InstanceFields(of: instance).number(.lastDirty),
+            lastDirty > existing
+        {
             throw Self.gone(request)
         }
     }
 
     func cancel(_ request: EurekaRequest) async throws(APIError) {
         let failure = "Instance not found"
-        guard let view = try await seek(request, failing: failure) else { throw Self.gone(request) }
+        guard let view = try await findOrFetch(request, failing: failure) else { throw Self.gone(request) }
         try Self.checkIsNotFromSource(view, Self.gone(request))
         do throws(APIError) {
             try await apply(
@@ -172,7 +175,7 @@ struct InstanceChanges: Sendable {
             // As in Netflix's server, setting the current status creates no override.
             if request.dialect == .netflix, instance.ownerStatus == value { return instance }
             fields[.overriddenStatus] = value == "UNKNOWN" ? nil : .string(value)
-            fields.noteChange(lastDirty)
+            fields.recordChange(lastDirty)
             return instance.replacing(status: value)
         }
     }
@@ -184,7 +187,7 @@ struct InstanceChanges: Sendable {
         try await edit(request) { instance, fields in
             guard fields[.overriddenStatus] != nil else { return instance }
             fields[.overriddenStatus] = nil
-            fields.noteChange(lastDirty)
+            fields.recordChange(lastDirty)
             // UNKNOWN fails a Eureka client's next renewal, so it registers again with its own status. Other clients
             // would not do that, so they get UP.
             return instance.replacing(status: value ?? (instance.origin == EurekaInstance.origin ? "UNKNOWN" : "UP"))
@@ -202,21 +205,21 @@ struct InstanceChanges: Sendable {
     func setMetadata(_ request: EurekaRequest) async throws(APIError) {
         let items = try request.query()
         try await edit(request) { instance, fields in
-            var members: [(String, JSONValue)] = []
-            if let metadata = instance.metadata, case .object(let known)? = try? JSONValue.parse(metadata) {
-                members = known
+            var pairs: [(String, JSONValue)] = []
+            if let metadata = instance.metadata, case .object(let existing)? = try? JSONValue.parse(metadata) {
+                pairs = existing
             }
             for item in items {
-                if let index = members.firstIndex(where: { $0.0 == item.name }) {
-                    members[index].1 = .string(item.value)
+                if let index = pairs.firstIndex(where: { $0.0 == item.name }) {
+                    pairs[index].1 = .string(item.value)
                 } else {
-                    members.append((item.name, .string(item.value)))
+                    pairs.append((item.name, .string(item.value)))
                 }
             }
-            fields.noteChange(nil)
+            fields.recordChange(nil)
             return instance.replacing(
-                tags: instance.origin == EurekaInstance.origin ? EurekaInstance.tags(of: members) : instance.tags,
-                metadata: JSONValue.object(members).serialized())
+                tags: instance.origin == EurekaInstance.origin ? EurekaInstance.tags(of: pairs) : instance.tags,
+                metadata: JSONValue.object(pairs).serialized())
         }
     }
 
@@ -227,35 +230,36 @@ struct InstanceChanges: Sendable {
         _ request: EurekaRequest, _ body: (InstanceAttributes, inout InstanceFields) -> InstanceAttributes
     ) async throws(APIError) {
         let failure = "Failed to update instance"
-        guard try await seek(request, failing: failure) != nil else { throw Self.unknown(.notFound) }
+        guard try await findOrFetch(request, failing: failure) != nil else { throw Self.unknown(.notFound) }
         try await change(request, failing: failure) {
             find(request)
-        } by: { (known) throws(APIError) in
-            guard let known, var registration = known.entry.registration else { throw Self.unknown(.notFound) }
-            try Self.checkIsNotFromSource(known, Self.unknown(.notFound))
-            guard known.entry.storedValue == nil, let instance = registration.instance else {
+        } by: { (existing) throws(APIError) in
+            guard let existing, var registration = existing.entry.registration else { throw Self.unknown(.notFound) }
+            try Self.checkIsNotFromSource(existing, Self.unknown(.notFound))
+            guard existing.entry.storedValue == nil, let instance = registration.instance else {
                 throw APIError(
                     .conflict, failure, detail: "this entry was written through the etcd API; update its key there")
             }
             var fields = InstanceFields(of: instance)
             let changed = body(instance, &fields)
             registration.instance = changed.replacing(extra: fields.extra(of: instance))
-            return (registration, lease(of: known.entry, changed, request.dialect))
+            return (registration, lease(of: existing.entry, changed, request.dialect))
         }
     }
 
     /// Returns the restarted lease for a changed instance.
     private func lease(of entry: Entry, _ instance: InstanceAttributes, _ dialect: Dialect) -> LeaseRequest {
-        let known = registry.leaseInfo(of: entry)
+        let existing = registry.leaseInfo(of: entry)
         // The etcd store cannot suspend leases, so a Eureka instance may have lost its lease. Other instances without
         // one never had one.
-        guard known != nil || instance.origin == EurekaInstance.origin else { return .keep }
+        guard existing != nil || instance.origin == EurekaInstance.origin else { return .keep }
         let length =
-            known?.lengthMilliseconds
+            existing?.lengthMilliseconds
             ?? leases.milliseconds(requestedSeconds: EurekaInstance.defaultLeaseSeconds)
         // Amalgam8 suspends the lease of an out-of-service instance. Netflix leaves it unchanged.
         let isOutOfService = instance.ownerStatus.uppercased() == Self.outOfService
-        return Self.lease(length, isSuspended: isOutOfService && (dialect == .amalgam8 || known?.isSuspended ?? true))
+        return Self.lease(
+            length, isSuspended: isOutOfService && (dialect == .amalgam8 || existing?.isSuspended ?? true))
     }
 
     private static func lease(_ milliseconds: Int64, isSuspended: Bool) -> LeaseRequest {
@@ -268,13 +272,13 @@ struct InstanceChanges: Sendable {
         by body: (EurekaView?) throws(APIError) -> (Registration, LeaseRequest)
     ) async throws(APIError) {
         for _ in 0..<Self.maxAttempts {
-            let known = find()
-            let (registration, lease) = try body(known)
+            let existing = find()
+            let (registration, lease) = try body(existing)
             guard let instance = registration.instance else { throw Self.unknown(.notFound) }
             let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
-            let conditions = known.map { [Precondition.modRevision($0.entry.modRevision)] } ?? []
+            let conditions = existing.map { [Precondition.modRevision($0.entry.modRevision)] } ?? []
             var intents: [Intent] = []
-            if let old = known?.entry.key, old != key {
+            if let old = existing?.entry.key, old != key {
                 intents.append(.delete(namespace: request.namespace, key: old, preconditions: conditions))
             }
             intents.append(

@@ -4,7 +4,8 @@ package import HealthChecks
 import JSON
 package import RegistryStore
 
-/// The HTTP API: Amalgam8's registry API v1 with regdns extensions.
+/// The native HTTP API for instances and services. It is the v1 API of the Amalgam8 registry, which regdns can replace,
+/// with extensions.
 package struct Amalgam8API: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
@@ -82,8 +83,8 @@ package struct Amalgam8API: Sendable {
         let intent = put(registration, body, id: id, lease: lease, in: invocation.namespace, preconditions: [])
         try await apply([intent], failing: RegistrationBody.failed.message)
         let links = links(to: id, for: invocation)
-        var response = granted(id: id, lease: lease, links: links, status: .created)
-        response.headers[.location] = links.this
+        var response = registrationResponse(id: id, lease: lease, links: links, status: .created)
+        response.headers[.location] = links.instanceURL
         return response
     }
 
@@ -119,7 +120,7 @@ package struct Amalgam8API: Sendable {
         intents.append(
             put(registration, body, id: id, lease: lease, in: invocation.namespace, preconditions: preconditions))
         try await apply(intents, failing: failure)
-        return granted(id: id, lease: lease, links: links(to: id, for: invocation), status: .ok)
+        return registrationResponse(id: id, lease: lease, links: links(to: id, for: invocation), status: .ok)
     }
 
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
@@ -341,7 +342,7 @@ package struct Amalgam8API: Sendable {
     // MARK: Links
 
     private struct Links {
-        let this: String
+        let instanceURL: String
         let heartbeat: String
         /// The registered instance, used to report its DNS names and health.
         let instance: InstanceView?
@@ -349,26 +350,26 @@ package struct Amalgam8API: Sendable {
 
     private func links(to id: String, for invocation: Invocation) -> Links {
         let call = invocation.call
-        let this =
+        let instanceURL =
             "\(call.claimsHTTPS ? "https" : "http")://\(call.authority)/api/v1/instances/"
             + URLText.encodePathSegment(id)
         let entry = registry.entry(namespace: invocation.namespace, id: id)
         return Links(
-            this: this, heartbeat: this + "/heartbeat",
+            instanceURL: instanceURL, heartbeat: instanceURL + "/heartbeat",
             instance: entry.flatMap { InstanceView($0, in: registry, names: names) })
     }
 
     /// Returns the response to a registration or an update, with the granted `lease` converted to seconds.
-    private func granted(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPResponse {
+    private func registrationResponse(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPResponse {
         .json(status) { json in
             json.member("id", id)
             if let lease { json.member("ttl", LeasePolicy.displaySeconds(lease)) }
             json.name("links")
             json.beginObject()
-            json.member("self", links.this)
+            json.member("self", links.instanceURL)
             json.member("heartbeat", links.heartbeat)
             json.endObject()
-            links.instance?.writeRegistrationNotes(into: &json)
+            links.instance?.writeRegistrationExtensions(into: &json)
         }
     }
 }

@@ -42,8 +42,8 @@ struct InstanceView {
 
     var healthState: HealthState { entry.health?.state ?? .passing }
 
-    /// Whether a list without a filter includes the instance. As in Amalgam8, that list has instances with a status of
-    /// another API, such as a Eureka instance or a Consul service that is `DOWN`.
+    /// Whether a list without a filter includes the instance. As in Amalgam8, such a list includes instances whose
+    /// status belongs to another API, such as a Eureka instance or a Consul service that is `DOWN`.
     var isDiscoverable: Bool {
         if let health = entry.health, health.drain != nil || !health.checks.isEmpty && !health.state.isHealthy {
             return false
@@ -137,7 +137,7 @@ struct InstanceView {
 
     /// Appends the fields of a registration response that a plain instance does not have: its health, and the DNS
     /// fields unless it resolves as expected.
-    func writeRegistrationNotes(into json: inout JSONWriter) {
+    func writeRegistrationExtensions(into json: inout JSONWriter) {
         if !omitsDNSFields || !healthState.isHealthy {
             writeDNS(InstanceFields(selected: [.dns, .dnsNames]), into: &json)
         }

@@ -10,17 +10,17 @@ enum LeaseSpec: Hashable, Sendable {
     /// `"lease":"never"`: the instance stays until it is deleted. `ttl` and the lease limits do not apply.
     case never
 
-    init(_ members: JSONMembers) throws(APIError) {
+    init(_ fields: JSONMembers) throws(APIError) {
         let range = 0...Int64(UInt32.max)
-        let ttl = try members.integer("ttl", in: range) ?? 0
-        switch members.any("lease") {
+        let ttl = try fields.integer("ttl", in: range) ?? 0
+        switch fields.any("lease") {
         case .string("never")?: self = .never
-        case .number? where ttl == 0: self = .seconds(UInt32(try members.integer("lease", in: range) ?? 0))
+        case .number? where ttl == 0: self = .seconds(UInt32(try fields.integer("lease", in: range) ?? 0))
         case .string(let text)? where ttl == 0 && !text.isEmpty:
             guard let duration = DurationText.parse(text)?.components, duration.attoseconds == 0,
                 let seconds = UInt32(exactly: duration.seconds)
             else {
-                throw members.mismatch(
+                throw fields.mismatch(
                     "lease", .string(text), expected: "whole seconds, such as 30 or \"30s\", or \"never\"")
             }
             self = .seconds(seconds)

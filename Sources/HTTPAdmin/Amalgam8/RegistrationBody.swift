@@ -38,20 +38,20 @@ struct RegistrationBody: Sendable {
 
     /// Parses and validates in the same order as Amalgam8: JSON syntax and types, required fields, then size limits.
     init(parsing bytes: [UInt8], rules: Rules = .registration) throws(APIError) {
-        let members = try JSONMembers(parsing: bytes, failure: Self.failed)
-        let service = try members.string("service_name") ?? ""
-        let endpoint = try members.object("endpoint")
+        let fields = try JSONMembers(parsing: bytes, failure: Self.failed)
+        let service = try fields.string("service_name") ?? ""
+        let endpoint = try fields.object("endpoint")
         let endpointType = try endpoint?.string("type") ?? ""
         let endpointValue = try endpoint?.string("value") ?? ""
-        let lease = try LeaseSpec(members)
-        let status = try members.string("status") ?? ""
-        tags = try members.strings("tags") ?? []
-        instanceID = try members.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
-        priority = try members.integer("priority", in: 0...65_535).map(Int.init) ?? 0
-        weight = try members.integer("weight", in: 0...65_535).map(Int.init) ?? 0
-        text = try members.string("text") ?? ""
-        answerTTL = try members.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
-        let rawMetadata = members.raw("metadata")
+        let lease = try LeaseSpec(fields)
+        let status = try fields.string("status") ?? ""
+        tags = try fields.strings("tags") ?? []
+        instanceID = try fields.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
+        priority = try fields.integer("priority", in: 0...65_535).map(Int.init) ?? 0
+        weight = try fields.integer("weight", in: 0...65_535).map(Int.init) ?? 0
+        text = try fields.string("text") ?? ""
+        answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
+        let rawMetadata = fields.raw("metadata")
 
         guard !service.isEmpty else {
             throw APIError(.badRequest, "Service name is required", detail: "service_name: missing or empty")
@@ -84,7 +84,7 @@ struct RegistrationBody: Sendable {
         }
 
         do throws(RegistryError) {
-            checks = try HealthCheck.list(from: members.any("checks") ?? .null)
+            checks = try HealthCheck.list(from: fields.any("checks") ?? .null)
         } catch {
             throw APIError(error, failing: Self.failed.message)
         }

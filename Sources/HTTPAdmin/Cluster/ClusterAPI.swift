@@ -93,15 +93,15 @@ package struct ClusterAPI: Sendable {
             throw Self.malformed.with(
                 detail: "addresses: expected 1 to \(settings.addresses) HOST:PORT values, got \(addresses.count)")
         }
-        let end = try await callCluster { control throws(ClusterError) in try await control.join(addresses) }
-        return .json(end.joined.isEmpty ? .badGateway : .ok) { json in
-            if end.joined.isEmpty {
-                let suffix = end.isMember ? "" : "; this node has not rejoined the cluster"
+        let result = try await callCluster { control throws(ClusterError) in try await control.join(addresses) }
+        return .json(result.joined.isEmpty ? .badGateway : .ok) { json in
+            if result.joined.isEmpty {
+                let suffix = result.isMember ? "" : "; this node has not rejoined the cluster"
                 json.member("Error", "No node responded at these addresses" + suffix)
             }
-            json.member("dialled", Int64(end.dialled))
-            json.member("joined", end.joined)
-            if end.joined.isEmpty { json.member("detail", "addresses: none of them is reachable") }
+            json.member("dialled", Int64(result.dialled))
+            json.member("joined", result.joined)
+            if result.joined.isEmpty { json.member("detail", "addresses: none of them is reachable") }
         }
     }
 
@@ -229,10 +229,10 @@ package struct ClusterAPI: Sendable {
     private static let done = HTTPResponse.json(.ok) { _ in }
 
     private func callCluster<Value: Sendable>(
-        _ question: @Sendable (any ClusterControl) async throws(ClusterError) -> Value
+        _ clusterCall: @Sendable (any ClusterControl) async throws(ClusterError) -> Value
     ) async throws(APIError) -> Value {
         do throws(ClusterError) {
-            return try await question(control)
+            return try await clusterCall(control)
         } catch {
             throw APIError(error)
         }

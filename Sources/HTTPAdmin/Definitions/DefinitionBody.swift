@@ -20,13 +20,13 @@ enum DefinitionBody {
     }
 
     static func check(_ body: [UInt8]) throws(APIError) {
-        let members = try JSONMembers(parsing: body, failure: failed)
+        let fields = try JSONMembers(parsing: body, failure: failed)
         guard object(in: body) != nil else {
             throw failed.with(detail: "body: expected an object, got null")
         }
-        _ = try members.string("content_hash")
-        _ = try members.string("docker_hash")
-        guard let requirements = try members.object("requirements") else { return }
+        _ = try fields.string("content_hash")
+        _ = try fields.string("docker_hash")
+        guard let requirements = try fields.object("requirements") else { return }
         let network = try requirements.object("network")
         for strength in ["soft", "hard"] { _ = try network?.object(strength)?.number("rtt") }
         _ = try requirements.number("cpu")

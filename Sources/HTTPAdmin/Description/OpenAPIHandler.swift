@@ -19,10 +19,10 @@ package struct OpenAPIHandler: Sendable {
 
     private static func response(to call: HTTPCall) -> HTTPResponse {
         let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
-        let known = call.headers[.ifNoneMatch] ?? ""
+        let clientTags = call.headers[.ifNoneMatch] ?? ""
         // The tag matches regardless of the content encoding.
-        let isKnown = known == "*" || known.split(separator: ",").contains { HeaderText.trimmed($0) == tag }
-        if isKnown { return HTTPResponse(status: .notModified, headers: headers) }
+        let isCached = clientTags == "*" || clientTags.split(separator: ",").contains { HeaderText.trimmed($0) == tag }
+        if isCached { return HTTPResponse(status: .notModified, headers: headers) }
         var response = HTTPResponse(status: .ok, headers: headers, body: .bytes(text))
         response.headers[.contentType] = HTTPResponse.jsonType
         return response

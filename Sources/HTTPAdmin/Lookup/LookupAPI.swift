@@ -33,7 +33,7 @@ package struct LookupAPI: Sendable {
 
     private static func question(_ query: String?) throws(APIError) -> (name: String, type: String?) {
         guard let items = URLText.queryItems(query ?? "") else {
-            throw refusal("query: \(URLText.invalidEncodingDetail)")
+            throw badRequest("query: \(URLText.invalidEncodingDetail)")
         }
         var name: String?
         var type: String?
@@ -41,13 +41,13 @@ package struct LookupAPI: Sendable {
             switch item.name {
             case "name" where name == nil: name = item.value
             case "type" where type == nil: type = item.value
-            case "name", "type": throw refusal("\(item.name): specified more than once")
-            default: throw refusal("unknown parameter \"\(item.name)\"; expected name or type")
+            case "name", "type": throw badRequest("\(item.name): specified more than once")
+            default: throw badRequest("unknown parameter \"\(item.name)\"; expected name or type")
             }
         }
-        guard let name, !name.isEmpty else { throw refusal("name: expected a name like web.skydns.local") }
+        guard let name, !name.isEmpty else { throw badRequest("name: expected a name like web.skydns.local") }
         return (name, type)
     }
 
-    private static func refusal(_ detail: String) -> APIError { APIError(.badRequest, failure, detail: detail) }
+    private static func badRequest(_ detail: String) -> APIError { APIError(.badRequest, failure, detail: detail) }
 }

@@ -13,9 +13,9 @@ extension HTTPCounters {
             MetricSample(counts.events[event, default: 0], labels: [("event", event.rawValue)])
         }
         var total = 0
-        var latency = zip(Self.latencyBounds, counts.latencies).map { bound, count in
+        var latency = zip(Self.latencyBounds, counts.latencies).map { upperBound, count in
             total += count
-            return MetricSample(total, labels: [("le", "\(bound)")], suffix: "_bucket")
+            return MetricSample(total, labels: [("le", "\(upperBound)")], suffix: "_bucket")
         }
         total += counts.latencies.last ?? 0
         latency.append(MetricSample(total, labels: [("le", "+Inf")], suffix: "_bucket"))

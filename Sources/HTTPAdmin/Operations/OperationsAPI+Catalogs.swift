@@ -4,7 +4,7 @@ import JSON
 import RegistryStore
 
 extension OperationsAPI {
-    /// The status of a discovery source.
+    /// The status of a source that regdns discovers services from, such as Docker. Type names call a source a catalog.
     package struct Catalog: Sendable {
         let source: String
         let location: String

@@ -109,9 +109,9 @@ package enum RegistryMetrics {
     /// lock.
     private static func lockSteps(_ steps: LockSteps) -> [MetricFamily] {
         var sum = 0
-        var samples = zip(steps.holds, LockSteps.bounds.map(String.init) + ["+Inf"]).map { count, bound in
+        var samples = zip(steps.holds, LockSteps.bounds.map(String.init) + ["+Inf"]).map { count, upperBound in
             sum += count
-            return MetricSample(sum, labels: [("le", bound)], suffix: "_bucket")
+            return MetricSample(sum, labels: [("le", upperBound)], suffix: "_bucket")
         }
         samples += [MetricSample(steps.total, suffix: "_sum"), MetricSample(sum, suffix: "_count")]
         return [

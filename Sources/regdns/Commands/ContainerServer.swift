@@ -17,10 +17,10 @@ enum ContainerServer: Equatable {
     /// Inspects the command line of PID 1. Returns nil if that process is not regdns.
     static func find() throws(UserError) -> Self? {
         guard let text = try? TextFile.read("/proc/1/cmdline", maxBytes: maxBytes) else { return nil }
-        let words = text.split(separator: 0, omittingEmptySubsequences: false).map {
+        let commandLine = text.split(separator: 0, omittingEmptySubsequences: false).map {
             String(decoding: $0, as: UTF8.self)
         }
-        return try read(Array(words.dropLast()))
+        return try read(Array(commandLine.dropLast()))
     }
 
     /// Interprets the command line of a process that has the same environment as this one.

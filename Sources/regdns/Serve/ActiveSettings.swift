@@ -13,9 +13,9 @@ final class ActiveSettings: ServerPart {
     typealias Loaded = (values: SettingValues, settings: ServeSettings)
 
     private struct State {
-        var now: Loaded
+        var current: Loaded
         /// The names of the changed settings that require a restart.
-        var waiting: [String] = []
+        var needsRestart: [String] = []
         /// The error that prevented the last reload.
         var problem: UserError?
     }
@@ -36,11 +36,11 @@ final class ActiveSettings: ServerPart {
         self.logs = logs
         self.logger = logger
         self.read = read
-        state = Mutex(State(now: settings))
+        state = Mutex(State(current: settings))
     }
 
     /// Warnings about the settings, for the log and `regdns status`.
-    var warnings: [String] { state.withLock { $0.now.settings.warnings } }
+    var warnings: [String] { state.withLock { $0.current.settings.warnings } }
 
     /// Reloads the settings. Calls must not overlap.
     func reloadSettings() async {
@@ -60,26 +60,26 @@ final class ActiveSettings: ServerPart {
     }
 
     private func change(to new: Loaded) throws(UserError) {
-        let old = state.withLock { $0.now }
+        let old = state.withLock { $0.current }
         let changed = SettingTable.server.all.filter {
             new.values.entry($0.name)?.text != old.values.entry($0.name)?.text
         }
-        let (ready, waiting) = Self.partition(changed, old.settings, new.settings)
+        let (reloadable, needsRestart) = Self.partition(changed, old.settings, new.settings)
         var values = new.values
-        for spec in waiting { values.replace(spec.name, by: old.values.entry(spec.name)) }
+        for spec in needsRestart { values.replace(spec.name, by: old.values.entry(spec.name)) }
         var settings = new.settings
-        if !waiting.isEmpty {
+        if !needsRestart.isEmpty {
             settings = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
             settings.sockets = new.settings.sockets
         }
-        let change = SettingChange(values, names: Set(ready.map(\.name)))
-        if !ready.isEmpty { try parts.apply(change) }
+        let change = SettingChange(values, names: Set(reloadable.map(\.name)))
+        if !reloadable.isEmpty { try parts.apply(change) }
         state.withLock { state in
-            state.now = (values, settings)
-            state.waiting = waiting.map(\.name)
+            state.current = (values, settings)
+            state.needsRestart = needsRestart.map(\.name)
         }
-        for spec in ready { logChange("setting changed", .notice, spec, old.values, values) }
-        for spec in waiting {
+        for spec in reloadable { logChange("setting changed", .notice, spec, old.values, values) }
+        for spec in needsRestart {
             logChange(
                 "changed setting requires a restart", .warning, spec, old.values, new.values)
         }
@@ -89,13 +89,13 @@ final class ActiveSettings: ServerPart {
     /// Splits changed settings into those that can be applied now and those that require a restart.
     private static func partition(
         _ changed: [SettingSpec], _ old: ServeSettings, _ new: ServeSettings
-    ) -> (ready: [SettingSpec], waiting: [SettingSpec]) {
+    ) -> (reloadable: [SettingSpec], needsRestart: [SettingSpec]) {
         // Adding or removing a namespace's client restriction changes which names exist, so it requires a restart.
         let hasSameNames = old.dns.tenants.hasClientRestrictions == new.dns.tenants.hasClientRestrictions
-        func isReady(_ spec: SettingSpec) -> Bool {
+        func canReload(_ spec: SettingSpec) -> Bool {
             spec.isReloadable && (hasSameNames || spec.name != DNSSettings.namespaceClients.spec.name)
         }
-        return (changed.filter(isReady), changed.filter { !isReady($0) })
+        return (changed.filter(canReload), changed.filter { !canReload($0) })
     }
 
     private func logChange(
@@ -129,8 +129,8 @@ final class ActiveSettings: ServerPart {
     }
 
     var statusFields: [StatusField] {
-        let waiting = state.withLock { $0.waiting }
-        return waiting.isEmpty ? [] : [(name: "needs_restart", value: waiting.joined(separator: ", "))]
+        let needsRestart = state.withLock { $0.needsRestart }
+        return needsRestart.isEmpty ? [] : [(name: "needs_restart", value: needsRestart.joined(separator: ", "))]
     }
 }
 

@@ -72,8 +72,8 @@ struct Composition: Sendable {
         let log = logs.logger("main")
         for warning in settings.warnings { log.warning("\(warning)") }
         // Nothing on this loop waits for a lock, so the monitor keeps running when other components hang.
-        let watchLoop = ServerContext.operatorLoops.next()
-        manager.follow(on: watchLoop) { [parts] in parts.livenessFailures.isEmpty }
+        let monitorLoop = ServerContext.operatorLoops.next()
+        manager.follow(on: monitorLoop) { [parts] in parts.livenessFailures.isEmpty }
 
         let registry = makeRegistry()
         let report = RegistryReport(
@@ -151,7 +151,7 @@ struct Composition: Sendable {
             ReloadHandler(signals: hangups, parts: parts, manager: manager, logger: log) { [activeSettings] in
                 await activeSettings.reloadSettings()
             })
-        parts.add(makeHangMonitor(registry, dns.view, on: watchLoop))
+        parts.add(makeHangMonitor(registry, dns.view, on: monitorLoop))
         parts.add(forwarding)
         parts.add(ListenerTLSPart(settings.http, context: context))
         parts.add(queryLog)
@@ -168,12 +168,13 @@ struct Composition: Sendable {
         parts.add(announcement)
         parts.add(http)
         parts.add(dns)
-        parts.add(LameDuck(time: settings.runtime.lameDuck, readiness: parts.readiness, logger: log))
+        parts.add(LameDuck(duration: settings.runtime.lameDuck, readiness: parts.readiness, logger: log))
 
         // `ServiceGroup` logs every step at info level, but only its warnings and errors are of interest.
-        var quiet = logs.logger("lifecycle")
-        quiet.logLevel = max(quiet.logLevel, .warning)
-        try await parts.run(until: [.sigterm, .sigint], drainTime: Self.drainTime, logger: quiet) { [manager] in
+        var lifecycleLogger = logs.logger("lifecycle")
+        lifecycleLogger.logLevel = max(lifecycleLogger.logLevel, .warning)
+        try await parts.run(until: [.sigterm, .sigint], drainTime: Self.drainTime, logger: lifecycleLogger) {
+            [manager] in
             manager.stopping(within: $0)
         }
         log.info("stopped")

@@ -42,16 +42,16 @@ struct ExplainedLookup: Sendable {
     }
 
     private static func reason(_ reason: AnswerReason) -> JSONValue {
-        var members: [(String, JSONValue)] = [
+        var jsonFields: [(String, JSONValue)] = [
             ("what", .string(reason.subject.rawValue)), ("text", .string(reason.text)),
         ]
         if let entry = reason.entry {
-            members.append(("key", .string(String(decoding: entry.key, as: UTF8.self))))
+            jsonFields.append(("key", .string(String(decoding: entry.key, as: UTF8.self))))
             if let identity = entry.identity {
-                members += [("id", .string(identity.id)), ("service", .string(identity.service))]
+                jsonFields += [("id", .string(identity.id)), ("service", .string(identity.service))]
             }
         }
-        return .object(members)
+        return .object(jsonFields)
     }
 }
 

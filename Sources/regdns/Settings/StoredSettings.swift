@@ -65,7 +65,7 @@ struct StoredSettings: Sendable {
     /// Parses the object. Anything other than a JSON object is ignored with a warning.
     init(key: String, json: [UInt8]) {
         self.key = key
-        guard let object = try? JSONValue.parse(json), case .object(let members) = object else {
+        guard let object = try? JSONValue.parse(json), case .object(let jsonFields) = object else {
             problems = ["\(key) in the store has no effect: it is not a JSON object"]
             return
         }
@@ -84,7 +84,7 @@ struct StoredSettings: Sendable {
             problems.append("\(key) in the store: \(name) has no effect: \(reason)")
         }
         let known = Set(Self.fields.map(\.name) + Self.ignored.map(\.0))
-        for (name, _) in members where !known.contains(name.lowercased()) {
+        for (name, _) in jsonFields where !known.contains(name.lowercased()) {
             problems.append("\(key) in the store: \(PlainText.quoted(name)) has no effect: regdns has no such setting")
         }
     }
@@ -123,33 +123,34 @@ extension ServeSettings {
     private static func load(
         _ values: SettingValues
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
-        var own = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
-        guard case .etcd(let cluster) = own.store else { return (values, own) }
-        let prefix = own.dns.layout.prefixBytes
+        var localSettings = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
+        guard case .etcd(let cluster) = localSettings.store else { return (values, localSettings) }
+        let prefix = localSettings.dns.layout.prefixBytes
         let key = prefix + Array("config".utf8)
         do throws(GRPCStatus) {
             guard let json = try await ClusterReader.value(of: key, in: cluster.configuration(prefix: prefix)) else {
-                return (values, own)
+                return (values, localSettings)
             }
-            return overruled(values, own, by: StoredSettings(key: String(decoding: key, as: UTF8.self), json: json))
+            return overruled(
+                values, localSettings, by: StoredSettings(key: String(decoding: key, as: UTF8.self), json: json))
         } catch {
-            own.unreadSettings = key
-            return (values, own)
+            localSettings.unreadSettings = key
+            return (values, localSettings)
         }
     }
 
     /// Applies the shared settings. If the result is invalid, they are ignored with a warning, so that they cannot keep
     /// every node from starting.
     static func overruled(
-        _ values: SettingValues, _ own: ServeSettings, by stored: StoredSettings
+        _ values: SettingValues, _ localSettings: ServeSettings, by stored: StoredSettings
     ) -> (values: SettingValues, settings: ServeSettings) {
         do throws(UserError) {
             let values = values.overruled(by: stored)
-            return (values, try ServeSettings(values, hostName: own.node))
+            return (values, try ServeSettings(values, hostName: localSettings.node))
         } catch {
-            var own = own
-            own.warnings.append("\(stored.key) in the store has no effect: \(error.what): \(error.why)")
-            return (values, own)
+            var localSettings = localSettings
+            localSettings.warnings.append("\(stored.key) in the store has no effect: \(error.what): \(error.why)")
+            return (values, localSettings)
         }
     }
 }

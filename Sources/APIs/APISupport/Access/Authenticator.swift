@@ -58,24 +58,24 @@ package struct TrustingAuthenticator: Authenticator {
 
 /// Tries several authenticators in order. The first that recognizes the credentials decides.
 package final class AuthenticatorChain: Authenticator {
-    private let links: [any Authenticator]
+    private let authenticators: [any Authenticator]
 
-    package init(_ links: [any Authenticator]) { self.links = links }
+    package init(_ authenticators: [any Authenticator]) { self.authenticators = authenticators }
 
     package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         authenticate(credentials, startingAt: 0)
     }
 
     package func revalidator(for credentials: Credentials) -> (@Sendable () -> Bool)? {
-        for link in links {
-            if let revalidator = link.revalidator(for: credentials) { return revalidator }
+        for authenticator in authenticators {
+            if let revalidator = authenticator.revalidator(for: credentials) { return revalidator }
         }
         return nil
     }
 
     private func authenticate(_ credentials: Credentials, startingAt first: Int) -> Deferred<AuthenticationVerdict> {
-        for index in first..<links.count {
-            switch links[index].authenticate(credentials) {
+        for index in first..<authenticators.count {
+            switch authenticators[index].authenticate(credentials) {
             case .now(.notRecognised): continue
             case .now(let verdict): return .now(verdict)
             case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):

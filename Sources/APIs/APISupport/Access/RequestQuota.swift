@@ -94,19 +94,19 @@ package final class RequestQuota: Sendable {
     private func newBucket(_ state: inout State, _ now: Int64) -> Bucket? {
         if state.buckets.count >= maxBuckets, now >= state.nextSweep {
             // Evicting a full bucket loses nothing, because a new one starts full.
-            state.buckets = state.buckets.filter { filled($0.value, now) < perSecond * 1_000 }
+            state.buckets = state.buckets.filter { refilledTokens($0.value, now) < perSecond * 1_000 }
             state.nextSweep = now + 250
         }
         return state.buckets.count < maxBuckets ? Bucket(tokens: perSecond * 1_000, refilledAt: now) : nil
     }
 
     /// The bucket's tokens after refilling it up to `now`. Each millisecond adds `perSecond` thousandths of a request.
-    private func filled(_ bucket: Bucket, _ now: Int64) -> Int {
+    private func refilledTokens(_ bucket: Bucket, _ now: Int64) -> Int {
         min(perSecond * 1_000, bucket.tokens + Int(min(max(now - bucket.refilledAt, 0), 1_000)) * perSecond)
     }
 
     private func take(from bucket: inout Bucket, _ now: Int64) -> Bool {
-        bucket = Bucket(tokens: filled(bucket, now), refilledAt: now)
+        bucket = Bucket(tokens: refilledTokens(bucket, now), refilledAt: now)
         guard bucket.tokens >= 1_000 else { return false }
         bucket.tokens -= 1_000
         return true

@@ -28,7 +28,7 @@ package struct RequestRules: Sendable {
     /// Returns what the caller may see besides its own namespace.
     func visibility(of credentials: Credentials, _ call: HTTPCall) -> Invocation.Visibility {
         guard let operators else { return .server }
-        guard operators.refusal(of: credentials, call) == nil else { return .tenant }
+        guard operators.rejection(of: credentials, call) == nil else { return .tenant }
         return operators.hasToken ? .all : .server
     }
 }
@@ -70,7 +70,7 @@ package struct Operators: Sendable {
     var hasToken: Bool { isOperatorToken != nil }
 
     /// Returns why a request is rejected, or nil if it comes from an operator.
-    func refusal(of credentials: Credentials, _ call: HTTPCall) -> RequestRejection? {
+    func rejection(of credentials: Credentials, _ call: HTTPCall) -> RequestRejection? {
         if let isOperatorToken {
             switch credentials {
             case .none: return .noCredentials

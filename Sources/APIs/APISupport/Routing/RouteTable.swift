@@ -87,12 +87,12 @@ package struct RouteTable<Target: Sendable>: Sendable {
     }
 
     private func match(_ method: RequestMethod, _ path: Span<UInt8>) -> Match {
-        var parts = Parts()
-        guard let node = find(path, 0, below: 0, &parts) else { return .notFound }
+        var parameterRanges = ParameterRanges()
+        guard let node = find(path, 0, below: 0, &parameterRanges) else { return .notFound }
         var values: [String] = []
-        values.reserveCapacity(parts.count)
-        for position in 0..<parts.count {
-            guard let value = Self.value(path.extracting(parts.ranges[position])) else { return .malformed }
+        values.reserveCapacity(parameterRanges.count)
+        for position in 0..<parameterRanges.count {
+            guard let value = Self.value(path.extracting(parameterRanges.ranges[position])) else { return .malformed }
             values.append(value)
         }
         for target in nodes[node].targets where target.method == method {
@@ -119,7 +119,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
     }
 
     /// The ranges of the parameters matched so far, stored inline to avoid an allocation per request.
-    private struct Parts {
+    private struct ParameterRanges {
         var ranges = InlineArray<8, Range<Int>>(repeating: 0..<0)
         var count = 0
 
@@ -134,8 +134,10 @@ package struct RouteTable<Target: Sendable>: Sendable {
     ///
     /// - Parameters:
     ///   - start: The index of the slash before the next segment.
-    ///   - parts: Collects the ranges of the parameters.
-    private func find(_ path: Span<UInt8>, _ start: Int, below node: Int, _ parts: inout Parts) -> Int? {
+    ///   - parameterRanges: Collects the ranges of the parameters.
+    private func find(_ path: Span<UInt8>, _ start: Int, below node: Int, _ parameterRanges: inout ParameterRanges)
+        -> Int?
+    {
         guard start < path.count else { return nodes[node].targets.isEmpty ? nil : node }
         guard path[start] == Self.slash else { return nil }
         var end = start + 1
@@ -145,16 +147,18 @@ package struct RouteTable<Target: Sendable>: Sendable {
         where nodes[node].literals[position].segment.count == end - start - 1
             && Self.has(path, start + 1, nodes[node].literals[position].segment)
         {
-            if let found = find(path, end, below: nodes[node].literals[position].node, &parts) { return found }
+            if let found = find(path, end, below: nodes[node].literals[position].node, &parameterRanges) {
+                return found
+            }
         }
-        let count = parts.count
+        let count = parameterRanges.count
         if let next = nodes[node].parameter, end > start + 1 {
-            parts.add((start + 1)..<end)
-            if let found = find(path, end, below: next, &parts) { return found }
-            parts.count = count
+            parameterRanges.add((start + 1)..<end)
+            if let found = find(path, end, below: next, &parameterRanges) { return found }
+            parameterRanges.count = count
         }
         guard let rest = nodes[node].rest else { return nil }
-        parts.add((start + 1)..<path.count)
+        parameterRanges.add((start + 1)..<path.count)
         return rest
     }
 

@@ -81,7 +81,7 @@ package final class Router: HTTPResponder {
         let credentials = dialect.credentials(of: head, parameters)
         if credentials == .malformed { return .respond(reject(.malformedCredentials, of: head, operation, start)) }
         if let operators {
-            if let rejection = operators.refusal(of: credentials, head) {
+            if let rejection = operators.rejection(of: credentials, head) {
                 return .respond(reject(rejection, of: head, operation, start))
             }
             return plan(operation, for: .default, parameters, start)

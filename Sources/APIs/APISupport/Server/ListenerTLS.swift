@@ -54,11 +54,11 @@ package struct ListenerTLS: Sendable {
     func degradations(_ clock: RegistryClock = .system) -> [Degradation] {
         var list: [Degradation] = []
         if let problem = source.problem { list.append(.init(what: "certificates", why: problem)) }
-        if let end = source.certificateExpiry, let file = source.files.certificate {
+        if let expiry = source.certificateExpiry, let file = source.files.certificate {
             let now = clock.unixMilliseconds() / 1000
-            let text = CivilTime(unixMilliseconds: end * 1000).rfc3339
-            if end - now < Self.noticeSeconds {
-                let tense = end > now ? "expires" : "expired"
+            let text = CivilTime(unixMilliseconds: expiry * 1000).rfc3339
+            if expiry - now < Self.noticeSeconds {
+                let tense = expiry > now ? "expires" : "expired"
                 list.append(.init(what: "certificates", why: "\(file.location) \(file.path) \(tense) at \(text)"))
             }
         }

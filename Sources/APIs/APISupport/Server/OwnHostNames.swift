@@ -23,9 +23,9 @@ enum OwnHostNames {
         let shortName = hostName.prefix { $0 != "." }.lowercased()
         let searched = lines(of: resolvConf).filter { $0.first == "search" || $0.first == "domain" }
             .flatMap { $0.dropFirst() }.map { "\(shortName).\($0)" }
-        let listed = lines(of: hostsFile).filter { words in
-            words.first.map(PeerText.isLoopback) == true || words.contains(shortName)
-                || words.contains(hostName.lowercased())
+        let listed = lines(of: hostsFile).filter { fields in
+            fields.first.map(PeerText.isLoopback) == true || fields.contains(shortName)
+                || fields.contains(hostName.lowercased())
         }
         return [hostName] + searched + listed.flatMap { $0.dropFirst() }.prefix(maxHostsFileNames)
     }

@@ -15,6 +15,7 @@ struct Attribute: Sendable {
         case dataKey = "data-key"
         case dataLabel = "data-label"
         case dataLeft = "data-left"
+        /// Marks an element that the script manages, so that a page refresh does not overwrite it.
         case dataOwn = "data-own"
         case dataPause = "data-pause"
         case dataSignIn = "data-sign-in"

@@ -34,7 +34,9 @@ struct ClusterPage {
         html.add(.dl, .class("facts")) { html in
             html.property("node") { $0.text(status.text("node")) }
             html.property("version") { $0.text(status.text("version")) }
-            html.property("uptime") { $0.text(HTMLWriter.left(Int64((status.number("uptime_seconds") ?? 0) * 1_000))) }
+            html.property("uptime") {
+                $0.text(HTMLWriter.duration(Int64((status.number("uptime_seconds") ?? 0) * 1_000)))
+            }
             if case .object(let properties)? = status.member("facts") {
                 for (name, value) in properties {
                     html.property(name.replacing("_", with: " ")) { $0.text(value.stringValue ?? "") }

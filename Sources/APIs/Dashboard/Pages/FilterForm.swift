@@ -24,7 +24,7 @@ struct FilterForm {
             html.suggestingField("tag", label: "Tag", value: filter.tag, choices.tags.sortedIgnoringCase())
             html.select("source", label: "Source", anyValue + options(choices.sources), chosen: filter.source)
             if let namespaces {
-                html.suggestingField("ns", label: "Namespace", value: pageRequest.exact("ns"), namespaces)
+                html.suggestingField("ns", label: "Namespace", value: pageRequest.untrimmed("ns"), namespaces)
             }
             // The script hides this button.
             html.add(.button, .flag(.dataOwn), text: "Filter")

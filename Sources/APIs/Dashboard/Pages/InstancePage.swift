@@ -14,9 +14,9 @@ struct InstancePage {
     ]
 
     func write(into html: inout HTMLWriter) {
-        let space = pageRequest.shown(instance.entry.namespace)
+        let namespaceParameter = pageRequest.namespaceParameter(instance.entry.namespace)
         html.add(.p, .class("path")) { html in
-            let link = Link(.service, ["name": instance.service, "ns": space])
+            let link = Link(.service, ["name": instance.service, "ns": namespaceParameter])
             html.add(.a, .href(link), text: instance.service)
         }
         html.add(.div, .class("title")) { html in
@@ -47,8 +47,8 @@ struct InstancePage {
         }
         html.property("Lease") { html in
             html.lease(instance.lease)
-            if case .runs(_, let length) = instance.lease {
-                html.add(.span, .class("kind"), text: "of \(HTMLWriter.left(length))")
+            if case .running(_, let length) = instance.lease {
+                html.add(.span, .class("kind"), text: "of \(HTMLWriter.duration(length))")
             }
         }
         if !instance.lastHeartbeat.isEmpty {
@@ -61,7 +61,7 @@ struct InstancePage {
         if !instance.tags.isEmpty { html.property("Tags") { $0.tags(instance.tags) } }
         html.property("Source") { $0.text(instance.entry.sourceName) }
         html.property("Node") { $0.text(instance.nodes.isEmpty ? "all" : instance.nodes) }
-        for (name, value) in instance.additions {
+        for (name, value) in instance.optionalDNSFields {
             let text = value.stringValue ?? String(decoding: value.serialized(), as: UTF8.self)
             html.property(Self.titles[name] ?? name) { $0.text(text) }
         }

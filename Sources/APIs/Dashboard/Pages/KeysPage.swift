@@ -50,7 +50,9 @@ struct KeysPage {
                 }
             }
         }
-        html.pages(list.part, ListAddress(.keys, [("prefix", text), ("ns", pageRequest.shown(pageRequest.namespace))]))
+        html.pages(
+            list.part,
+            ListAddress(.keys, [("prefix", text), ("ns", pageRequest.namespaceParameter(pageRequest.namespace))]))
     }
 
     /// A key relative to the directory that the prefix is in. A key equal to that directory is shown in full.
@@ -120,7 +122,8 @@ struct KeyPage {
             html.property("Create revision") { $0.text("\(item.entry.createRevision)") }
             html.property("Mod revision") { $0.text("\(item.entry.modRevision)") }
             if let identity = item.entry.identity {
-                let link = Link(.instance, ["id": identity.id, "ns": pageRequest.shown(pageRequest.namespace)])
+                let link = Link(
+                    .instance, ["id": identity.id, "ns": pageRequest.namespaceParameter(pageRequest.namespace)])
                 html.property("Instance") { $0.add(.a, .href(link), text: "\(identity.id) (\(identity.service))") }
             }
         }
@@ -148,7 +151,9 @@ struct KeyPage {
 extension Link {
     /// The list of the keys that start with a prefix.
     static func keys(_ prefix: ArraySlice<UInt8>, _ pageRequest: PageRequest) -> Link {
-        Link(Destination.keys, ["prefix": KeyText.escape(prefix), "ns": pageRequest.shown(pageRequest.namespace)])
+        Link(
+            Destination.keys,
+            ["prefix": KeyText.escape(prefix), "ns": pageRequest.namespaceParameter(pageRequest.namespace)])
     }
 
     /// The page of one key, or its raw value.
@@ -156,7 +161,7 @@ extension Link {
         Link(
             Destination.key,
             [
-                "key": KeyText.escape(key[...]), "ns": pageRequest.shown(pageRequest.namespace),
+                "key": KeyText.escape(key[...]), "ns": pageRequest.namespaceParameter(pageRequest.namespace),
                 "download": download ? "1" : nil,
             ])
     }

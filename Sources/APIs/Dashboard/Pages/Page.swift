@@ -165,11 +165,11 @@ extension HTMLWriter {
 
     private mutating func heading(_ column: Column, _ sorting: (order: ListOrder, address: ListAddress)?) {
         guard let field = column.sortField, let (order, address) = sorting else {
-            add(.th, .init(.scope, "col"), .class(column.kind), text: column.title)
+            add(.th, .init(.scope, "col"), .class(column.cssClass), text: column.title)
             return
         }
         let direction = Attribute(.ariaSort, order.isDescending ? "descending" : "ascending")
-        add(.th, .init(.scope, "col"), .class(column.kind), order.field == field ? direction : nil) { html in
+        add(.th, .init(.scope, "col"), .class(column.cssClass), order.field == field ? direction : nil) { html in
             html.add(.a, .href(address.adding(order.query(toggling: field)).link), text: column.title)
         }
     }
@@ -179,7 +179,7 @@ extension HTMLWriter {
     }
 
     mutating func cell(_ column: Column, _ content: (inout HTMLWriter) -> Void) {
-        add(.td, .class(column.kind), .init(.dataLabel, column.title), content: content)
+        add(.td, .class(column.cssClass), .init(.dataLabel, column.title), content: content)
     }
 
     mutating func cell(_ column: Column, _ text: String) { cell(column) { $0.text(text) } }
@@ -206,17 +206,17 @@ extension HTMLWriter {
 struct Column: Sendable {
     let title: String
     /// The CSS class of its cells, which sets their width.
-    let kind: String
+    let cssClass: String
     /// Nil if the table cannot be sorted by this column.
     let sortField: ListOrder.Field?
 
-    init(_ title: String, _ kind: String, sortedBy sortField: ListOrder.Field? = nil) {
-        (self.title, self.kind, self.sortField) = (title, kind, sortField)
+    init(_ title: String, _ cssClass: String, sortedBy sortField: ListOrder.Field? = nil) {
+        (self.title, self.cssClass, self.sortField) = (title, cssClass, sortField)
     }
 }
 
 /// The part of a long list that a page shows.
-struct ListPart: Sendable {
+struct ListPage: Sendable {
     /// The number of rows per page.
     static let rows = 100
 

@@ -13,7 +13,7 @@ struct ListAddress: Sendable {
     var link: Link { Link(destination, query) }
 }
 
-extension ListPart {
+extension ListPage {
     /// The pages that get a link: the first, the last and those near the current one.
     var linkedPages: [Int] { Set([1, pages] + Array(max(1, page - 2)...min(pages, page + 2))).sorted() }
 }
@@ -27,7 +27,7 @@ extension HTMLWriter {
     }
 
     /// The range of rows shown, links to other pages, and a field for a page number if some pages have no link.
-    mutating func pages(_ part: ListPart, _ address: ListAddress) {
+    mutating func pages(_ part: ListPage, _ address: ListAddress) {
         guard part.pages > 1 else { return }
         func link(_ page: Int) -> Attribute { .href(address.adding([("page", "\(page)")]).link) }
         add(.nav, .class("pages"), .init(.ariaLabel, "Pages")) { html in

@@ -18,11 +18,11 @@ struct RegisterPage {
             field("service", "Service", &html, hint: "Determines the DNS name", isRequired: true)
             field(
                 "endpoint", "Endpoint", &html, hint: "For example, 10.0.0.7:8000 or http://host:8000", isRequired: true)
-            html.select("type", label: "Type", Self.types.map { ($0, $0) }, chosen: or("type", "tcp"))
+            html.select("type", label: "Type", Self.types.map { ($0, $0) }, chosen: valueOrDefault("type", "tcp"))
             field("tags", "Tags", &html, hint: "Separated by commas")
             html.select(
                 "status", label: "Status", ["UP", "STARTING", "OUT_OF_SERVICE"].map { ($0, $0) },
-                chosen: or("status", "UP"))
+                chosen: valueOrDefault("status", "UP"))
             field(
                 "lease", "Lease in seconds", &html,
                 hint: "The instance expires after this long without a heartbeat. Leave empty to never expire")
@@ -42,7 +42,7 @@ struct RegisterPage {
     }
 
     /// The value entered for a field, or the default if it is empty.
-    private func or(_ name: String, _ defaultValue: String) -> String {
+    private func valueOrDefault(_ name: String, _ defaultValue: String) -> String {
         value(name).isEmpty ? defaultValue : value(name)
     }
 
@@ -72,26 +72,26 @@ struct RegisterPage {
         json.member(
             "tags", form["tags"].split(separator: ",").map { String(HeaderText.trimmed($0)) }.filter { !$0.isEmpty })
         if form["lease"].isEmpty { json.member("lease", "never") }
-        for (field, member) in [("lease", "ttl"), ("priority", "priority"), ("weight", "weight")]
+        for (field, jsonField) in [("lease", "ttl"), ("priority", "priority"), ("weight", "weight")]
         where !form[field].isEmpty {
             guard let number = Int64(form[field]) else {
-                throw refused.with(detail: "\(field): expected a whole number, got \"\(form[field].prefix(40))\"")
+                throw invalidForm.with(detail: "\(field): expected a whole number, got \"\(form[field].prefix(40))\"")
             }
-            json.member(member, number)
+            json.member(jsonField, number)
         }
-        for (field, member) in [("id", "instance_id"), ("text", "text")] where !form[field].isEmpty {
-            json.member(member, form[field])
+        for (field, jsonField) in [("id", "instance_id"), ("text", "text")] where !form[field].isEmpty {
+            json.member(jsonField, form[field])
         }
         if !form["metadata"].isEmpty {
             do throws(JSONError) {
                 json.member("metadata", json: try JSONValue.parse(Array(form["metadata"].utf8)))
             } catch {
-                throw refused.with(detail: "metadata: expected JSON, such as {\"team\":\"x\"}; \(error)")
+                throw invalidForm.with(detail: "metadata: expected JSON, such as {\"team\":\"x\"}; \(error)")
             }
         }
         json.endObject()
         return json.bytes
     }
 
-    private static let refused = APIError(.badRequest, "Failed to register the instance", detail: "")
+    private static let invalidForm = APIError(.badRequest, "Failed to register the instance", detail: "")
 }

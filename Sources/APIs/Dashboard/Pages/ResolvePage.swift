@@ -50,8 +50,8 @@ struct ResolvePage {
             if !response.text("source").isEmpty { properties.append("source: \(response.text("source"))") }
             html.text(properties.joined(separator: " · "))
         }
-        for (title, member) in [("Answer", "answers"), ("Authority", "authority"), ("Additional", "additional")] {
-            records(title, response.elements(member), &html)
+        for (title, field) in [("Answer", "answers"), ("Authority", "authority"), ("Additional", "additional")] {
+            records(title, response.elements(field), &html)
         }
         if response.elements("answers").isEmpty {
             html.add(.p, .class("empty"), text: "The answer section is empty.")
@@ -84,12 +84,12 @@ struct ResolvePage {
             html.add(.span, .class("kind"), text: reason.text("what").replacing("_", with: " "))
             html.add(.span) { html in
                 html.text(reason.text("text") + " ")
-                let space = pageRequest.shown(pageRequest.namespace)
+                let namespaceParameter = pageRequest.namespaceParameter(pageRequest.namespace)
                 let (id, service) = (reason.text("id"), reason.text("service"))
                 if !id.isEmpty {
-                    html.add(.a, .href(Link(.instance, ["id": id, "ns": space])), text: id)
+                    html.add(.a, .href(Link(.instance, ["id": id, "ns": namespaceParameter])), text: id)
                 } else if !service.isEmpty {
-                    html.add(.a, .href(Link(.service, ["name": service, "ns": space])), text: service)
+                    html.add(.a, .href(Link(.service, ["name": service, "ns": namespaceParameter])), text: service)
                 } else if !reason.text("key").isEmpty {
                     html.add(.code, text: reason.text("key"))
                 }

@@ -12,7 +12,7 @@ struct ServicePage {
     let names: [String]
     let policy: RoutingPolicy?
     let list: InstanceList
-    let part: ListPart
+    let part: ListPage
     let instances: [InstanceViewModel]
 
     private static let id = Column("Instance", "id", sortedBy: .id)
@@ -25,7 +25,7 @@ struct ServicePage {
     private static let metadata = Column("Metadata", "metadata")
 
     func write(into html: inout HTMLWriter) {
-        let space = pageRequest.shown(pageRequest.namespace)
+        let namespaceParameter = pageRequest.namespaceParameter(pageRequest.namespace)
         html.add(.div, .class("title")) { html in
             html.add(.h1, text: service)
             if list.total > 0 { html.health(list.health) }
@@ -41,7 +41,7 @@ struct ServicePage {
             for name in names { html.name(name, pageRequest) }
         }
         if let policy { html.policy(policy) }
-        let address = ListAddress(.service, [("name", service), ("ns", space)])
+        let address = ListAddress(.service, [("name", service), ("ns", namespaceParameter)])
         FilterForm(
             pageRequest: pageRequest, address: address.adding(order.query), filter: filter, choices: list.choices,
             namespaces: nil
@@ -67,7 +67,8 @@ struct ServicePage {
     private func row(_ instance: InstanceViewModel, _ html: inout HTMLWriter) {
         html.row(instance.id) { html in
             html.cell(Self.id) { html in
-                let link = Link(.instance, ["id": instance.id, "ns": pageRequest.shown(pageRequest.namespace)])
+                let link = Link(
+                    .instance, ["id": instance.id, "ns": pageRequest.namespaceParameter(pageRequest.namespace)])
                 html.add(.a, .href(link), .init(.title, instance.id), text: instance.id)
             }
             html.cell(Self.endpoint) { html in
@@ -103,7 +104,7 @@ struct ServicePage {
 extension HTMLWriter {
     /// Adds a DNS name that links to the Resolve page.
     mutating func name(_ name: String, _ pageRequest: PageRequest) {
-        let link = Link(.resolve, ["name": name, "ns": pageRequest.shown(pageRequest.namespace)])
+        let link = Link(.resolve, ["name": name, "ns": pageRequest.namespaceParameter(pageRequest.namespace)])
         add(.a, .class("dns"), .href(link), .init(.title, "Resolve \(name)"), text: name)
     }
 
@@ -112,16 +113,16 @@ extension HTMLWriter {
         switch lease {
         case .none: add(.span, .class("hint"), text: "none")
         case .paused: add(.span, .class("hint"), text: "paused")
-        case .runs(let left, let length):
+        case .running(let left, let length):
             add(
                 .progress, .init(.max, "\(length)"), .init(.value, "\(min(left, length))"),
                 .init(.dataLeft, "\(left)"), .init(.ariaLabel, "Lease remaining"))
-            add(.span, .class("left"), text: Self.left(left))
+            add(.span, .class("left"), text: Self.duration(left))
         }
     }
 
     /// Formats a duration in the same way as the script.
-    static func left(_ milliseconds: Int64) -> String {
+    static func duration(_ milliseconds: Int64) -> String {
         let seconds = (milliseconds + 999) / 1_000
         return switch seconds {
         case ..<120: "\(seconds) s"

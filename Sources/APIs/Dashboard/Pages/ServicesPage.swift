@@ -26,7 +26,7 @@ struct ServicesPage {
 
     /// This list without its filter and order.
     private var address: ListAddress {
-        ListAddress(.services, [("ns", pageRequest.visibility == .all ? pageRequest.exact("ns") : nil)])
+        ListAddress(.services, [("ns", pageRequest.visibility == .all ? pageRequest.untrimmed("ns") : nil)])
     }
 
     func write(into html: inout HTMLWriter) {
@@ -35,8 +35,8 @@ struct ServicesPage {
             html.add(.section, .init(.ariaLabel, "Services")) { html in
                 html.add(.div, .class("title")) { html in
                     html.add(.h1, text: "Services")
-                    let matching = filter.isEmpty ? "" : "\(grouped(list.wanted.count)) of "
-                    html.add(.span, .class("hint"), text: matching + counted(list.services, "service"))
+                    let matchCount = filter.isEmpty ? "" : "\(grouped(list.matching.count)) of "
+                    html.add(.span, .class("hint"), text: matchCount + counted(list.services, "service"))
                     if pageRequest.mayWrite {
                         html.add(.a, .class("button"), .href(Link(.register)), text: "Register an instance")
                     }
@@ -63,7 +63,7 @@ struct ServicesPage {
         let server = "\(pageRequest.call.claimsHTTPS ? "https" : "http")://\(pageRequest.call.authority)"
         let options = "--server \(server)" + (pageRequest.isSignedIn ? " --token TOKEN" : "")
         html.add(.div, .class("start")) { html in
-            let isOneNamespace = pageRequest.visibility == .all && !pageRequest.exact("ns").isEmpty
+            let isOneNamespace = pageRequest.visibility == .all && !pageRequest.untrimmed("ns").isEmpty
             html.add(.h2, text: isOneNamespace ? "No services in this namespace" : "No services yet")
             let how = pageRequest.mayWrite ? "from the command line" : "with the token of a namespace"
             html.add(.p, text: "Register an instance \(how), and it appears here:")
@@ -76,11 +76,11 @@ struct ServicesPage {
     }
 
     private func table(_ html: inout HTMLWriter) {
-        guard !list.wanted.isEmpty else {
+        guard !list.matching.isEmpty else {
             html.noMatches("No service matches the filters.", clearing: address.adding(order.query))
             return
         }
-        let part = ListPart(list.wanted.count, page: pageRequest.page)
+        let part = ListPage(list.matching.count, page: pageRequest.page)
         let filtered = address.adding(filter.query)
         var columns = [Self.name, Self.health, Self.instances, Self.tags, Self.source]
         if pageRequest.visibility == .all { columns.append(Self.namespace) }
@@ -91,11 +91,12 @@ struct ServicesPage {
     }
 
     private func row(_ service: ServiceSummary, _ html: inout HTMLWriter) {
-        let space = pageRequest.shown(service.namespace)
+        let namespaceParameter = pageRequest.namespaceParameter(service.namespace)
         let key = Attribute(.dataKey, "\(service.namespace.tenant)/\(service.name)")
         html.add(.tr, key, service.health.level == .down ? .class("outage") : nil) { html in
             html.cell(Self.name) { html in
-                html.add(.a, .href(Link(.service, ["name": service.name, "ns": space])), text: service.name)
+                html.add(
+                    .a, .href(Link(.service, ["name": service.name, "ns": namespaceParameter])), text: service.name)
             }
             html.cell(Self.health) { html in
                 html.health(service.health)
@@ -104,7 +105,7 @@ struct ServicesPage {
             html.cell(Self.instances, grouped(service.health.total))
             html.cell(Self.tags) { $0.tags(service.tags.sortedIgnoringCase(), hasMore: service.hasMoreTags) }
             html.cell(Self.source, service.sources.sorted().joined(separator: ", "))
-            if let space { html.cell(Self.namespace, space) }
+            if let namespaceParameter { html.cell(Self.namespace, namespaceParameter) }
         }
     }
 

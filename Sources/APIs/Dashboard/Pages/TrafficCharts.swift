@@ -57,14 +57,14 @@ struct TrafficCharts {
             .init(.role, "img"), .init(.ariaLabel, label)
         ) { html in
             for (kind, values) in lines {
-                html.add(.path, .class(kind), .init(.d, Self.path(values, top: top, room: TrafficSample.maxCount)))
+                html.add(.path, .class(kind), .init(.d, Self.path(values, top: top, capacity: TrafficSample.maxCount)))
             }
         }
     }
 
-    /// Returns the SVG path data of one line. `top` is the value at the top edge, and `room` is the number of values
+    /// Returns the SVG path data of one line. `top` is the value at the top edge, and `capacity` is the number of values
     /// that fill the width. The newest value is at the right edge.
-    static func path(_ values: [Double?], top: Double, room: Int) -> String {
+    static func path(_ values: [Double?], top: Double, capacity: Int) -> String {
         var path = ""
         var isOpen = false
         for (index, value) in values.enumerated() {
@@ -72,7 +72,7 @@ struct TrafficCharts {
                 isOpen = false
                 continue
             }
-            let x = width * Double(room - values.count + index) / Double(max(room - 1, 1))
+            let x = width * Double(capacity - values.count + index) / Double(max(capacity - 1, 1))
             let y = height - 1 - (top > 0 ? value / top * (height - 2) : 0)
             path += "\(isOpen ? "L" : "M")\((x * 10).rounded() / 10) \((y * 10).rounded() / 10)"
             isOpen = true

@@ -8,7 +8,7 @@ struct ChangeViewModel: Sendable {
         case registered, updated, deregistered, expired
 
         /// The CSS class that sets the event's colour.
-        var sign: String {
+        var cssClass: String {
             switch self {
             case .registered: "good"
             case .updated: "fair"
@@ -65,7 +65,7 @@ struct ChangeViewModel: Sendable {
     func item(_ pageRequest: PageRequest, _ html: inout HTMLWriter) {
         html.add(.li, .init(.dataKey, key)) { html in
             html.time(time)
-            html.add(.span, .class("status \(kind.sign)"), text: kind.rawValue)
+            html.add(.span, .class("status \(kind.cssClass)"), text: kind.rawValue)
             html.add(.span, .class("what")) { html in
                 html.add(.a, .href(serviceLink(pageRequest)), text: identity.service)
                 html.text(" ")
@@ -75,13 +75,13 @@ struct ChangeViewModel: Sendable {
     }
 
     func row(_ pageRequest: PageRequest, _ html: inout HTMLWriter) {
-        let space = pageRequest.shown(entry.namespace)
+        let namespaceParameter = pageRequest.namespaceParameter(entry.namespace)
         html.row(key) { html in
             html.cell(Self.time) { $0.time(time) }
-            html.cell(Self.kind) { $0.add(.span, .class("status \(kind.sign)"), text: kind.rawValue) }
+            html.cell(Self.kind) { $0.add(.span, .class("status \(kind.cssClass)"), text: kind.rawValue) }
             html.cell(Self.service) { $0.add(.a, .href(serviceLink(pageRequest)), text: identity.service) }
             html.cell(Self.instance) { html in
-                html.add(.a, .href(Link(.instance, ["id": identity.id, "ns": space])), text: identity.id)
+                html.add(.a, .href(Link(.instance, ["id": identity.id, "ns": namespaceParameter])), text: identity.id)
             }
             html.cell(Self.endpoint, entry.displayEndpoint)
             // A removed instance has no status.
@@ -90,7 +90,7 @@ struct ChangeViewModel: Sendable {
     }
 
     private func serviceLink(_ pageRequest: PageRequest) -> Link {
-        Link(.service, ["name": identity.service, "ns": pageRequest.shown(entry.namespace)])
+        Link(.service, ["name": identity.service, "ns": pageRequest.namespaceParameter(entry.namespace)])
     }
 }
 

@@ -20,7 +20,7 @@ struct InstanceList: Sendable {
     }
 
     /// The instance IDs on one page.
-    func ids(_ part: ListPart, _ order: ListOrder) -> [String] {
+    func ids(_ part: ListPage, _ order: ListOrder) -> [String] {
         func id(_ entry: Entry) -> String { entry.identity?.id ?? "" }
         func key(_ entry: Entry) -> ListOrder.Key {
             switch order.field {

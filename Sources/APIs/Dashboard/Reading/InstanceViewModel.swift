@@ -6,16 +6,16 @@ import RegistryStore
 /// An instance prepared for display: its API document and its remaining lease.
 struct InstanceViewModel: Sendable {
     enum Lease: Sendable {
-        /// It stays until it is deleted, or as long as its source lists it.
+        /// The instance has no lease: it stays until it is deleted, or for as long as its source lists it.
         case none
         /// The remaining time and the full length of the lease, in milliseconds.
-        case runs(left: Int64, length: Int64)
+        case running(left: Int64, length: Int64)
         /// The lease is suspended because the instance was taken out of service.
         case paused
 
         init(_ info: LeaseInfo?) {
             if let info, let left = info.remainingMilliseconds, !info.isSuspended {
-                self = .runs(left: max(left, 0), length: max(info.lengthMilliseconds, 1))
+                self = .running(left: max(left, 0), length: max(info.lengthMilliseconds, 1))
             } else {
                 self = info == nil ? .none : .paused
             }
@@ -53,7 +53,7 @@ struct InstanceViewModel: Sendable {
         nodes = entry.catalogOrigin?.witnesses.joined(separator: ", ") ?? info?.ownerNode ?? ""
     }
 
-    private func text(_ member: String) -> String { document.member(member)?.stringValue ?? "" }
+    private func text(_ field: String) -> String { document.member(field)?.stringValue ?? "" }
 
     var id: String { text("id") }
     var service: String { text("service_name") }
@@ -69,7 +69,7 @@ struct InstanceViewModel: Sendable {
     var unresolvedReason: String { text("dns_reason") }
     var metadata: JSONValue? { document.member("metadata") }
     /// The optional DNS fields that are set, by their API names.
-    var additions: [(name: String, value: JSONValue)] {
+    var optionalDNSFields: [(name: String, value: JSONValue)] {
         ["priority", "weight", "text", "ttl_answer"].compactMap { name in document.member(name).map { (name, $0) } }
     }
     var key: String { text("key") }
@@ -111,7 +111,7 @@ struct InstanceViewModel: Sendable {
         for name in ["service_name", "endpoint", "ttl", "metadata", "tags", "checks"] {
             if let value = document.member(name) { json.member(name, json: value) }
         }
-        for (name, value) in additions { json.member(name, json: value) }
+        for (name, value) in optionalDNSFields { json.member(name, json: value) }
         if entry.lease == nil { json.member("lease", "never") }
         json.member("status", status)
         json.endObject()

@@ -15,15 +15,15 @@ struct KeyList: Sendable {
     private static let batchSize = 128
 
     let rows: [Row]
-    let part: ListPart
+    let part: ListPage
 
     init(_ keys: TenantKeys, prefix: [UInt8], page: Int) async {
         var rows: [Row] = []
         var count = 0
         func add(_ row: Row) {
             // Each page up to the requested one replaces the previous page, so a number that is too high gets the last.
-            if count / ListPart.rows < page {
-                if count % ListPart.rows == 0 { rows.removeAll(keepingCapacity: true) }
+            if count / ListPage.rows < page {
+                if count % ListPage.rows == 0 { rows.removeAll(keepingCapacity: true) }
                 rows.append(row)
             }
             count += 1
@@ -46,6 +46,6 @@ struct KeyList: Sendable {
             await Task.yield()
         }
         self.rows = rows
-        part = ListPart(count, page: page)
+        part = ListPage(count, page: page)
     }
 }

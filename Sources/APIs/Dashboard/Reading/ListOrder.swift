@@ -42,7 +42,7 @@ struct ListOrder: Sendable {
     }
 
     /// One page of the sorted rows. Rows with equal keys are in ascending order of name.
-    func page<Row>(_ part: ListPart, of rows: [Row], name: (Row) -> String, key: (Row) -> Key) -> [Row] {
+    func page<Row>(_ part: ListPage, of rows: [Row], name: (Row) -> String, key: (Row) -> Key) -> [Row] {
         let keys = rows.map(key)
         let names = rows.map { name($0).caseFolded }
         let indices = rows.indices.sorted { a, b in

@@ -29,7 +29,7 @@ struct ServiceSummary: Sendable {
 /// The services that a user may see, with totals and filter choices. O(instances).
 struct ServiceList: Sendable {
     /// The services with an instance that matches the filter. The totals below ignore the filter.
-    private(set) var wanted: [ServiceSummary] = []
+    private(set) var matching: [ServiceSummary] = []
     private(set) var services = 0
     private(set) var instances = 0
     /// Instances that are not `UP` for a reason other than maintenance.
@@ -68,11 +68,11 @@ struct ServiceList: Sendable {
         unhealthy += service.health.unhealthy
         inMaintenance += service.health.inMaintenance
         if service.health.level == .down { down += 1 }
-        if service.matchesFilter { wanted.append(service) }
+        if service.matchesFilter { matching.append(service) }
     }
 
     /// The matching services on one page.
-    func rows(_ part: ListPart, _ order: ListOrder) -> [ServiceSummary] {
+    func rows(_ part: ListPage, _ order: ListOrder) -> [ServiceSummary] {
         func key(_ service: ServiceSummary) -> ListOrder.Key {
             switch order.field {
             case .health: ListOrder.Key(number: service.health.level.rawValue)
@@ -82,6 +82,6 @@ struct ServiceList: Sendable {
             default: ListOrder.Key(text: service.name)
             }
         }
-        return order.page(part, of: wanted, name: { $0.name }, key: key)
+        return order.page(part, of: matching, name: { $0.name }, key: key)
     }
 }

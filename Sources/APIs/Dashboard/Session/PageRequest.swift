@@ -12,7 +12,7 @@ struct PageRequest: Sendable {
     /// The CSRF token for the page's forms.
     let csrfToken: String
     /// Whether `csrfToken` was generated for this request, because the browser sent none.
-    private let isNew: Bool
+    private let isNewCSRFToken: Bool
     /// Whether the browser sent a token, so that the user can sign out.
     let isSignedIn: Bool
 
@@ -26,7 +26,7 @@ struct PageRequest: Sendable {
         self.query = query
         let known = Cookies.value(Cookies.form, in: call)
         csrfToken = known ?? PostedForm.newCSRFToken()
-        isNew = known == nil
+        isNewCSRFToken = known == nil
         isSignedIn = requiresTokens && Cookies.value(Cookies.token, in: call) != nil
     }
 
@@ -36,16 +36,18 @@ struct PageRequest: Sendable {
     }
 
     /// Returns a query parameter without trimming it. Service names and IDs may start with spaces.
-    func exact(_ name: String) -> String { query.last { $0.name == name }?.value ?? "" }
+    func untrimmed(_ name: String) -> String { query.last { $0.name == name }?.value ?? "" }
 
     /// The requested page number, starting at 1.
     var page: Int { Int(self["page"]).map { min(max($0, 1), 1_000_000) } ?? 1 }
 
     /// The namespace to show: the user's own, or the one that an operator selected.
-    var namespace: Namespace { visibility == .all && !exact("ns").isEmpty ? Namespace(exact("ns")) : ownNamespace }
+    var namespace: Namespace {
+        visibility == .all && !untrimmed("ns").isEmpty ? Namespace(untrimmed("ns")) : ownNamespace
+    }
 
     /// Returns the `ns` parameter for links; nil if the user sees only one namespace.
-    func shown(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
+    func namespaceParameter(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
 
     /// Whether the user may change instances. The operator token can read all namespaces but write none.
     var mayWrite: Bool { visibility != .all }
@@ -57,6 +59,6 @@ struct PageRequest: Sendable {
 
     /// Sets the CSRF cookie if the browser does not have it yet.
     func complete(_ response: inout HTTPResponse) {
-        if isNew { response.headers.append(.setCookie, Cookies.setting(Cookies.form, csrfToken, for: call)) }
+        if isNewCSRFToken { response.headers.append(.setCookie, Cookies.setting(Cookies.form, csrfToken, for: call)) }
     }
 }

@@ -15,7 +15,7 @@ struct PostedForm: Sendable {
         try Self.checkOrigin(of: call)
         fields = try Self.read(call)
         guard let csrfToken = Cookies.value(Cookies.form, in: call), self[Self.csrfField] == csrfToken else {
-            throw Self.foreign.with(
+            throw Self.crossSiteError.with(
                 detail: "The form has expired or was opened in another browser. Reload it and try again.")
         }
     }
@@ -26,7 +26,7 @@ struct PostedForm: Sendable {
     }
 
     /// Returns the last value of a field without trimming it.
-    func exact(_ name: String) -> String { fields.last { $0.name == name }?.value ?? "" }
+    func untrimmed(_ name: String) -> String { fields.last { $0.name == name }?.value ?? "" }
 
     static func read(_ call: HTTPCall) throws(APIError) -> [(name: String, value: String)] {
         guard let text = String(validating: call.body, as: UTF8.self), let fields = URLText.queryItems(text) else {
@@ -38,17 +38,17 @@ struct PostedForm: Sendable {
     /// Rejects a form that the browser reports as coming from another site.
     static func checkOrigin(of call: HTTPCall) throws(APIError) {
         if let site = call.headers[.secFetchSite], site != "same-origin", site != "none" {
-            throw foreign.with(detail: "Sec-Fetch-Site: expected same-origin, got \(site)")
+            throw crossSiteError.with(detail: "Sec-Fetch-Site: expected same-origin, got \(site)")
         }
         guard let origin = call.headers[.origin] else { return }
         let host = origin.firstRange(of: "://").map { String(origin[$0.upperBound...]) } ?? origin
         // Behind a proxy, `X-Forwarded-Host` has the host that the browser used.
         guard [call.authority, call.headers[.forwardedHost]].contains(host) else {
-            throw foreign.with(detail: "Origin: expected \(call.authority), got \(host)")
+            throw crossSiteError.with(detail: "Origin: expected \(call.authority), got \(host)")
         }
     }
 
-    private static let foreign = APIError(
+    private static let crossSiteError = APIError(
         .forbidden, "Form rejected", detail: "The form was not submitted from the dashboard.")
 
     /// Returns a new random CSRF token.

@@ -12,7 +12,7 @@ enum SignIn {
         return response
     }
 
-    static func end(for call: HTTPCall) -> HTTPResponse {
+    static func signOut(for call: HTTPCall) -> HTTPResponse {
         var response = HTTPResponse.redirect(to: Link.Destination.services.rawValue)
         response.headers.append(.setCookie, Cookies.setting(Cookies.token, "", for: call))
         return response

@@ -49,9 +49,9 @@ struct DocumentWriter {
         if isXML { xml.element(name, text) } else { json.member(name, text) }
     }
 
-    mutating func members(_ members: [(String, JSONValue)]) {
-        if isXML { return InstanceXML.write(members, into: &xml) }
-        for (name, value) in members {
+    mutating func fields(_ fields: [(String, JSONValue)]) {
+        if isXML { return InstanceXML.write(fields, into: &xml) }
+        for (name, value) in fields {
             json.name(name)
             json.raw(value.serialized())
         }

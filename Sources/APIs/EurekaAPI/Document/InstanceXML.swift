@@ -6,43 +6,43 @@ import XML
 /// text.
 enum InstanceXML {
     /// Elements that are objects even when they are empty.
-    private static let objects: Set<String> = ["dataCenterInfo", "leaseInfo", "metadata"]
+    private static let objectElements: Set<String> = ["dataCenterInfo", "leaseInfo", "metadata"]
     /// Elements whose keys are chosen by clients and are never treated as attributes.
-    private static let maps: Set<String> = ["metadata"]
+    private static let mapElements: Set<String> = ["metadata"]
 
-    /// - Parameter isChosen: Whether a client chose the element's name, so that the name does not imply a type.
-    static func value(of element: XMLElement, isChosen: Bool = false) -> JSONValue {
-        let isObject = !isChosen && objects.contains(element.name)
+    /// - Parameter hasClientDefinedName: Whether a client chose the element's name, so that the name does not imply a type.
+    static func value(of element: XMLElement, hasClientDefinedName: Bool = false) -> JSONValue {
+        let isObject = !hasClientDefinedName && objectElements.contains(element.name)
         guard !element.attributes.isEmpty || !element.children.isEmpty || isObject else {
             return .string(element.text)
         }
-        var members = element.attributes.map { ("@" + $0.name, JSONValue.string($0.value)) }
-        let isMap = isObject && maps.contains(element.name)
+        var fields = element.attributes.map { ("@" + $0.name, JSONValue.string($0.value)) }
+        let isMap = isObject && mapElements.contains(element.name)
         for child in element.children {
-            members.append((FriendlyName.decode(child.name), value(of: child, isChosen: isMap)))
+            fields.append((FriendlyName.decode(child.name), value(of: child, hasClientDefinedName: isMap)))
         }
         // Text between child elements is only indentation.
-        if element.children.isEmpty, !isObject, !element.text.isEmpty { members.append(("$", .string(element.text))) }
-        return .object(members)
+        if element.children.isEmpty, !isObject, !element.text.isEmpty { fields.append(("$", .string(element.text))) }
+        return .object(fields)
     }
 
-    static func write(_ members: [(String, JSONValue)], into xml: inout XMLWriter) {
-        for (name, value) in members { write(name, value, into: &xml) }
+    static func write(_ fields: [(String, JSONValue)], into xml: inout XMLWriter) {
+        for (name, value) in fields { write(name, value, into: &xml) }
     }
 
     private static func write(_ name: String, _ value: JSONValue, into xml: inout XMLWriter) {
         let element = FriendlyName.encode(name)
-        guard case .object(let members) = value else { return xml.element(element, text(of: value)) }
+        guard case .object(let fields) = value else { return xml.element(element, text(of: value)) }
         var attributes: [XMLAttribute] = []
         var content: [(String, JSONValue)] = []
         var inner = ""
-        for member in members {
-            if let attribute = attribute(member.0, of: name), !attributes.contains(where: { $0.name == attribute }) {
-                attributes.append(XMLAttribute(attribute, text(of: member.1)))
-            } else if member.0 == "$", !maps.contains(name) {
-                inner = text(of: member.1)
+        for field in fields {
+            if let attribute = attribute(field.0, of: name), !attributes.contains(where: { $0.name == attribute }) {
+                attributes.append(XMLAttribute(attribute, text(of: field.1)))
+            } else if field.0 == "$", !mapElements.contains(name) {
+                inner = text(of: field.1)
             } else {
-                content.append(member)
+                content.append(field)
             }
         }
         if content.isEmpty { return xml.element(element, inner, attributes: attributes) }
@@ -53,11 +53,11 @@ enum InstanceXML {
 
     /// Returns the attribute name for a field; nil if it is not an attribute or not a valid XML name. One invalid name
     /// would make every client reject the whole list.
-    private static func attribute(_ member: String, of object: String) -> String? {
-        guard member == InstanceFields.className || (member.hasPrefix("@") && !maps.contains(object)) else {
+    private static func attribute(_ field: String, of object: String) -> String? {
+        guard field == InstanceFields.className || (field.hasPrefix("@") && !mapElements.contains(object)) else {
             return nil
         }
-        let name = String(member.dropFirst())
+        let name = String(field.dropFirst())
         return FriendlyName.encode(name) == name ? name : nil
     }
 

@@ -18,11 +18,11 @@ struct DataCenter {
         // Java clients select the class by this field and know only these two.
         let amazon = "com.netflix.appinfo.AmazonInfo"
         let others = "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo"
-        var members: [(String, JSONValue)] = [
+        var fields: [(String, JSONValue)] = [
             (InstanceFields.className, .string(name == "Amazon" ? amazon : others)), ("name", .string(name)),
         ]
-        if let metadata { members.append(("metadata", .object(metadata))) }
-        return .object(members)
+        if let metadata { fields.append(("metadata", .object(metadata))) }
+        return .object(fields)
     }
 
     /// The ID for an instance without `instanceId`; nil if its host name is used.

@@ -34,7 +34,7 @@ struct EurekaInstance: Sendable {
         let bodyApp = try reader.text("app")
         app = bodyApp.isEmpty ? path : bodyApp
         let status = try reader.text("status")
-        self.status = dialect == .netflix ? Self.known(status: status) : status
+        self.status = dialect == .netflix ? Self.normalized(status: status) : status
         metadata = try reader.map("metadata")
         port = try reader.port("port", isEnabledByDefault: dialect == .netflix)
         securePort = try reader.port("securePort", isEnabledByDefault: false)
@@ -42,7 +42,7 @@ struct EurekaInstance: Sendable {
         let requestedSeconds = try lease?.number("durationInSecs", in: Int64(Int32.min)...Int64(UInt32.max)) ?? 0
         leaseSeconds = requestedSeconds > 0 ? UInt32(requestedSeconds) : Self.defaultLeaseSeconds
         let center = try DataCenter(reader)
-        for name in Self.texts {
+        for name in Self.stringFields {
             let text = try reader.text(name.rawValue)
             if !text.isEmpty { fields[name] = .string(text) }
         }
@@ -70,13 +70,13 @@ struct EurekaInstance: Sendable {
     }
 
     /// The string fields that are stored as sent.
-    private static let texts: [InstanceFields.Name] = [
+    private static let stringFields: [InstanceFields.Name] = [
         .instanceID, .hostName, .ipAddress, .homePageUrl, .statusPageUrl, .healthCheckUrl, .secureHealthCheckUrl,
         .vipAddress, .secureVipAddress, .asgName, .appGroupName, .sid,
     ]
 
     /// Normalizes a status for Netflix clients. An unknown status is UNKNOWN, and an empty one is UP.
-    static func known(status: String) -> String {
+    static func normalized(status: String) -> String {
         let upper = status.uppercased()
         if upper.isEmpty { return "UP" }
         return statuses.contains(upper) ? upper : "UNKNOWN"
@@ -84,7 +84,7 @@ struct EurekaInstance: Sendable {
 
     /// Applies a status override. The instance's own status wins unless it is UP or OUT_OF_SERVICE.
     mutating func override(by text: String) {
-        let status = text.isEmpty ? "UNKNOWN" : Self.known(status: text)
+        let status = text.isEmpty ? "UNKNOWN" : Self.normalized(status: text)
         if status == "UNKNOWN" { return }
         fields[.overriddenStatus] = .string(status)
         if ["UP", "OUT_OF_SERVICE"].contains(self.status) { self.status = status }
@@ -129,7 +129,7 @@ struct EurekaInstance: Sendable {
             service: app, id: "\(app):\(instanceID)", tags: Self.tags(of: metadata), status: status,
             endpointType: endpoint.type, endpoint: endpoint.value,
             metadata: metadata.map { JSONValue.object($0).serialized() },
-            extra: JSONValue.object(fields.members).serialized(), origin: Self.origin)
+            extra: JSONValue.object(fields.pairs).serialized(), origin: Self.origin)
         return Registration(host: host, port: endpoint.port, instance: attributes)
     }
 

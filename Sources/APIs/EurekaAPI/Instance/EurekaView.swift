@@ -29,7 +29,7 @@ struct EurekaView: Sendable {
     }
 
     private func status(in dialect: Dialect) -> String {
-        dialect == .netflix ? EurekaInstance.known(status: entry.status) : entry.status
+        dialect == .netflix ? EurekaInstance.normalized(status: entry.status) : entry.status
     }
 
     /// Whether the instance has a VIP address. It may have a comma-separated list, and the default is its service name.
@@ -44,7 +44,7 @@ struct EurekaView: Sendable {
 
     private func secureVIP(_ fields: InstanceFields) -> String {
         let declared = fields.text(.secureVipAddress)
-        return declared.isEmpty && registration.instance?.isOfEureka != true && isSecure ? service : declared
+        return declared.isEmpty && registration.instance?.isFromEurekaClient != true && isSecure ? service : declared
     }
 
     private var isSecure: Bool { registration.instance?.endpointType == "https" }
@@ -56,18 +56,18 @@ struct EurekaView: Sendable {
     /// - Parameters:
     ///   - lease: The current lease; nil if there is none.
     ///   - action: The `actionType` in a delta; nil uses that of the last change.
-    func members(_ lease: LeaseInfo?, action: String? = nil, in dialect: Dialect) -> [(String, JSONValue)] {
+    func jsonFields(_ lease: LeaseInfo?, action: String? = nil, in dialect: Dialect) -> [(String, JSONValue)] {
         let fields = registration.instance.map(InstanceFields.init(of:)) ?? InstanceFields()
         let host = host
         let status = status(in: dialect)
         let registered = entry.registeredAt
         let dirty = dialect == .netflix ? fields.number(.lastDirty) ?? registered : registered
         let override = dialect == .netflix ? fields.text(.overriddenStatus) : ""
-        var members: [(String, JSONValue)] = []
+        var output: [(String, JSONValue)] = []
         func add(_ name: InstanceFields.Name, _ otherwise: JSONValue? = nil) {
-            if let value = fields[name] ?? otherwise { members.append((name.rawValue, value)) }
+            if let value = fields[name] ?? otherwise { output.append((name.rawValue, value)) }
         }
-        func add(_ name: String, _ text: String) { members.append((name, .string(text))) }
+        func add(_ name: String, _ text: String) { output.append((name, .string(text))) }
 
         add(.instanceID, .string(instanceID))
         add(.hostName, .string(host))
@@ -80,8 +80,8 @@ struct EurekaView: Sendable {
         add(.securePort, Port(number: registration.port, isEnabled: registration.port != 0 && isSecure).json)
         add(.countryID, .number("1"))
         add(.dataCenter, Self.defaultDataCenter)
-        members.append(("leaseInfo", leaseMembers(lease, fields, in: dialect)))
-        members.append(("metadata", metadata(in: dialect)))
+        output.append(("leaseInfo", leaseInfo(lease, fields, in: dialect)))
+        output.append(("metadata", metadata(in: dialect)))
         for name in [InstanceFields.Name.homePageUrl, .statusPageUrl, .healthCheckUrl, .secureHealthCheckUrl] {
             add(name)
         }
@@ -96,7 +96,7 @@ struct EurekaView: Sendable {
         add(.asgName)
         add(.appGroupName, .string("UNKNOWN"))
         add(.sid)
-        return members
+        return output
     }
 
     /// The host that clients connect to: the one in DNS responses, or the raw endpoint if it could not be parsed.
@@ -112,23 +112,23 @@ struct EurekaView: Sendable {
 
     /// Returns `leaseInfo`. Timestamps are seconds for Amalgam8 and milliseconds for Netflix. Without a lease, the
     /// duration is 0.
-    private func leaseMembers(_ lease: LeaseInfo?, _ fields: InstanceFields, in dialect: Dialect) -> JSONValue {
-        let counted = lease.map { LeasePolicy.displaySeconds($0.lengthMilliseconds) } ?? 0
-        let length = fields.number(.leaseDuration) ?? counted
+    private func leaseInfo(_ lease: LeaseInfo?, _ fields: InstanceFields, in dialect: Dialect) -> JSONValue {
+        let localSeconds = lease.map { LeasePolicy.displaySeconds($0.lengthMilliseconds) } ?? 0
+        let length = fields.number(.leaseDuration) ?? localSeconds
         let registered = entry.registeredAt
         let renewed = lease?.renewedAt ?? registered
         let unit: Int64 = dialect == .netflix ? 1 : 1000
-        var members: [(String, JSONValue)] = [
+        var output: [(String, JSONValue)] = [
             ("durationInSecs", .number("\(length)")),
             ("registrationTimestamp", .number("\(registered / unit)")),
             ("lastRenewalTimestamp", .number("\(renewed / unit)")),
         ]
         if dialect == .netflix {
-            members.insert(("renewalIntervalInSecs", fields[.renewalInterval] ?? .number("30")), at: 0)
-            members.append(("evictionTimestamp", .number("0")))
-            members.append(("serviceUpTimestamp", .number("\(status(in: dialect) == "UP" ? registered : 0)")))
+            output.insert(("renewalIntervalInSecs", fields[.renewalInterval] ?? .number("30")), at: 0)
+            output.append(("evictionTimestamp", .number("0")))
+            output.append(("serviceUpTimestamp", .number("\(status(in: dialect) == "UP" ? registered : 0)")))
         }
-        return .object(members)
+        return .object(output)
     }
 
     /// Returns the metadata. Amalgam8 clients get it as registered. Netflix clients accept only a map of strings, and
@@ -136,11 +136,11 @@ struct EurekaView: Sendable {
     private func metadata(in dialect: Dialect) -> JSONValue {
         let stored = registration.instance?.metadata.flatMap { try? JSONValue.parse($0) }
         if dialect == .amalgam8 { return stored ?? .object([]) }
-        var members: [(String, JSONValue)] = []
-        if case .object(let all)? = stored { members = all.filter { $0.0 != InstanceFields.className } }
-        if members.isEmpty {
+        var output: [(String, JSONValue)] = []
+        if case .object(let all)? = stored { output = all.filter { $0.0 != InstanceFields.className } }
+        if output.isEmpty {
             return .object([(InstanceFields.className, .string("java.util.Collections$EmptyMap"))])
         }
-        return .object(members.map { ($0.0, .string(InstanceXML.text(of: $0.1))) })
+        return .object(output.map { ($0.0, .string(InstanceXML.text(of: $0.1))) })
     }
 }

@@ -67,9 +67,9 @@ struct FieldReader {
     /// Reads an object with client-defined keys.
     func map(_ name: String) throws(APIError) -> [(String, JSONValue)]? {
         guard let value = object.member(name) else { return nil }
-        guard case .object(let members) = value else { throw mismatch(name, value, expected: "an object") }
+        guard case .object(let fields) = value else { throw mismatch(name, value, expected: "an object") }
         // Java clients mark empty maps with `@class`.
-        return members.filter { $0.0 != InstanceFields.className }
+        return fields.filter { $0.0 != InstanceFields.className }
     }
 
     /// Reads a port and its `@enabled` flag. A bare number is an enabled port.

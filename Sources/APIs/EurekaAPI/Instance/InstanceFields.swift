@@ -38,30 +38,30 @@ struct InstanceFields: Sendable {
     /// The fields that the Eureka API may also set on instances from other APIs.
     private static let reservedNames = [Name.overriddenStatus, .lastDirty, .actionType].map(\.rawValue)
 
-    private(set) var members: [(String, JSONValue)] = []
+    private(set) var pairs: [(String, JSONValue)] = []
 
     init() {}
 
     /// Reads the fields from `extra`. For an instance from another API, only `reservedNames` are read; the rest belongs
     /// to that API.
     init(of instance: InstanceAttributes) {
-        guard let extra = instance.extra, let value = try? JSONValue.parse(extra), case .object(let members) = value
+        guard let extra = instance.extra, let value = try? JSONValue.parse(extra), case .object(let pairs) = value
         else { return }
-        self.members = members
-        if !instance.isOfEureka {
-            self.members.removeAll { !Self.reservedNames.contains($0.0) }
+        self.pairs = pairs
+        if !instance.isFromEurekaClient {
+            self.pairs.removeAll { !Self.reservedNames.contains($0.0) }
         }
     }
 
     /// The value of a field. Setting nil removes it.
     subscript(name: Name) -> JSONValue? {
-        get { members.first { $0.0 == name.rawValue }?.1 }
+        get { pairs.first { $0.0 == name.rawValue }?.1 }
         set {
-            let index = members.firstIndex { $0.0 == name.rawValue }
+            let index = pairs.firstIndex { $0.0 == name.rawValue }
             switch (index, newValue) {
-            case (let index?, let value?): members[index].1 = value
-            case (let index?, nil): members.remove(at: index)
-            case (nil, let value?): members.append((name.rawValue, value))
+            case (let index?, let value?): pairs[index].1 = value
+            case (let index?, nil): pairs.remove(at: index)
+            case (nil, let value?): pairs.append((name.rawValue, value))
             case (nil, nil): break
             }
         }
@@ -73,18 +73,18 @@ struct InstanceFields: Sendable {
     func number(_ name: Name) -> Int64? { self[name]?.int64Value }
 
     /// Records a status or metadata change, and the client's `lastDirtyTimestamp` if it is newer.
-    mutating func noteChange(_ lastDirty: Int64?) {
+    mutating func recordChange(_ lastDirty: Int64?) {
         self[.actionType] = .string("MODIFIED")
         if let lastDirty, lastDirty > number(.lastDirty) ?? 0 { self[.lastDirty] = .number("\(lastDirty)") }
     }
 
     /// Returns the `extra` to store, preserving any fields that belong to another API.
     func extra(of instance: InstanceAttributes) -> [UInt8]? {
-        var all = members
+        var all = pairs
         if instance.origin != EurekaInstance.origin, let extra = instance.extra,
             case .object(let others)? = try? JSONValue.parse(extra)
         {
-            all = others.filter { !Self.reservedNames.contains($0.0) } + members
+            all = others.filter { !Self.reservedNames.contains($0.0) } + pairs
         }
         return all.isEmpty ? nil : JSONValue.object(all).serialized()
     }
@@ -92,7 +92,7 @@ struct InstanceFields: Sendable {
 
 extension InstanceAttributes {
     /// Whether a Eureka client registered the instance, here or at a mirrored server.
-    var isOfEureka: Bool { origin == EurekaInstance.origin || origin.hasPrefix("\(EurekaInstance.origin)@") }
+    var isFromEurekaClient: Bool { origin == EurekaInstance.origin || origin.hasPrefix("\(EurekaInstance.origin)@") }
 
     /// Returns a copy with the non-nil arguments replaced, and with the same health. `status` is the owner's status.
     func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes {

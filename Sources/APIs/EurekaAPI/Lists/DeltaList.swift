@@ -45,11 +45,11 @@ struct DeltaList: Sendable {
         }
         // An instance that moved to a service whose name differs only in case is not deleted from the client's point of
         // view.
-        let present = Set(items.lazy.filter { $0.action != "DELETED" }.map(Self.shownName))
-        items.removeAll { $0.action == "DELETED" && present.contains(Self.shownName($0)) }
+        let present = Set(items.lazy.filter { $0.action != "DELETED" }.map(Self.displayName))
+        items.removeAll { $0.action == "DELETED" && present.contains(Self.displayName($0)) }
     }
 
-    private static func shownName(_ item: ListedInstance) -> Name {
+    private static func displayName(_ item: ListedInstance) -> Name {
         Name(service: Dialect.netflix.displayName(app: item.view.service), id: item.view.instanceID)
     }
 }

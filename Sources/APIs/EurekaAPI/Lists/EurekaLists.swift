@@ -8,7 +8,7 @@ struct EurekaLists: Sendable {
     let deltaLog: DeltaLog
 
     /// The number of instances processed before yielding to other requests.
-    private static let pause = 256
+    private static let instancesPerYield = 256
 
     init(registry: Registry, clock: RegistryClock) {
         self.registry = registry
@@ -40,10 +40,10 @@ struct EurekaLists: Sendable {
         writer.member("name", group.name)
         writer.beginList("instance")
         for (index, item) in group.items.enumerated() {
-            if index % Self.pause == Self.pause - 1 { await Task.yield() }
+            if index % Self.instancesPerYield == Self.instancesPerYield - 1 { await Task.yield() }
             writer.beginItem("instance")
-            writer.members(
-                item.view.members(registry.leaseInfo(of: item.view.entry), action: item.action, in: dialect))
+            writer.fields(
+                item.view.jsonFields(registry.leaseInfo(of: item.view.entry), action: item.action, in: dialect))
             writer.endObject()
             try ResponseLimit.check(writer.size)
         }
@@ -75,7 +75,7 @@ struct EurekaLists: Sendable {
     private func instances(_ entries: [Entry], where isWanted: (EurekaView) -> Bool) async -> [ListedInstance] {
         var found: [ListedInstance] = []
         for (index, entry) in entries.enumerated() {
-            if index % Self.pause == Self.pause - 1 { await Task.yield() }
+            if index % Self.instancesPerYield == Self.instancesPerYield - 1 { await Task.yield() }
             if let view = EurekaView(entry), isWanted(view) { found.append(ListedInstance(view: view)) }
         }
         return found
@@ -126,7 +126,7 @@ struct EurekaLists: Sendable {
         var stored: [String: Int] = [:]
         for entry in entries { stored[entry.status, default: 0] += 1 }
         var counts: [String: Int] = [:]
-        for (status, count) in stored { counts[EurekaInstance.known(status: status), default: 0] += count }
+        for (status, count) in stored { counts[EurekaInstance.normalized(status: status), default: 0] += count }
         return hash(counts)
     }
 
@@ -154,7 +154,7 @@ struct EurekaLists: Sendable {
     func instance(_ request: EurekaRequest, _ view: EurekaView) -> HTTPResponse {
         var writer = request.writer
         writer.beginObject("instance")
-        writer.members(view.members(registry.leaseInfo(of: view.entry), in: request.dialect))
+        writer.fields(view.jsonFields(registry.leaseInfo(of: view.entry), in: request.dialect))
         writer.endObject()
         return writer.response()
     }

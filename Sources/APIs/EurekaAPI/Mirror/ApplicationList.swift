@@ -108,8 +108,8 @@ package struct RemoteEurekaInstance: Hashable, Sendable {
     package let problem: String?
 
     init(_ value: JSONValue, app: String) {
-        func text(_ member: String) -> String { value.member(member).map { InstanceXML.text(of: $0) } ?? "" }
-        status = EurekaInstance.known(status: text("status"))
+        func text(_ field: String) -> String { value.member(field).map { InstanceXML.text(of: $0) } ?? "" }
+        status = EurekaInstance.normalized(status: text("status"))
         isGone = text("actionType") == "DELETED"
         do throws(APIError) {
             let instance = try EurekaInstance(value, app: app, in: .netflix)

@@ -58,7 +58,7 @@ struct BackupSnapshot: Sendable {
         }
         // The entry written last holds a contested instance ID, so those that lost one come first.
         let entries = permanent(tenant, in: snapshot)
-        for entry in entries.filter(\.hasLostItsID) + entries.filter({ !$0.hasLostItsID }) {
+        for entry in entries.filter(\.isIDOwnedByAnotherEntry) + entries.filter({ !$0.isIDOwnedByAnotherEntry }) {
             // Instances have no stored value. Entries that were written as keys do.
             if entry.storedValue == nil {
                 if let instance = try await export.instance(entry) { try await body(instance) }

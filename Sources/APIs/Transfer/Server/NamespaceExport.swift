@@ -42,8 +42,8 @@ struct NamespaceExport {
         }
         for entry in (healthRecords + policies).compactMap(TransferEntry.init(record:)) { try await emit(entry) }
         // When entries share an instance ID, the last one written owns it, so export the others first.
-        try await instancesAndKeys(registrations.filter(\.hasLostItsID), emit)
-        try await instancesAndKeys(registrations.filter { !$0.hasLostItsID }, emit)
+        try await instancesAndKeys(registrations.filter(\.isIDOwnedByAnotherEntry), emit)
+        try await instancesAndKeys(registrations.filter { !$0.isIDOwnedByAnotherEntry }, emit)
         if let outsideKeyspace {
             try await keys(
                 outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outsideKeyspace, emit)
@@ -171,7 +171,7 @@ struct NamespaceExport {
 
 extension Entry {
     /// Whether the value has an instance ID that another entry owns.
-    var hasLostItsID: Bool { derivedIdentity != nil && registration?.instance?.id.isEmpty == false }
+    var isIDOwnedByAnotherEntry: Bool { derivedIdentity != nil && registration?.instance?.id.isEmpty == false }
 }
 
 extension InstanceAttributes {

@@ -21,7 +21,7 @@ struct NamespaceRestorer: Sendable {
     /// Concurrent writes share a disk sync or a round trip to the external store.
     private static let concurrency = 32
     private static let maxAttempts = 8
-    private static let rejected = APIError(.badRequest, "Failed to restore", detail: "")
+    private static let restoreError = APIError(.badRequest, "Failed to restore", detail: "")
 
     private var registry: Registry { transfer.registry }
 
@@ -59,7 +59,8 @@ struct NamespaceRestorer: Sendable {
             }
         }
 
-        /// Services depend on their nodes, and the later of two writes with the same instance ID holds that ID.
+        /// Whether this request must wait for an earlier one. Consul services depend on their nodes, and the later of
+        /// two writes with the same instance ID owns that ID.
         func mustFollow(_ earlier: Request) -> Bool {
             switch (self, earlier) {
             case (.put(let new, let newClaim), .put(let old, let oldClaim)):
@@ -101,7 +102,7 @@ struct NamespaceRestorer: Sendable {
         switch entry.kind {
         case .definition(let service, let text):
             if let reason = BodyValidator.refusal(ofDefinition: text, of: service) {
-                throw Self.rejected.with(detail: reason)
+                throw Self.restoreError.with(detail: reason)
             }
             let key = KeyLayout.definitionKey(of: service)
             return try await commit(to: transfer.writer) {
@@ -120,7 +121,7 @@ struct NamespaceRestorer: Sendable {
             return try await commit(to: transfer.writer) { .write([put]) }
         case .key(let key):
             guard key.consul == nil || ConsulAPI.isKV(key.key) else {
-                throw Self.rejected.with(detail: "consul: expected a key below /consul/kv/")
+                throw Self.restoreError.with(detail: "consul: expected a key below /consul/kv/")
             }
             let location = try await location(ofKey: key.key)
             return try await commit(to: location.writer) { planPut(key, claimedID: claimedID, at: location) }
@@ -128,19 +129,19 @@ struct NamespaceRestorer: Sendable {
             let location = try await location(ofDirectory: path)
             let key = ExplicitDirectory.storeKey(of: path)
             return try await commit(to: location.writer) {
-                if expires(path, in: location.registry) { return .skip(Self.expiringDirectory) }
+                if expires(path, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
                 return .write([location.put(key, .bytes(ExplicitDirectory.permanentValue), over: location.entry(key))])
             }
         case .consulNode(let node):
             try requireKeyStore()
             try await transfer.consul.restoreNode(node, isDryRun: isDryRun, isLocalClient: isLocalClient, in: tenant)
             return RestoreResult(.ok)
-        case .consulSession: throw Self.rejected.with(detail: "sessions are never restored")
+        case .consulSession: throw Self.restoreError.with(detail: "sessions are never restored")
         }
     }
 
     private func planPut(_ saved: Registration, checks: [HealthCheck]) throws(APIError) -> Decision {
-        guard let instance = saved.instance else { throw Self.rejected }
+        guard let instance = saved.instance else { throw Self.restoreError }
         // The entry that currently owns the instance ID, which may be under another key.
         let holder = registry.entry(namespace: tenant, id: instance.id)
         var key = registry.layout.primaryKey(service: instance.service, id: instance.id)
@@ -151,7 +152,7 @@ struct NamespaceRestorer: Sendable {
             key = holder.key
         }
         let current = registry.entry(namespace: tenant, key: key)
-        if let reason = protection(of: current, in: registry) ?? protection(of: holder, in: registry) {
+        if let reason = skipReason(of: current, in: registry) ?? skipReason(of: holder, in: registry) {
             return .skip(reason)
         }
         let admitted = try transfer.admit(checks, for: saved, in: tenant, isLocalClient: isLocalClient)
@@ -172,17 +173,17 @@ struct NamespaceRestorer: Sendable {
 
     private func planPut(_ key: TransferEntry.Key, claimedID: String?, at location: Location) -> Decision {
         let current = location.entry(key.key)
-        if let reason = protection(of: current, in: location.registry) { return .skip(reason) }
-        if expires(key.key, in: location.registry) { return .skip(Self.expiringDirectory) }
+        if let reason = skipReason(of: current, in: location.registry) { return .skip(reason) }
+        if expires(key.key, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
         if let claimedID, key.key.starts(with: registry.layout.prefixBytes),
-            let reason = protection(of: registry.entry(namespace: tenant, id: claimedID), in: registry)
+            let reason = skipReason(of: registry.entry(namespace: tenant, id: claimedID), in: registry)
         {
             return .skip(reason)
         }
         guard
             let attributes = transfer.consul.attributeIntents(
                 ofKV: key.key, restoring: key.consul, isDeleting: false, in: tenant)
-        else { return .skip(Self.locked) }
+        else { return .skip(Self.lockedReason) }
         return .write([location.put(key.key, .bytes(key.value), over: current)] + attributes)
     }
 
@@ -213,18 +214,18 @@ struct NamespaceRestorer: Sendable {
                 guard
                     let attributes = transfer.consul.attributeIntents(
                         ofKV: id.name, restoring: nil, isDeleting: true, in: tenant)
-                else { return .skip(Self.locked) }
+                else { return .skip(Self.lockedReason) }
                 return planDelete(entry, at: location, with: attributes)
             }
         case .directory:
             let location = try await location(ofDirectory: id.name)
             return try await commit(to: location.writer) {
-                if expires(id.name, in: location.registry) { return .skip(Self.expiringDirectory) }
+                if expires(id.name, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
                 return planDelete(location.entry(ExplicitDirectory.storeKey(of: id.name)), at: location)
             }
         case .drain:
             guard let target = DrainRecord.Target(entryName: id.name) else {
-                throw Self.rejected.with(detail: "name: expected instance/<ID> or host/<address>")
+                throw Self.restoreError.with(detail: "name: expected instance/<ID> or host/<address>")
             }
             if !isDryRun { try await transfer.undrain(target, in: tenant) }
             return RestoreResult(.ok)
@@ -244,21 +245,21 @@ struct NamespaceRestorer: Sendable {
         guard location.registry === registry else {
             return .skip("it is outside --path-prefix, where other applications may use the etcd cluster")
         }
-        if let reason = protection(of: entry, in: registry) { return .skip(reason) }
+        if let reason = skipReason(of: entry, in: registry) { return .skip(reason) }
         return .write([location.delete(entry)] + others)
     }
 
     // MARK: Protected entries
 
-    private static let locked = "it is used as a Consul lock"
-    private static let expiringDirectory = "it expires with an etcd directory that has a TTL"
+    private static let lockedReason = "it is used as a Consul lock"
+    private static let expiringDirectoryReason = "it expires with an etcd directory that has a TTL"
 
     /// Why a restore must leave an entry alone; nil if it is permanent or missing.
-    private func protection(of entry: Entry?, in registry: Registry) -> String? {
+    private func skipReason(of entry: Entry?, in registry: Registry) -> String? {
         guard let entry else { return nil }
         if let origin = entry.catalogOrigin { return "it belongs to the \(origin.source) source" }
         if entry.lease != nil { return "it has a lease on the server" }
-        return expires(entry.key, in: registry) ? Self.expiringDirectory : nil
+        return expires(entry.key, in: registry) ? Self.expiringDirectoryReason : nil
     }
 
     private func expires(_ path: [UInt8], in registry: Registry) -> Bool {
@@ -306,7 +307,7 @@ struct NamespaceRestorer: Sendable {
             return mainLocation(namespace)
         }
         guard let fullKeyspace = transfer.fullKeyspace, path.first == UInt8(ascii: "/") else {
-            throw Self.rejected.with(detail: "this server cannot write to that part of its etcd cluster")
+            throw Self.restoreError.with(detail: "this server cannot write to that part of its etcd cluster")
         }
         let store = try await fullKeyspace.store()
         return Location(registry: store.registry, writer: store.writer, namespace: namespace)
@@ -315,7 +316,7 @@ struct NamespaceRestorer: Sendable {
     /// Throws with the Redis store, which cannot hold keys, directories or Consul nodes.
     private func requireKeyStore() throws(APIError) {
         guard transfer.writer.takesSingleWrites else { return }
-        throw Self.rejected.with(
+        throw Self.restoreError.with(
             detail: "--store redis holds only instances and definitions, with their drains and policies")
     }
 
@@ -338,7 +339,7 @@ struct NamespaceRestorer: Sendable {
                 } catch .preconditionFailed, .notFound {
                     continue
                 } catch {
-                    throw APIError(error, failing: Self.rejected.message)
+                    throw APIError(error, failing: Self.restoreError.message)
                 }
             }
         }

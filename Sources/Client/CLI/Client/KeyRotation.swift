@@ -31,14 +31,14 @@ struct KeyRotation: Sendable {
 
     /// The timeout for each request.
     private static let requestTimeout: Duration = .seconds(10)
-    private static let pause: Duration = .milliseconds(250)
+    private static let retryInterval: Duration = .milliseconds(250)
     /// How long to wait for a newly started member to advertise its HTTP port.
     private static let advertiseTimeout: Duration = .seconds(5)
 
     let new: GossipKey
     let old: [GossipKey]
     /// The servers from `--server`, which supply the member list.
-    private let entry: APIClient
+    private let servers: APIClient
     private let onStep: @Sendable (String) -> Void
     /// Called with a progress message before each step on each member.
     var onProgress: @Sendable (String) -> Void = { _ in }
@@ -50,11 +50,11 @@ struct KeyRotation: Sendable {
     ///
     /// - Parameters:
     ///   - new: The keys in the new key file. There must be exactly one.
-    ///   - entry: The servers from `--server`. Members among them are contacted at these URLs, and the first that
+    ///   - servers: The servers from `--server`. Members among them are contacted at these URLs, and the first that
     ///     responds supplies the member list.
     ///   - onStep: Called with a message after each completed step.
     init(
-        new: [GossipKey], old: [GossipKey], entry: APIClient, onStep: @escaping @Sendable (String) -> Void
+        new: [GossipKey], old: [GossipKey], servers: APIClient, onStep: @escaping @Sendable (String) -> Void
     ) throws(UserError) {
         guard let key = new.first, new.count == 1 else {
             throw UserError(
@@ -68,7 +68,7 @@ struct KeyRotation: Sendable {
                 what: "--old", why: "the file contains only the key of --new",
                 remedy: "pass a copy of the old key file, because each node rewrites its own")
         }
-        self.entry = entry
+        self.servers = servers
         self.onStep = onStep
     }
 
@@ -95,7 +95,7 @@ struct KeyRotation: Sendable {
                     throw interruptionError(error, step, nodes, at: index)
                 }
             }
-            onStep("\(done(step)) on \(Self.list(nodes))")
+            onStep("\(completionText(step)) on \(Self.list(nodes))")
         }
         return Summary(members: nodes.map(\.name), warnings: warnings)
     }
@@ -107,16 +107,18 @@ struct KeyRotation: Sendable {
     /// - Returns: The member's keys after the step.
     private func perform(_ step: Step, at node: Node) async throws(UserError) -> JSONValue {
         let deadline = ContinuousClock.now + retryTimeout
-        var refusal = UserError(
+        var lastError = UserError(
             .refused, what: node.name, why: "did not confirm the change", remedy: "check the node's log")
         var keys = try await node.api.clusterKeys()
         while let key = pendingKey(step, in: Self.fingerprints(keys)) {
-            guard ContinuousClock.now < deadline else { throw refusal }
+            guard ContinuousClock.now < deadline else { throw lastError }
             do throws(UserError) {
                 keys = try await node.api.changeClusterKeys(step.rawValue, key: key.base64)
             } catch {
-                guard error.status == .refused, (try? await Task.sleep(for: Self.pause)) != nil else { throw error }
-                refusal = error
+                guard error.status == .refused, (try? await Task.sleep(for: Self.retryInterval)) != nil else {
+                    throw error
+                }
+                lastError = error
                 keys = try await node.api.clusterKeys()
             }
         }
@@ -168,7 +170,7 @@ struct KeyRotation: Sendable {
             guard let unadvertised = members.first(where: { $0.api == nil }) else {
                 return members.compactMap { name, api in api.map { Node(name: name, api: $0) } }
             }
-            guard ContinuousClock.now < deadline, (try? await Task.sleep(for: Self.pause)) != nil else {
+            guard ContinuousClock.now < deadline, (try? await Task.sleep(for: Self.retryInterval)) != nil else {
                 throw UserError(
                     .refused, what: "member \(unadvertised.name)",
                     why: "has no HTTP listener, so no keys were changed",
@@ -180,15 +182,15 @@ struct KeyRotation: Sendable {
     /// Returns the current members. `api` is nil for a member that has not advertised an HTTP port.
     private func members() async throws(UserError) -> [(name: String, api: APIClient?)] {
         var members: [JSONValue] = []
-        var named: [String: APIClient] = [:]
+        var clientsByName: [String: APIClient] = [:]
         var failure: UserError?
-        for client in entry.http.clients {
+        for client in servers.http.clients {
             let api = api(client)
             do throws(UserError) {
                 let seen = try await api.members()
                 if members.isEmpty { members = seen }
                 let local = seen.first { $0.member("self")?.boolValue == true }
-                if let name = local?.member("name")?.stringValue { named[name] = api }
+                if let name = local?.member("name")?.stringValue { clientsByName[name] = api }
             } catch {
                 failure = failure ?? error
             }
@@ -197,7 +199,7 @@ struct KeyRotation: Sendable {
         var found: [(name: String, api: APIClient?)] = []
         for member in members where member.member("state")?.stringValue != "left" {
             let name = member.member("name")?.stringValue ?? ""
-            let api = if let api = named[name] { api } else { try server(of: member, name) }
+            let api = if let api = clientsByName[name] { api } else { try server(of: member, name) }
             found.append((name, api))
         }
         return found
@@ -222,8 +224,8 @@ struct KeyRotation: Sendable {
             let address = GossipAddress(ip: gossip.ip, port: port)
         else { return nil }
         // Members advertise only their address, so assume that all of them use the same scheme.
-        let scheme = entry.http.server.origin.isSecure ? "https" : "http"
-        let known = entry.http.current
+        let scheme = servers.http.server.origin.isSecure ? "https" : "http"
+        let known = servers.http.current
         return api(ServerClient(server: try ServerURL("\(scheme)://\(address)"), token: known.token, tls: known.tls))
     }
 
@@ -242,7 +244,7 @@ struct KeyRotation: Sendable {
 
     private static func list(_ nodes: some Collection<Node>) -> String { nodes.map(\.name).joined(separator: ", ") }
 
-    private func done(_ step: Step) -> String {
+    private func completionText(_ step: Step) -> String {
         switch step {
         case .install: "the new key is installed"
         case .use: "the new key is in use"
@@ -258,10 +260,10 @@ struct KeyRotation: Sendable {
             case .use: "the new key is installed on all members, and "
             case .remove: "the new key is in use on all members, and "
             }
-        let (ready, late) = (Self.list(nodes[..<index]), Self.list(nodes[index...]))
-        let progress = ready.isEmpty ? "on no member yet" : "on \(ready) but not on \(late)"
+        let (completed, pending) = (Self.list(nodes[..<index]), Self.list(nodes[index...]))
+        let progress = completed.isEmpty ? "on no member yet" : "on \(completed) but not on \(pending)"
         return UserError(
-            error.status, what: name(nodes[index]), why: "\(error.why): \(before)\(done(step)) \(progress)",
+            error.status, what: name(nodes[index]), why: "\(error.why): \(before)\(completionText(step)) \(progress)",
             remedy: error.status == .unreachable
                 ? Self.unreachableRemedy : "fix the problem, then run the same command again to resume")
     }

@@ -53,11 +53,11 @@ struct ListedInstance: Sendable {
     }
 
     /// Compares two IP addresses or host names as the server does for drains, ignoring differences in notation.
-    private static func isSameHost(_ one: String, _ other: String) -> Bool {
+    private static func isSameHost(_ first: String, _ second: String) -> Bool {
         func key(_ text: String) -> [UInt8] {
             let address = text.hasPrefix("[") && text.hasSuffix("]") ? String(text.dropFirst().dropLast()) : text
             return DrainRecord.Target.host(ServiceHost(text: address)).key
         }
-        return key(one) == key(other)
+        return key(first) == key(second)
     }
 }

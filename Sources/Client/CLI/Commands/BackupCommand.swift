@@ -64,11 +64,11 @@ struct BackupCommand: AsyncParsableCommand {
     }
 
     private func report(_ summary: BackupDecoder.Summary) {
-        let only = summary.header.hasAllNamespaces ? nil : summary.namespaces.first
-        if let only, client.namespace == nil {
+        let onlyNamespace = summary.header.hasAllNamespaces ? nil : summary.namespaces.first
+        if let onlyNamespace, client.namespace == nil {
             StandardStreams.printError(
                 PlainText.oneLine(
-                    "regdns: the backup covers only namespace \(only); use the operator token to include all"))
+                    "regdns: the backup covers only namespace \(onlyNamespace); use the operator token to include all"))
         }
         let namespaces = summary.namespaces.count
         let text = PlainText.oneLine(

@@ -43,7 +43,7 @@ struct ImportCommand: AsyncParsableCommand {
     private var inputName: String { isStandardInput ? "standard input" : file ?? "" }
 
     func run() async throws {
-        let lease = try wantedLease()
+        let lease = try leaseOverride()
         let format = client.format
         let api = try client.api()
         var lines = LineReader(try open())
@@ -62,28 +62,28 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let isDryRun = isDryRun
         let upload = EntryUpload(server: server, hasTransferAPI: hasTransferAPI)
-        var work = RegistryImport(upload: upload, lease: lease, isDryRun: isDryRun) { outcome, entry in
+        var importer = RegistryImport(upload: upload, lease: lease, isDryRun: isDryRun) { outcome, entry in
             guard isDryRun, format == .table, outcome != .unchanged else { return }
             progress.clear()
             StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
         }
-        work.existing = existing
+        importer.existing = existing
         let size = isStandardInput ? 0 : FileStatus(inputName)?.size ?? 0
         var failure: (any Error)?
         do {
             var count = 0
-            try await work.run(&lines) { bytesRead in
+            try await importer.run(&lines) { bytesRead in
                 count += 1
-                let share = size > 0 ? ", \(min(100, bytesRead * 100 / size))%" : ""
-                progress.show(always: count == 1, "importing: line \(count)\(share)")
+                let percentage = size > 0 ? ", \(min(100, bytesRead * 100 / size))%" : ""
+                progress.show(always: count == 1, "importing: line \(count)\(percentage)")
             }
         } catch {
             failure = error
         }
         progress.clear()
-        report(work.summary, format)
+        report(importer.summary, format)
         if let failure { throw interrupted(failure) }
-        if !work.summary.refusals.isEmpty { throw ExitStatus.refused }
+        if !importer.summary.rejections.isEmpty { throw ExitStatus.refused }
     }
 
     // MARK: Reading
@@ -132,7 +132,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
     }
 
-    private func wantedLease() throws(UserError) -> TransferEntry.Lease? {
+    private func leaseOverride() throws(UserError) -> TransferEntry.Lease? {
         guard let lease else { return nil }
         if lease == "never" { return .never }
         guard let duration = DurationText.parse(lease), duration.components.attoseconds == 0,
@@ -148,11 +148,11 @@ struct ImportCommand: AsyncParsableCommand {
     // MARK: Reporting
 
     private func interrupted(_ error: any Error) -> any Error {
-        let again = "then run the same command again to resume"
+        let resumeHint = "then run the same command again to resume"
         switch error {
         case let error as StreamFile.Failure: return unreadable(error)
         case let error as UserError:
-            return UserError(error.status, what: error.what, why: error.why, remedy: "\(error.remedy), \(again)")
+            return UserError(error.status, what: error.what, why: error.why, remedy: "\(error.remedy), \(resumeHint)")
         default: return error
         }
     }
@@ -166,19 +166,20 @@ struct ImportCommand: AsyncParsableCommand {
             StandardStreams.print(isDryRun ? "dry run: \(what)" : what)
         case .json:
             let counts = RegistryImport.Outcome.allCases.map { ($0.rawValue, JSONValue.integer(count($0))) }
-            let refusals = summary.refusals.map { refusal in
+            let rejections = summary.rejections.map { rejection in
                 JSONValue.object(
-                    [("line", .integer(refusal.line))] + (refusal.name.map { [("name", .string($0))] } ?? [])
-                        + [("why", .string(refusal.why))])
+                    [("line", .integer(rejection.line))] + (rejection.name.map { [("name", .string($0))] } ?? [])
+                        + [("why", .string(rejection.why))])
             }
             StandardStreams.print(
-                JSONValue.object([("dry_run", .bool(isDryRun))] + counts + [("refusals", .array(refusals))]).line)
+                JSONValue.object([("dry_run", .bool(isDryRun))] + counts + [("refusals", .array(rejections))]).line)
         }
-        for refusal in summary.refusals {
-            let name = refusal.name.map { "\($0): " } ?? ""
-            StandardStreams.printError(PlainText.oneLine("regdns: \(inputName):\(refusal.line): \(name)\(refusal.why)"))
+        for rejection in summary.rejections {
+            let name = rejection.name.map { "\($0): " } ?? ""
+            StandardStreams.printError(
+                PlainText.oneLine("regdns: \(inputName):\(rejection.line): \(name)\(rejection.why)"))
         }
-        let more = count(.refused) - summary.refusals.count
+        let more = count(.refused) - summary.rejections.count
         if more > 0 { StandardStreams.printError("regdns: \(inputName): \(more) more lines were refused") }
         if summary.leases > 0, !isDryRun {
             StandardStreams.printError(

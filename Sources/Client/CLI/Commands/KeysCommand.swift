@@ -51,20 +51,20 @@ struct KeysCommand: AsyncParsableCommand {
             defer { progress.clear() }
             var rotation = try KeyRotation(
                 new: Self.keys("--new", new), old: Self.keys("--old", old),
-                entry: try client.nodeAPI(command: "keys rotate"),
+                servers: try client.nodeAPI(command: "keys rotate"),
                 onStep: { line in
                     progress.clear()
                     if format == .table { StandardStreams.print(PlainText.oneLine(line)) }
                 })
             rotation.onProgress = { progress.show(always: true, $0) }
-            let end = try await rotation.run()
+            let summary = try await rotation.run()
             progress.clear()
-            for warning in end.warnings { StandardStreams.printError("regdns: \(PlainText.oneLine(warning))") }
+            for warning in summary.warnings { StandardStreams.printError("regdns: \(PlainText.oneLine(warning))") }
             guard format == .json else { return }
             StandardStreams.print(
                 JSONValue.object([
-                    ("fingerprint", .string(rotation.new.fingerprint)), ("members", .texts(end.members)),
-                    ("warnings", .texts(end.warnings)),
+                    ("fingerprint", .string(rotation.new.fingerprint)), ("members", .texts(summary.members)),
+                    ("warnings", .texts(summary.warnings)),
                 ]).line)
         }
 

@@ -73,13 +73,13 @@ struct LookupCommand: AsyncParsableCommand {
                 what: "--dns", why: "cannot be combined with --explain, which uses the HTTP API",
                 remedy: "select the server with --server")
         }
-        let answer = try await client.api().lookup(question)
+        let response = try await client.api().lookup(question)
         switch client.output ?? .table {
-        case .table: StandardStreams.print(ExplainedLookupReport.text(answer))
-        case .json: StandardStreams.print(answer.line)
+        case .table: StandardStreams.print(ExplainedLookupReport.text(response))
+        case .json: StandardStreams.print(response.line)
         }
-        let records = answer.member("answers")?.arrayValue ?? []
-        try requireAnswer(answer.member("rcode")?.stringValue ?? "", hasAnswers: !records.isEmpty, question)
+        let records = response.member("answers")?.arrayValue ?? []
+        try requireAnswer(response.member("rcode")?.stringValue ?? "", hasAnswers: !records.isEmpty, question)
     }
 
     private func question() throws(UserError) -> Question {

@@ -46,8 +46,8 @@ enum WatchReport {
         guard let json = try? JSONValue.parse(Array(event.data.utf8)) else { return nil }
         switch format {
         case .json:
-            guard case .object(let members) = json else { return nil }
-            return JSONValue.object([("event", .string(event.name))] + members).line
+            guard case .object(let fields) = json else { return nil }
+            return JSONValue.object([("event", .string(event.name))] + fields).line
         case .table:
             guard let instance = json.member("instance").flatMap(ListedInstance.init) else { return nil }
             let time = now.formatted(Date.ISO8601FormatStyle())

@@ -4,7 +4,8 @@ import JSON
 import RegistryStore
 package import Settings
 
-/// A PhysarumSM service configuration: the service's requirements and how to build its image.
+/// The service configuration of PhysarumSM, a peer-to-peer service manager whose registry regdns can replace. It holds
+/// a service's requirements and how to build its image.
 ///
 /// Field names are case-insensitive. Null values and unknown fields are ignored.
 package struct ServiceConfig: Hashable, Sendable {

@@ -163,12 +163,12 @@ package struct ServiceImage: Sendable {
     func context() throws(UserError) -> [UInt8] {
         var archive = TarArchive()
         _ = archive.add(Self.dockerfileName, Array(dockerfile.utf8))
-        var taken: Set<String> = [Self.dockerfileName]
-        var free = Self.maxContextBytes
+        var reservedNames: Set<String> = [Self.dockerfileName]
+        var remainingBytes = Self.maxContextBytes
         if let proxy {
             _ = archive.add(Self.proxyConfigName, config.proxyConfig.serialized())
-            try add(proxy.path, as: Self.proxyName, location: "-custom-proxy", to: &archive, &free)
-            taken.formUnion([Self.proxyName, Self.proxyConfigName])
+            try add(proxy.path, as: Self.proxyName, location: "-custom-proxy", to: &archive, &remainingBytes)
+            reservedNames.formUnion([Self.proxyName, Self.proxyConfigName])
         }
         for copy in config.copies {
             let parts = copy.source.split(separator: "/").filter { $0 != "." }
@@ -178,24 +178,24 @@ package struct ServiceImage: Sendable {
                     what: copy.location, why: "\(PlainText.quoted(copy.source)) is not inside the build directory",
                     remedy: "use a path inside that directory, or change the directory with -dir")
             }
-            guard !taken.contains(name) else {
+            guard !reservedNames.contains(name) else {
                 throw UserError(
                     what: copy.location,
                     why: "\(PlainText.quoted(name)) is reserved for a file that the build generates",
                     remedy: "rename your file")
             }
-            try add(folder + "/" + name, as: name, location: copy.location, to: &archive, &free)
+            try add(folder + "/" + name, as: name, location: copy.location, to: &archive, &remainingBytes)
         }
-        return archive.whole()
+        return archive.finish()
     }
 
     private func add(
-        _ path: String, as name: String, location: String, to archive: inout TarArchive, _ free: inout Int
+        _ path: String, as name: String, location: String, to archive: inout TarArchive, _ remainingBytes: inout Int
     ) throws(UserError) {
         let why: String
         do throws(TextFile.ReadError) {
-            let content = try TextFile.read(path, maxBytes: free)
-            free -= content.count
+            let content = try TextFile.read(path, maxBytes: remainingBytes)
+            remainingBytes -= content.count
             let isExecutable = FileManager.default.isExecutableFile(atPath: path)
             if archive.add(name, isExecutable: isExecutable, content) { return }
             why = "has a name that is too long"

@@ -43,7 +43,7 @@ struct TarArchive {
     }
 
     /// Appends the end-of-archive marker and returns the archive.
-    consuming func whole() -> [UInt8] {
+    consuming func finish() -> [UInt8] {
         bytes += [UInt8](repeating: 0, count: 2 * Self.block)
         return bytes
     }

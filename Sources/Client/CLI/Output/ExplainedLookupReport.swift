@@ -4,17 +4,17 @@ import JSON
 /// Formats the human-readable output of `regdns lookup --explain`.
 enum ExplainedLookupReport {
     /// Returns a summary line, the records in dig's format, and then the explanation.
-    static func text(_ answer: JSONValue) -> String {
-        func word(_ name: String) -> String { answer.member(name)?.stringValue ?? "" }
-        var head = "\(word("name")) \(word("type")): \(word("rcode")) (\(word("source")))"
-        if answer.member("truncated")?.boolValue == true { head += ", truncated" }
+    static func text(_ response: JSONValue) -> String {
+        func field(_ name: String) -> String { response.member(name)?.stringValue ?? "" }
+        var head = "\(field("name")) \(field("type")): \(field("rcode")) (\(field("source")))"
+        if response.member("truncated")?.boolValue == true { head += ", truncated" }
         var lines = [head]
         for (title, name) in [("", "answers"), ("authority", "authority"), ("additional", "additional")] {
-            guard let records = answer.member(name)?.arrayValue, !records.isEmpty else { continue }
+            guard let records = response.member(name)?.arrayValue, !records.isEmpty else { continue }
             if !title.isEmpty { lines.append("\(title):") }
             lines += records.map { "  " + record($0) }
         }
-        let reasons = answer.member("why")?.arrayValue ?? []
+        let reasons = response.member("why")?.arrayValue ?? []
         if !reasons.isEmpty {
             lines.append("explanation:")
             lines += reasons.compactMap { $0.member("text")?.stringValue }.map { "  " + $0 }

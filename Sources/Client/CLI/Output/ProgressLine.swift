@@ -12,7 +12,7 @@ final class ProgressLine: Sendable {
     }
 
     /// The minimum interval between updates.
-    private static let pause: Duration = .milliseconds(100)
+    private static let minUpdateInterval: Duration = .milliseconds(100)
 
     private let isEnabled: Bool
     private let state = Mutex(State())
@@ -28,7 +28,7 @@ final class ProgressLine: Sendable {
         guard isEnabled else { return }
         state.withLock { state in
             let now = ContinuousClock.now
-            if !always, let before = state.shownAt, now - before < Self.pause { return }
+            if !always, let before = state.shownAt, now - before < Self.minUpdateInterval { return }
             state = State(shownAt: now, isShown: true)
             let columns = TerminalDevice.size(STDERR_FILENO)?.columns ?? 80
             write("\r\u{1B}[K" + TextWidth.cut(PlainText.oneLine(text()), to: columns - 1))

@@ -5,7 +5,8 @@ import RegistryClient
 import RegistryStore
 import Settings
 
-/// The notices that `regdns add` and `regdns run` print after registering: when the instance expires, and why it may not resolve.
+/// The notices that `regdns add` and `regdns run` print after registering: when the instance expires, and why it may
+/// not resolve.
 struct RegistrationNotes: Sendable {
     let service: String
     let id: String
@@ -56,10 +57,10 @@ struct RegistrationNotes: Sendable {
                 what: what, why: "resolves as \(name)",
                 remedy: "run 'regdns get \(service)\(scope)' to see all its names")
         }
-        let answer = hasText ? "has only a TXT record" : "does not resolve in DNS"
+        let outcome = hasText ? "has only a TXT record" : "does not resolve in DNS"
         return UserError(
             what: what,
-            why: "\(answer), because \(PlainText.quoted(endpoint, limit: 128)) contains no address: \(reason)",
+            why: "\(outcome), because \(PlainText.quoted(endpoint, limit: 128)) contains no address: \(reason)",
             remedy: "run 'regdns delete \(what)\(scope)' and register a HOST:PORT such as 10.0.0.8:8000")
     }
 

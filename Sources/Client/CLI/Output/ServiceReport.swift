@@ -16,14 +16,14 @@ enum ServiceReport {
     }
 
     static func services(of instances: [ListedInstance]) -> [Service] {
-        Dictionary(grouping: instances, by: \.service).map { name, members in
+        Dictionary(grouping: instances, by: \.service).map { name, serviceInstances in
             var health: [String: ServiceHealth] = [:]
-            for member in members { health[member.id] = member.health }
+            for instance in serviceInstances { health[instance.id] = instance.health }
             return Service(
-                name: name, tags: Set(members.flatMap(\.tags)).sorted(), instances: members.count,
-                up: members.count { $0.status.isEmpty || $0.status.uppercased() == "UP" },
+                name: name, tags: Set(serviceInstances.flatMap(\.tags)).sorted(), instances: serviceInstances.count,
+                up: serviceInstances.count { $0.status.isEmpty || $0.status.uppercased() == "UP" },
                 // An instance's first name is the one that all instances of the service share.
-                dnsName: members.lazy.compactMap(\.names.first).first, health: HealthSummary(health))
+                dnsName: serviceInstances.lazy.compactMap(\.names.first).first, health: HealthSummary(health))
         }.sorted { $0.name < $1.name }
     }
 

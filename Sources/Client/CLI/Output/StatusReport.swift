@@ -14,8 +14,8 @@ enum StatusReport {
     }
 
     private static func rows(_ value: JSONValue, prefix: String, depth: Int) -> [[String]] {
-        guard depth > 0, case .object(let members) = value else { return [[prefix, value.line]] }
-        return members.flatMap { name, value -> [[String]] in
+        guard depth > 0, case .object(let fields) = value else { return [[prefix, value.line]] }
+        return fields.flatMap { name, value -> [[String]] in
             let path = prefix.isEmpty ? name : "\(prefix).\(name)"
             if case .object = value { return rows(value, prefix: path, depth: depth - 1) }
             return [[path, text(value)]]
@@ -80,7 +80,8 @@ enum StatusReport {
 
     private static func label(_ name: String) -> String {
         if let label = labels[name] { return label }
-        let text = words(name.hasPrefix("catalog_") ? "source_" + name.dropFirst("catalog_".count) : name)
+        let text = replacingUnderscores(
+            name.hasPrefix("catalog_") ? "source_" + name.dropFirst("catalog_".count) : name)
         return text.prefix(1).uppercased() + text.dropFirst()
     }
 
@@ -117,7 +118,7 @@ enum StatusReport {
         status.member(name)?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
-    private static func words(_ name: String) -> String { String(name.map { $0 == "_" ? " " : $0 }) }
+    private static func replacingUnderscores(_ name: String) -> String { String(name.map { $0 == "_" ? " " : $0 }) }
 
     private static func fit(_ line: String, _ screen: Screen) -> String {
         screen.columns.map { TextWidth.cut(line, to: $0) } ?? line

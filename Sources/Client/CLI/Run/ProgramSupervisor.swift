@@ -77,8 +77,10 @@ struct ProgramSupervisor {
         let queue = events.continuation
         let signals = await UnixSignalsSequence(trapping: Self.stopSignals + Self.forwardedSignals)
         Task { for await signal in signals { queue.yield(.signal(signal)) } }
-        let keeper = ProgramRegistration(instance: instance, client: client) { queue.yield(.registration($0)) }
-        registration = Task { await keeper.run() }
+        let programRegistration = ProgramRegistration(instance: instance, client: client) {
+            queue.yield(.registration($0))
+        }
+        registration = Task { await programRegistration.run() }
         schedule(.registrationIsSlow, after: Self.maxStartDelay)
         for await event in events.stream {
             handle(event)

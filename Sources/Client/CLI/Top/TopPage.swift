@@ -9,32 +9,35 @@ struct TopPage {
     let rows: Int?
     var order = TopModel.Order.instances
     /// The number of services scrolled past.
-    var skipped = 0
+    var scrollOffset = 0
 
     /// The number of services and changes to list when the height is unlimited.
-    private static let listed = 20
+    private static let defaultRowCount = 20
     private static let keys = "q: quit   up/down: scroll   left/right: sort by instances or changes"
 
     func lines(_ model: TopModel) -> [String] {
         var lines = head(model)
-        var left = rows.map { max(0, $0 - lines.count) }
+        var remainingRows = rows.map { max(0, $0 - lines.count) }
         func add(_ title: String, _ table: TextTable, atMost limit: Int) {
             guard !table.rows.isEmpty else { return }
-            let limit = min(limit, left ?? limit)
+            let limit = min(limit, remainingRows ?? limit)
             // Omit a section that has no room for a row below its title and header.
             guard limit >= 4 else { return }
             let part = ["", screen.show(title, .faint)] + table.lines(on: screen).prefix(limit - 2)
             lines += part
-            left = left.map { $0 - part.count }
+            remainingRows = remainingRows.map { $0 - part.count }
         }
         let members = members(model)
         if model.members.count > 1 { add("Members", members, atMost: rows == nil ? .max : 9) }
         add("Sources", sources(model), atMost: rows == nil ? .max : 7)
         // Services and changes share the remaining height, minus the key help. Each section has 3 heading lines.
-        let whole = left.map { $0 - 1 }
-        let changes = model.changes.isEmpty ? 0 : min(model.changes.count + 3, (whole ?? Self.listed * 2) / 2)
-        add("Services", services(model), atMost: whole.map { $0 - changes } ?? Self.listed + 3)
-        add("Recent changes", self.changes(model), atMost: whole == nil ? Self.listed + 3 : max(0, (left ?? 1) - 1))
+        let availableRows = remainingRows.map { $0 - 1 }
+        let changes =
+            model.changes.isEmpty ? 0 : min(model.changes.count + 3, (availableRows ?? Self.defaultRowCount * 2) / 2)
+        add("Services", services(model), atMost: availableRows.map { $0 - changes } ?? Self.defaultRowCount + 3)
+        add(
+            "Recent changes", self.changes(model),
+            atMost: availableRows == nil ? Self.defaultRowCount + 3 : max(0, (remainingRows ?? 1) - 1))
         guard let rows else { return lines }
         lines = Array(lines.prefix(max(0, rows - 1)))
         lines += Array(repeating: "", count: max(0, rows - 1 - lines.count))
@@ -98,7 +101,7 @@ struct TopPage {
     }
 
     private func services(_ model: TopModel) -> TextTable {
-        let shown = model.rows(by: order).dropFirst(skipped).prefix(rows ?? Self.listed)
+        let shown = model.rows(by: order).dropFirst(scrollOffset).prefix(rows ?? Self.defaultRowCount)
         var table = TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .middle), .init(title: "INSTANCES", isNumber: true),
@@ -118,7 +121,7 @@ struct TopPage {
     }
 
     private func changes(_ model: TopModel) -> TextTable {
-        let shown = model.changes.prefix(rows ?? Self.listed)
+        let shown = model.changes.prefix(rows ?? Self.defaultRowCount)
         var table = TextTable(
             columns: [
                 .init(title: "CHANGE"), .init(title: "SERVICE", cut: .middle), .init(title: "ID", cut: .middle),

@@ -125,8 +125,8 @@ final class TopWatcher: Sendable {
 
     /// Waits until the backlog of changes has arrived, or for about 1.5 seconds if there is none.
     func waitForBacklog() async {
-        let end = ContinuousClock.now + .milliseconds(1500)
-        while ContinuousClock.now < end, model.changes.isEmpty {
+        let deadline = ContinuousClock.now + .milliseconds(1500)
+        while ContinuousClock.now < deadline, model.changes.isEmpty {
             guard (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
         }
         // The rest of the backlog follows the first event closely.

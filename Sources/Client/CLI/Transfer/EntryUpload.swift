@@ -15,7 +15,7 @@ struct EntryUpload: Sendable {
     private static let json = "application/json"
 
     /// Why the server would reject the entry, as far as the client can tell without sending it.
-    func refusal(of entry: TransferEntry, isDryRun: Bool) -> String? {
+    func rejectionReason(of entry: TransferEntry, isDryRun: Bool) -> String? {
         if !hasTransferAPI, Self.needsTransferAPI(entry) {
             return "the server is too old to store every field of this entry; upgrade the server"
         }

@@ -25,7 +25,7 @@ struct PinnedServer: Sendable {
 
     /// Sends an idempotent request, retrying after a 429 or 503 response.
     func send(_ method: HTTPMethod, _ path: String, type: String, body: [UInt8]) async throws(UserError) -> HTTPReply {
-        let end = ContinuousClock.now + Self.retryTimeout
+        let deadline = ContinuousClock.now + Self.retryTimeout
         while true {
             let reply: HTTPReply
             do throws(RegdnsError) {
@@ -35,7 +35,7 @@ struct PinnedServer: Sendable {
             }
             let isBusy = reply.status == 429 || reply.status == 503
             let retryAfter = reply.headers.first(name: "Retry-After").flatMap(Int.init) ?? 1
-            guard isBusy, ContinuousClock.now < end,
+            guard isBusy, ContinuousClock.now < deadline,
                 (try? await Task.sleep(for: .seconds(min(max(1, retryAfter), 10)))) != nil
             else { return reply }
         }

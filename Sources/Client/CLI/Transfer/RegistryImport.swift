@@ -16,7 +16,7 @@ struct RegistryImport {
         case refused
     }
 
-    struct Refusal: Sendable {
+    struct Rejection: Sendable {
         /// The line number in the file.
         let line: Int
         /// The entry's name, or nil if the line could not be parsed.
@@ -26,17 +26,17 @@ struct RegistryImport {
 
     struct Summary {
         var counts: [Outcome: Int] = [:]
-        /// The first `maxRefusals` refusals.
-        var refusals: [Refusal] = []
+        /// The first `maxRejections` rejections.
+        var rejections: [Rejection] = []
         /// The number of entries that expire unless they are renewed.
         var leases = 0
 
-        /// The limit on stored refusals. `counts` still includes all of them.
-        static let maxRefusals = 1000
+        /// The limit on stored rejections. `counts` still includes all of them.
+        static let maxRejections = 1000
 
-        mutating func add(_ refusal: Refusal) {
+        mutating func add(_ rejection: Rejection) {
             counts[.refused, default: 0] += 1
-            if refusals.count < Self.maxRefusals { refusals.append(refusal) }
+            if rejections.count < Self.maxRejections { rejections.append(rejection) }
         }
     }
 
@@ -65,13 +65,13 @@ struct RegistryImport {
     }
 
     /// The result of uploading one entry. `identity` is the entry's identity hash.
-    private struct Sent: Sendable {
+    private struct UploadResult: Sendable {
         let identity: Int
         let line: Int
         let name: String
         let outcome: Outcome
         /// Why the server refused the entry, or nil if it was accepted.
-        var refusal: String?
+        var rejection: String?
         /// An error that aborts the whole import.
         var failure: UserError?
     }
@@ -80,7 +80,7 @@ struct RegistryImport {
     ///
     /// - Parameter progress: Called after each line with the number of bytes read.
     mutating func run(_ lines: inout LineReader, progress: (Int) -> Void) async throws {
-        try await withThrowingTaskGroup(of: Sent.self) { group in
+        try await withThrowingTaskGroup(of: UploadResult.self) { group in
             // The instance ID that each request in flight claims, by the identity of its entry.
             var inFlight: [Int: String?] = [:]
             var lastKind = ""
@@ -96,12 +96,12 @@ struct RegistryImport {
                 while inFlight.count >= limit || inFlight.keys.contains(fingerprint.identity)
                     || (claim != nil && inFlight.values.contains(claim))
                 {
-                    guard let sent = try await group.next() else { break }
-                    inFlight.removeValue(forKey: sent.identity)
-                    try record(sent)
+                    guard let result = try await group.next() else { break }
+                    inFlight.removeValue(forKey: result.identity)
+                    try record(result)
                 }
-                if let why = upload.refusal(of: entry, isDryRun: isDryRun) {
-                    summary.add(Refusal(line: line.number, name: entry.name, why: why))
+                if let why = upload.rejectionReason(of: entry, isDryRun: isDryRun) {
+                    summary.add(Rejection(line: line.number, name: entry.name, why: why))
                     continue
                 }
                 let outcome = outcome(of: entry, fingerprint)
@@ -116,14 +116,14 @@ struct RegistryImport {
                 let upload = upload
                 group.addTask { await Self.send(entry, by: upload, fingerprint.identity, line.number, outcome) }
             }
-            while let sent = try await group.next() { try record(sent) }
+            while let result = try await group.next() { try record(result) }
         }
     }
 
-    /// Parses a line. Returns nil if it has no entry, or if it is invalid and was recorded as a refusal.
+    /// Parses a line. Returns nil if it has no entry, or if it is invalid and was recorded as a rejection.
     private mutating func read(_ line: LineReader.Line) -> TransferEntry? {
         guard let text = line.text else {
-            summary.add(Refusal(line: line.number, why: "the line is longer than \(LineReader.maxLineBytes) bytes"))
+            summary.add(Rejection(line: line.number, why: "the line is longer than \(LineReader.maxLineBytes) bytes"))
             return nil
         }
         if line.isBlank || text == TransferAPI.endLine { return nil }
@@ -132,7 +132,7 @@ struct RegistryImport {
             if entry.lease.expires, let lease { entry.replaceLease(with: lease) }
             return entry
         } catch {
-            summary.add(Refusal(line: line.number, why: error.why))
+            summary.add(Rejection(line: line.number, why: error.why))
             return nil
         }
     }
@@ -147,12 +147,12 @@ struct RegistryImport {
         if isDryRun { onEntry(outcome, entry) }
     }
 
-    private mutating func record(_ sent: Sent) throws(UserError) {
-        if let failure = sent.failure { throw failure }
-        if let why = sent.refusal {
-            summary.add(Refusal(line: sent.line, name: sent.name, why: why))
+    private mutating func record(_ result: UploadResult) throws(UserError) {
+        if let failure = result.failure { throw failure }
+        if let why = result.rejection {
+            summary.add(Rejection(line: result.line, name: result.name, why: why))
         } else {
-            summary.counts[sent.outcome, default: 0] += 1
+            summary.counts[result.outcome, default: 0] += 1
         }
     }
 
@@ -160,19 +160,23 @@ struct RegistryImport {
 
     private static func send(
         _ entry: TransferEntry, by upload: EntryUpload, _ identity: Int, _ line: Int, _ outcome: Outcome
-    ) async -> Sent {
-        var sent = Sent(identity: identity, line: line, name: entry.name, outcome: outcome)
+    ) async -> UploadResult {
+        var result = UploadResult(identity: identity, line: line, name: entry.name, outcome: outcome)
         do throws(UserError) {
             let reply = try await upload.send(entry)
             do throws(UserError) {
                 try upload.server.accept(reply)
             } catch {
                 // An authentication failure or an unavailable server would affect every later entry too.
-                if reply.status == 401 || reply.status == 503 { sent.failure = error } else { sent.refusal = error.why }
+                if reply.status == 401 || reply.status == 503 {
+                    result.failure = error
+                } else {
+                    result.rejection = error.why
+                }
             }
         } catch {
-            sent.failure = error
+            result.failure = error
         }
-        return sent
+        return result
     }
 }
