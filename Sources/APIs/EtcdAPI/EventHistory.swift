@@ -185,8 +185,8 @@ final class EventHistory: RegistryObserver {
     // MARK: Observing the store
 
     /// Registers a v2 write's context before it is sent to an external cluster, because its events arrive through the
-    /// watch and not within the writer's call. Unregister it with `unregisterPendingWrite`. Another client's concurrent write to the
-    /// same key may be reported with this context's action.
+    /// watch and not within the writer's call. Unregister it with `unregisterPendingWrite`. Another client's concurrent
+    /// write to the same key may be reported with this context's action.
     func registerPendingWrite(_ writeContext: V2WriteContext) -> UInt64 {
         state.withLock { $0.pendingWrites.add(writeContext) }
     }
@@ -465,7 +465,8 @@ final class EventHistory: RegistryObserver {
         }
     }
 
-    /// Delivers an event to the watches on `path` that `isSelected` selects, and removes those that are finished or full.
+    /// Delivers an event to the watches on `path` that `isSelected` selects, and removes those that are finished or
+    /// full.
     private func deliver(
         _ path: [UInt8], for event: HistoryEvent, _ state: inout State, if isSelected: (WatchQueue) -> Bool
     ) {

@@ -289,8 +289,8 @@ extension Keyspace {
         }
     }
 
-    /// Records a directory and its ancestors in `DirectoryTree`. Their `createdIndex` is taken from `knownIndices`, or else is
-    /// `index`.
+    /// Records a directory and its ancestors in `DirectoryTree`. Their `createdIndex` is taken from `knownIndices`, or
+    /// else is `index`.
     func recordDirectories(_ path: ArraySlice<UInt8>, _ knownIndices: [[UInt8]: Int64], _ index: Int64) {
         withDirectoryTree {
             $0.record(path, hasKeys: { hasKeys(below: $0) }, createdIndex: { knownIndices[Array($0)] ?? index })

@@ -62,8 +62,8 @@ struct TrafficCharts {
         }
     }
 
-    /// Returns the SVG path data of one line. `top` is the value at the top edge, and `capacity` is the number of values
-    /// that fill the width. The newest value is at the right edge.
+    /// Returns the SVG path data of one line. `top` is the value at the top edge, and `capacity` is the number of
+    /// values that fill the width. The newest value is at the right edge.
     static func path(_ values: [Double?], top: Double, capacity: Int) -> String {
         var path = ""
         var isOpen = false

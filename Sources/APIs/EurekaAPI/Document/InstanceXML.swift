@@ -10,7 +10,8 @@ enum InstanceXML {
     /// Elements whose keys are chosen by clients and are never treated as attributes.
     private static let mapElements: Set<String> = ["metadata"]
 
-    /// - Parameter hasClientDefinedName: Whether a client chose the element's name, so that the name does not imply a type.
+    /// - Parameter hasClientDefinedName: Whether a client chose the element's name, so that the name does not imply a
+    ///   type.
     static func value(of element: XMLElement, hasClientDefinedName: Bool = false) -> JSONValue {
         let isObject = !hasClientDefinedName && objectElements.contains(element.name)
         guard !element.attributes.isEmpty || !element.children.isEmpty || isObject else {

@@ -71,8 +71,8 @@ final class WatchHub {
         if group.members.isEmpty { index.remove(group) }
     }
 
-    /// Registers a stream with a watch that starts at a future revision, so that `wake` advances it. `removeFutureStream` undoes
-    /// this.
+    /// Registers a stream with a watch that starts at a future revision, so that `wake` advances it.
+    /// `removeFutureStream` undoes this.
     func addFutureStream(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = stream }
     func removeFutureStream(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = nil }
 
