@@ -61,7 +61,7 @@ struct TargetPolicyTests {
         #expect(target(host).needsLocalRegistrant)
         #expect(policy().refusalWithoutResolving(target(nil, own: host)) == .loopback)
         try policy().validate(target(host, isLocal: true))
-        try policy("0.0.0.0/0", "::/0").validate(target(host))
+        try policy("127.0.0.0/8", "0.0.0.0/32", "::1/128", "::/128").validate(target(host))
     }
 
     @Test("Another address needs an allowed network, even for a local registrant")
