@@ -108,6 +108,22 @@ struct HealthMonitorTests {
         }
     }
 
+    @Test("A TTL check stays pending until it passes, so that fail-open does not serve an instance that is starting")
+    func criticalFirstReport() async throws {
+        let node = try MonitorFixture()
+        try node.register("a", [MonitorFixture.ttl])
+        try await node.service.report(check: "ttl", of: "a", in: .default, state: .critical, output: "starting")
+        for elapsed: Int64 in [1_000, 10_000] {
+            await node.settle(after: elapsed)
+            #expect(try node.health().reason == "check ttl has not passed yet: starting")
+            #expect(try !node.health().allowsFailOpen)
+        }
+        for state in [HealthState.passing, .critical] {
+            try await node.service.report(check: "ttl", of: "a", in: .default, state: state, output: "")
+        }
+        #expect(try node.health().allowsFailOpen)
+    }
+
     @Test("A new instance does not pass on the report of an earlier one")
     func staleReport() async throws {
         let node = try MonitorFixture()

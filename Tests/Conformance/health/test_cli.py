@@ -267,6 +267,7 @@ class Checks(CommandTest):
         watch = self.background(command(server, "watch", "--output", "table"))
         server.register("web", "10.0.0.1:80", {"type": "ttl", "ttl": "1m"}, instance_id="one")
         server.register("db", "10.0.0.2:80", instance_id="two")
+        server.call("PUT", "/api/v1/instances/one/checks/ttl")
         server.call("PUT", "/api/v1/instances/one/checks/ttl", {"state": "critical", "output": text})
         self.regdns(server, "drain", "db/two", "--reason", text)
         wait_for(lambda: "full" in self.table(server, "get", "web"), "the report is stored")

@@ -43,9 +43,10 @@ struct CheckReport: Equatable {
             let report = registry.entry(namespace: entry.namespace.with(.health), key: key).flatMap(CheckReport.init)
             guard let stored = health.result(of: check), report != nil || detectsExpiry else { continue }
             if stored.isPending, report?.pendingSince != stored.since { continue }
+            let state = report?.state ?? .critical
             results[check.id] = CheckResult(
-                id: check.id, type: check.kind.rawValue, state: report?.state ?? .critical,
-                output: report?.output ?? "TTL expired", since: now)
+                id: check.id, type: check.kind.rawValue, state: state, output: report?.output ?? "TTL expired",
+                since: now, isPending: stored.isPending && !state.isHealthy)
         }
         return results
     }
