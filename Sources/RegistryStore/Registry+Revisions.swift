@@ -25,7 +25,7 @@ extension Registry {
     package func beginRevisions(at start: Int64, mark: UInt8) {
         move { core, clock in
             let first = ClusterRevisions.byClock(like: 0, unixMilliseconds: start)
-            let revision = core.revisionSequence.stretches.isEmpty ? max(core.revision, first - 1) : core.revision
+            let revision = core.revisionSequence.revisionRanges.isEmpty ? max(core.revision, first - 1) : core.revision
             return core.revisionSequence.continueSequence(
                 from: revision, mark: mark, unixMilliseconds: clock.unixMilliseconds)
         }
@@ -92,9 +92,9 @@ extension Registry {
             guard let history else {
                 // A damaged file may have lost its revision reservation but not its entries.
                 let maxRevision = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
-                return state.core.startNewStretch(above: max(reserved ?? 0, maxRevision), clock)
+                return state.core.startNewRange(above: max(reserved ?? 0, maxRevision), clock)
             }
-            state.core.revisionSequence.restore(history.stretches, unixMilliseconds: clock.unixMilliseconds)
+            state.core.revisionSequence.restore(history.revisionRanges, unixMilliseconds: clock.unixMilliseconds)
             state.core.setRevision(history.revision)
         }
         let refused = restore(content, isRenamed: isRenamed)
@@ -102,11 +102,11 @@ extension Registry {
             if let history {
                 state.core.setRevision(history.revision)
                 state.core.restoreFeed(from: history)
-                if let reserved { state.core.startNewStretch(above: reserved, clock) }
+                if let reserved { state.core.startNewRange(above: reserved, clock) }
             } else if state.core.feed.compactedRevision > 0 {
                 // Move past the compacted revision, so that a new watch that resumes from the current revision is not
                 // rejected.
-                state.core.startNewStretch(above: state.core.revision, clock)
+                state.core.startNewRange(above: state.core.revision, clock)
             }
         }
         return refused
@@ -129,7 +129,7 @@ extension Registry {
             batches.removeAll { $0.revision > last }
             return HistoryPage(
                 after: start, through: isComplete ? last : reached, batches: batches, compacted: known,
-                stretches: state.core.revisionSequence.stretches)
+                revisionRanges: state.core.revisionSequence.revisionRanges)
         }
     }
 
@@ -157,13 +157,13 @@ package struct HistoryPage: Sendable {
     /// The revision through which the store's history has been compacted.
     package let compacted: Int64
     /// The ranges of revisions that this node has issued.
-    package let stretches: [RevisionStretch]
+    package let revisionRanges: [RevisionRange]
 }
 
 extension StoreCore {
-    /// Starts a new stretch of revisions above both `number` and the clock, because changes that clients saw may have
+    /// Starts a new range of revisions above both `number` and the clock, because changes that clients saw may have
     /// been lost.
-    fileprivate mutating func startNewStretch(above number: Int64, _ clock: RegistryClock) {
+    fileprivate mutating func startNewRange(above number: Int64, _ clock: RegistryClock) {
         let last = revision
         let known = max(number, last)
         let byClock = ClusterRevisions.byClock(like: known, unixMilliseconds: clock.unixMilliseconds())

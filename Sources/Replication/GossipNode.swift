@@ -112,9 +112,9 @@ package final class GossipNode: Sendable {
 
     /// Makes this node a member again after a completed `leave` or a `withdraw`. It is alone until the next `join`.
     /// Does nothing if the node has not left.
-    package func comeBack(meta: [UInt8]) async throws(GossipNodeError) {
+    package func resumeMembership(meta: [UInt8]) async throws(GossipNodeError) {
         guard meta.count <= CoreSettings.maxMetaBytes else { throw .metaTooLong(meta.count) }
-        try await on { $0.feed(.comeBack(meta: meta)) }
+        try await on { $0.feed(.resumeMembership(meta: meta)) }
     }
 
     /// Closes all sockets immediately. Without a prior `leave`, peers declare this node dead.

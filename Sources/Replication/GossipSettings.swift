@@ -67,9 +67,9 @@ package struct GossipSettings: Sendable {
 /// Limits of the gossip transport. At a limit, the new item is dropped and counted unless noted otherwise.
 package struct TransportLimits: Hashable, Sendable {
     /// Concurrent inbound streams. At the limit, the stream idle for longest is closed if it has been idle for more
-    /// than `silenceMilliseconds`.
+    /// than `idleMilliseconds`.
     package var streams = 128
-    package var silenceMilliseconds: Milliseconds = 1_000
+    package var idleMilliseconds: Milliseconds = 1_000
     /// Total bytes buffered by incomplete streams, limited separately for inbound and outbound streams.
     package var streamBytes = 67_108_864
     /// Established application streams, inbound and outbound together.

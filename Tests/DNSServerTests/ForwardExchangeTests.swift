@@ -111,7 +111,7 @@ import Testing
             let answer = try await forwarder.ask(ClientQuery("www.example.org").with { $0.transport = transport })
             #expect(answer.addresses == ["192.0.2.1"])
             #expect(upstream.count == 1)
-            #expect(forwarder.counters.unsuitablePackets == 1)
+            #expect(forwarder.counters.mismatchedResponses == 1)
         }
     }
 
@@ -130,7 +130,7 @@ import Testing
             try await stranger.writeAndFlush(AddressedEnvelope(remoteAddress: victim, data: ByteBuffer(bytes: evil)))
             upstream.open()
             #expect(try await answer.addresses == ["192.0.2.1"])
-            #expect(forwarder.counters.unsuitablePackets == 0)
+            #expect(forwarder.counters.mismatchedResponses == 0)
         }
         try await stranger.close()
     }
@@ -162,7 +162,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address])
             try await forwarder.expectAddress(ClientQuery("www.example.org"))
             #expect(upstream.seen.map(\.transport) == [.udp, .tcp])
-            #expect(forwarder.counters.unsuitablePackets == UpstreamExchange.maxUnsuitable)
+            #expect(forwarder.counters.mismatchedResponses == UpstreamExchange.maxUnsuitable)
         }
     }
 

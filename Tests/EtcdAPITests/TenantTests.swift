@@ -111,7 +111,7 @@ struct TenantTests {
         #expect(tenants.counts == counts(open: 2, dropped: 2, refused: 0))
         var counters = EtcdCounters()
         tenants.add(to: &counters)
-        #expect(counters.rememberedCreations == 0, "the note of a door that is closed")
+        #expect(counters.rememberedCreations == 0, "the message of a disabled API")
         let watch = await tenants.respond(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
         let refused = try await send("GET", "/v2/keys/", of: third)
         #expect(refused.status == 503 && refused.text.contains("namespaces: at most 2 can be active concurrently"))

@@ -28,7 +28,7 @@ final class StrictMember: Sendable {
         let proxy = ClusterProxy(link: upstream, write: write, counters: counters) { _ in }
         let server = GRPCServer(
             routes: tokens.guarding(proxy.routes), configuration: GRPCServerConfiguration(),
-            held: MemoryBudget(limit: 64 << 20))
+            memoryBudget: MemoryBudget(limit: 64 << 20))
         listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try server.configure(channel) { $0.close(promise: nil) } }

@@ -18,7 +18,7 @@ struct ClientTests {
         var configuration = GRPCServerConfiguration()
         change(&configuration)
         let server = GRPCServer(
-            routes: routes, configuration: configuration, held: MemoryBudget(limit: 268_435_456))
+            routes: routes, configuration: configuration, memoryBudget: MemoryBudget(limit: 268_435_456))
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {

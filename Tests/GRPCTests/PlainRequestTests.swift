@@ -49,7 +49,7 @@ struct PlainRequestTests {
                 }
             }
 
-            func serverStops() {
+            func serverWillStop() {
                 events.append("stops")
                 stream.send(status: 503, [], isLast: true)
             }

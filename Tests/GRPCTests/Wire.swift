@@ -30,7 +30,7 @@ final class Wire {
         var configuration = GRPCServerConfiguration()
         change(&configuration)
         held = MemoryBudget(limit: heldBytes)
-        grpc = GRPCServer(routes: routes, configuration: configuration, held: held)
+        grpc = GRPCServer(routes: routes, configuration: configuration, memoryBudget: held)
         server = EmbeddedChannel(loop: loop)
         client = EmbeddedChannel(loop: loop)
         try server.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

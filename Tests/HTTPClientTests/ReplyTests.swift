@@ -128,13 +128,13 @@ struct ReplyTests {
     private static let short = Duration.milliseconds(50)
     static let slow = [
         Slow(
-            name: "no answer", text: "", timeouts: HTTPTimeouts(answer: short), why: "did not respond within \(short)"),
+            name: "no answer", text: "", timeouts: HTTPTimeouts(head: short), why: "did not respond within \(short)"),
         Slow(
-            name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", timeouts: HTTPTimeouts(answer: short),
+            name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", timeouts: HTTPTimeouts(head: short),
             why: "did not respond within \(short)"),
         Slow(
             name: "silence in the body", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            timeouts: HTTPTimeouts(silence: short), why: "sent nothing for \(short) in the middle of the response"),
+            timeouts: HTTPTimeouts(read: short), why: "sent nothing for \(short) in the middle of the response"),
         Slow(
             name: "time for all of it", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
             timeouts: HTTPTimeouts(total: short), why: "did not respond within \(short)"),

@@ -34,7 +34,7 @@ struct ConnectionTests {
                 responder: PlainResponder(), limits: limits, counters: counters, budget: budget,
                 hangReport: HangReport(),
                 connections: ConnectionSet(limit: limits.connections), tls: nil,
-                http2: { channel, _, farewell in try http2.begin(channel, farewell: farewell) },
+                http2: { channel, _, closeGracefully in try http2.begin(channel, closeGracefully: closeGracefully) },
                 submit: { job in if let submit { submit(job) } else { jobs.add(job) } })
             try setup.configure(channel)
             try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

@@ -19,8 +19,8 @@ final class FakeHTTP2: Sendable {
         }
     }
 
-    func begin(_ channel: any Channel, farewell: @escaping (any Channel) -> Void) throws {
+    func begin(_ channel: any Channel, closeGracefully: @escaping (any Channel) -> Void) throws {
         try channel.pipeline.syncOperations.addHandler(FrameRecorder(self))
-        channel.eventLoop.assumeIsolated().scheduleTask(in: Self.life) { farewell(channel) }
+        channel.eventLoop.assumeIsolated().scheduleTask(in: Self.life) { closeGracefully(channel) }
     }
 }

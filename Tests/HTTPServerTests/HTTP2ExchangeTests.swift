@@ -196,7 +196,7 @@ struct HTTP2ExchangeTests {
         fixture.begin(isWhole: true)
         let ended = Mutex(0)
         try fixture.job().sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown) { ended.withLock { $0 += 1 } }
-        fixture.request.serverStops()
+        fixture.request.serverWillStop()
         #expect(ended.withLock { $0 } == (cancelsOnShutdown ? 1 : 0))
         fixture.request.closed(isUnread: false)
         #expect(ended.withLock { $0 } >= 1)

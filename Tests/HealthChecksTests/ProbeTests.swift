@@ -192,7 +192,7 @@ struct ProbeTests {
             }
         }
         routes.add(service: "grpc.health.v1.Health", "Check", handler)
-        let grpc = GRPCServer(routes: routes, configuration: .init(), held: MemoryBudget(limit: 1 << 24))
+        let grpc = GRPCServer(routes: routes, configuration: .init(), memoryBudget: MemoryBudget(limit: 1 << 24))
         let tls = usesTLS ? try await makeTLS("h2") : nil
         let server = try await ProbeServer(
             tls: tls?.server, setup: { channel in try grpc.configure(channel) { $0.close(promise: nil) } })

@@ -44,10 +44,10 @@ import Testing
         PacketCase("number for a map", [0, 5], .notAMap(offset: 1)),
         PacketCase("map without its entries", [0, 0x81], .truncated(needed: 3)),
         PacketCase(
-            "map of four thousand millions", [0] + lengthened(0xdf, .max), .tooMuch(.elements, limit: 4_096)),
+            "map of four thousand millions", [0] + lengthened(0xdf, .max), .limitExceeded(.elements, limit: 4_096)),
         PacketCase(
             "array of four thousand millions", [0, 0x81, 0xa1, 0x78] + lengthened(0xdd, .max),
-            .tooMuch(.elements, limit: 4_096)),
+            .limitExceeded(.elements, limit: 4_096)),
         PacketCase(
             "text of four thousand millions", [0, 0x81, 0xa4] + Array("Node".utf8) + lengthened(0xdb, .max),
             .truncated(needed: 12 + Int(UInt32.max))),
@@ -70,7 +70,8 @@ import Testing
         PacketCase("compression without text", [9, 0x81, 0xa4] + Array("Algo".utf8) + [0], .badLZW(offset: 0)),
         PacketCase("unknown compression", [9, 0x81, 0xa4] + Array("Algo".utf8) + [1], .unknownCompression(1)),
         PacketCase(
-            "bomb", Compression.encode([UInt8](repeating: 0, count: 70_000)), .tooMuch(.plainBytes, limit: 65_536)),
+            "bomb", Compression.encode([UInt8](repeating: 0, count: 70_000)), .limitExceeded(.plainBytes, limit: 65_536)
+        ),
         PacketCase("compounds inside of compounds", nested(100), .tooDeep(limit: PacketCodec.maxDepth)),
     ]
 
@@ -106,7 +107,7 @@ import Testing
         #expect(all.messages.count == count && all.lostParts == 0)
         let cut = try Self.codec.decode(Array(whole.dropLast()))
         #expect(cut.messages.count == count - 1 && cut.lostParts == 1)
-        #expect(throws: GossipWireError.tooMuch(.parts, limit: 127)) {
+        #expect(throws: GossipWireError.limitExceeded(.parts, limit: 127)) {
             try Compound.encode([[UInt8]](repeating: part, count: 128))
         }
     }
@@ -132,7 +133,7 @@ import Testing
             [0x07, 255] + (0..<255).flatMap { _ in [0, 2] as [UInt8] } + (0..<255).flatMap { _ in nack }
         let contents = try Self.codec.decode(try Compound.encode([full, full, full, full, full]))
         #expect(contents.messages.count == PacketCodec.maxMessages)
-        #expect(contents.problems.last == .tooMuch(.messages, limit: PacketCodec.maxMessages))
+        #expect(contents.problems.last == .limitExceeded(.messages, limit: PacketCodec.maxMessages))
         // Empty parts are errors, and count towards the limit.
         let empty = try Self.codec.decode(try Compound.encode([inner, inner, inner, inner, inner]))
         #expect(empty.messages.isEmpty && empty.problems.count == PacketCodec.maxMessages + 1)

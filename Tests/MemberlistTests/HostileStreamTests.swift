@@ -25,22 +25,23 @@ import Testing
     static let negative: [UInt8] = [0xff]
 
     static let cases: [Case] = [
-        Case("huge number of nodes", header(nodes: huge, userState: zero), .tooMuch(.nodes, limit: 65_536)),
+        Case("huge number of nodes", header(nodes: huge, userState: zero), .limitExceeded(.nodes, limit: 65_536)),
         Case("enormous number of nodes", header(nodes: enormous, userState: zero), .outOfRange(.nodes, offset: 14)),
-        Case("negative number of nodes", header(nodes: negative, userState: zero), .tooMuch(.nodes, limit: 65_536)),
         Case(
-            "huge user state", header(nodes: zero, userState: huge), .tooMuch(.userStateBytes, limit: 20_971_520)),
+            "negative number of nodes", header(nodes: negative, userState: zero), .limitExceeded(.nodes, limit: 65_536)),
+        Case(
+            "huge user state", header(nodes: zero, userState: huge), .limitExceeded(.userStateBytes, limit: 20_971_520)),
         Case(
             "negative user state", header(nodes: zero, userState: negative),
-            .tooMuch(.userStateBytes, limit: 20_971_520)),
+            .limitExceeded(.userStateBytes, limit: 20_971_520)),
         Case("node that is a number", header(nodes: [1], userState: zero) + [7], .notAMap(offset: 29)),
         Case("unknown type", [99], .unknownType(99)),
         Case("packet type", [4, 0x80], .unknownType(4)),
         Case("sealed without keys", [10, 0, 0, 0, 30], .sealedWithoutKeys),
         Case(
             "user message, negative", [8, 0x81, 0xaa] + Array("UserMsgLen".utf8) + [0xff],
-            .tooMuch(.userBytes, limit: 20_971_520)),
-        Case("own type, huge", [208, 0xff, 0xff, 0xff, 0xff], .tooMuch(.userBytes, limit: 20_971_520)),
+            .limitExceeded(.userBytes, limit: 20_971_520)),
+        Case("own type, huge", [208, 0xff, 0xff, 0xff, 0xff], .limitExceeded(.userBytes, limit: 20_971_520)),
         Case("compression in compression", Compression.encode(Compression.encode([0, 0x80])), .unknownType(9)),
         Case("compression of nothing", Compression.encode([]), .empty),
         Case("compression of half a message", Compression.encode([6, 0x81]), .cutShort),
@@ -50,7 +51,7 @@ import Testing
         Case(
             "five thousand unknown values",
             [0, 0xde, 0x0b, 0xb8] + (0..<3_000).flatMap { _ in [0xa1, 0x78, 0] as [UInt8] },
-            .tooMuch(.elements, limit: 4_096)),
+            .limitExceeded(.elements, limit: 4_096)),
     ]
 
     @Test(arguments: cases, [1, 4_096])
@@ -78,7 +79,7 @@ import Testing
         var limits = StreamLimits()
         limits.plainBytes = 1_000_000
         var decoder = StreamDecoder(side: .dialler, limits: limits)
-        #expect(throws: GossipWireError.tooMuch(.plainBytes, limit: 1_000_000)) { try decoder.append(bytes) }
+        #expect(throws: GossipWireError.limitExceeded(.plainBytes, limit: 1_000_000)) { try decoder.append(bytes) }
     }
 
     @Test("A message above the size limit is rejected")
@@ -87,11 +88,11 @@ import Testing
         limits.streamBytes = 100
         var decoder = StreamDecoder(side: .dialler, limits: limits)
         #expect(try decoder.append(Self.header(nodes: [100], userState: [0])) == nil)
-        #expect(throws: GossipWireError.tooMuch(.streamBytes, limit: 100)) {
+        #expect(throws: GossipWireError.limitExceeded(.streamBytes, limit: 100)) {
             try decoder.append([UInt8](repeating: 0, count: 100))
         }
         var user = StreamDecoder(side: .dialler, limits: limits)
-        #expect(throws: GossipWireError.tooMuch(.streamBytes, limit: 100)) {
+        #expect(throws: GossipWireError.limitExceeded(.streamBytes, limit: 100)) {
             try user.append([8, 0x81, 0xaa] + Array("UserMsgLen".utf8) + [101])
         }
     }
@@ -155,7 +156,7 @@ import Testing
         #expect(throws: GossipWireError.sealTooShort) { try codec.decode([1] + [UInt8](repeating: 0, count: 27)) }
         #expect(throws: GossipWireError.noKeyOpens) { try codec.decode([1] + [UInt8](repeating: 0, count: 28)) }
         var decoder = StreamDecoder(side: .dialler, security: codec.security)
-        #expect(throws: GossipWireError.tooMuch(.sealedBytes, limit: StreamLimits.sealedBytes)) {
+        #expect(throws: GossipWireError.limitExceeded(.sealedBytes, limit: StreamLimits.sealedBytes)) {
             try decoder.append([10, 0x01, 0x40, 0x00, 0x01])
         }
         var empty = StreamDecoder(side: .dialler, security: codec.security)

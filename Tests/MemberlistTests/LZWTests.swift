@@ -50,7 +50,7 @@ import Testing
         }
         #expect(try LZW.decode(compressed, limit: plain.count) == plain)
         if !plain.isEmpty {
-            #expect(throws: GossipWireError.tooMuch(.plainBytes, limit: plain.count - 1)) {
+            #expect(throws: GossipWireError.limitExceeded(.plainBytes, limit: plain.count - 1)) {
                 try LZW.decode(compressed, limit: plain.count - 1)
             }
         }

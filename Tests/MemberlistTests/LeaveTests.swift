@@ -54,18 +54,18 @@ import Testing
 
     @Test(
         "A node that comes back has a higher incarnation, knows no peers and ignores its old leave")
-    func comeBack() throws {
+    func resumeMembership() throws {
         var fixture = CoreFixture()
         fixture.know("a", "b")
-        #expect(fixture.give(.comeBack(meta: [8])).isEmpty, "it has not left")
+        #expect(fixture.give(.resumeMembership(meta: [8])).isEmpty, "it has not left")
         fixture.give(.leave)
         fixture.run(for: 10_000)
-        let notices = fixture.give(.comeBack(meta: [8])).notices
+        let notices = fixture.give(.resumeMembership(meta: [8])).notices
         let own = try #require(fixture.core.member("me"))
         #expect(own.state == .alive && own.incarnation == 2 && own.meta == [8])
         #expect(notices == [.joined(own)])
         #expect(fixture.core.members == [own], "what it knew is as old as its leave")
-        #expect(fixture.give(.comeBack(meta: [9])).isEmpty)
+        #expect(fixture.give(.resumeMembership(meta: [9])).isEmpty)
         // A delayed copy of its own leave message.
         #expect(fixture.hear(Self.ownDeath).notices.isEmpty)
         #expect(fixture.state("me") == .alive)
@@ -102,7 +102,7 @@ import Testing
         fixture.know("a", "b")
         fixture.give(.leave)
         fixture.run(for: 10_000)
-        fixture.give(.comeBack(meta: []))
+        fixture.give(.resumeMembership(meta: []))
         #expect(fixture.run(for: 29_000).pushPulls.isEmpty)
         #expect(!fixture.run(for: 2_000).pushPulls.isEmpty)
     }
@@ -115,7 +115,7 @@ import Testing
         #expect(fixture.state("me") == .left)
         #expect(fixture.run(for: 10_000).messages.isEmpty)
         #expect(fixture.give(.leave).notices.isEmpty)
-        fixture.give(.comeBack(meta: []))
+        fixture.give(.resumeMembership(meta: []))
         #expect(fixture.state("me") == .alive && fixture.core.incarnation == 2)
     }
 
@@ -188,7 +188,7 @@ import Testing
         var fixture = Self.serfFixture()
         fixture.give(.leave)
         fixture.run(for: 10_000)
-        fixture.give(.comeBack(meta: []))
+        fixture.give(.resumeMembership(meta: []))
         for name in ["a", "b"] as [NodeName] { fixture.hear(.alive(CoreFixture.alive(name, 1, versions: .serf))) }
         let sent = fixture.run(for: 3_000)
         #expect(Self.users(sent).contains(Self.intent(1, time: 2, node: "me")))

@@ -119,7 +119,7 @@ struct ClusterTests {
     }
 
     @Test("A node that left can rejoin, and becomes ready once it has synchronized")
-    func comeBack() async throws {
+    func resumeMembership() async throws {
         let nodes = try await ClusterNode.cluster(3)
         let (first, second, last) = (nodes[0], nodes[1], nodes[2])
         #expect(try await last.server.run("add", "old", "10.0.0.7:80", "--id", "a").status == 0)
@@ -366,7 +366,7 @@ struct ClusterTests {
         let http = ServerClient(server: try ServerURL(first.server.http), token: nil)
         let reader = Task {
             var (_, body) = try await http.link.open(
-                "/api/v1/cluster/events", headers: ["Accept": "text/event-stream"], silence: .seconds(60))
+                "/api/v1/cluster/events", headers: ["Accept": "text/event-stream"], readTimeout: .seconds(60))
             var parser = EventStreamParser()
             while let piece = try await body.next() {
                 for event in parser.feed(piece.readableBytesView) {

@@ -111,7 +111,7 @@ struct HostilePeerTests {
         let limit = 16
         let node = try await TestNode.start("target") {
             $0.limits.streams = limit
-            $0.limits.silenceMilliseconds = 200
+            $0.limits.idleMilliseconds = 200
         }
         let address = node.node.bound
         try await withThrowingTaskGroup(of: [UInt8].self) { group in

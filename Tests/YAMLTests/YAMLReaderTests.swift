@@ -11,7 +11,7 @@ struct YAMLReaderTests {
 
     /// Formats a value compactly: `{key: text, …}`, `[…]`, quoted scalars in quotes, and `-` for null.
     private func short(_ value: YAMLValue) -> String {
-        if value.isNothing { return "-" }
+        if value.isNull { return "-" }
         return switch value.content {
         case .text(let text, let isQuoted): isQuoted ? "'\(text)'" : text
         case .list(let values): "[" + values.map(short).joined(separator: ", ") + "]"

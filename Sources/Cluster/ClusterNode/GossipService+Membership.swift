@@ -80,7 +80,7 @@ extension GossipService {
     private func dial(_ addresses: [GossipAddress]) async throws(GossipNodeError) -> Set<GossipAddress> {
         let tags = localTags.resetForRejoin()
         names.forget()
-        try await node.comeBack(meta: tags.meta)
+        try await node.resumeMembership(meta: tags.meta)
         return try await node.join(addresses)
     }
 }

@@ -190,7 +190,7 @@ package final class Forwarder: QueryForwarder {
         let round = UpstreamRound(
             request: request, isStub: flight.zone != nil, upstreams: upstreams,
             bounds: flight.zone == nil ? state.withLock { $0.ttlBounds } : ForwardedAnswer.TTLBounds(),
-            exchange: UpstreamExchange(group: group, tap: tap) { self.count(\.unsuitablePackets) }, random: random)
+            exchange: UpstreamExchange(group: group, tap: tap) { self.count(\.mismatchedResponses) }, random: random)
         let report = await round.run()
         staleTimer?.cancel()
         let time = now()

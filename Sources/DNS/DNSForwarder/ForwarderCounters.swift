@@ -29,7 +29,7 @@ package struct ForwarderCounters: Hashable, Sendable {
     /// Queries rejected because too many were in flight.
     package var dropped = 0
     /// Packets from a server that were malformed or had the wrong ID or question.
-    package var unsuitablePackets = 0
+    package var mismatchedResponses = 0
     /// Upstream queries that produced neither a usable response nor a stale one.
     package var failures = 0
     /// The current number of queries in flight.

@@ -290,7 +290,7 @@ struct CatalogCore: Sendable {
     mutating func refused(_ item: CatalogItem?, _ key: CatalogKey, _ reason: String, now: Int64) {
         counters.refusals += 1
         guard let item else { return }
-        rejections[key] = Rejection(item: item, reason: reason, until: now + rules.refusalTime)
+        rejections[key] = Rejection(item: item, reason: reason, until: now + rules.rejectionRetryDelay)
     }
 
     /// One warning for each rejected instance, with the reason.

@@ -32,7 +32,7 @@ package struct CatalogRules: Sendable {
     /// after the source's own are written. Nil replaces nothing.
     package var replaces: (@Sendable (_ listed: [CatalogItem]) -> @Sendable (InstanceAttributes) -> Bool)?
     /// The delay before retrying a registration that the store rejected.
-    package var refusalTime: Int64 = 600_000
+    package var rejectionRetryDelay: Int64 = 600_000
     /// The maximum number of changes per batch. External stores accept only small transactions.
     package var maxBatchSize = 32
 

@@ -90,7 +90,7 @@ extension DockerClient {
         let names = Self.events.map { "\"\($0)\"" }.joined(separator: ",")
         let filters = PercentEncoding.part("{\"event\":[\(names)],\"type\":[\"container\",\"network\"]}")
         var request = HTTPRequest(.GET, "/events?since=\(since)&filters=\(filters)")
-        request.timeouts.silence = nil
+        request.timeouts.read = nil
         do {
             try await agent.stream(request) { head, body in
                 guard head.status == .ok else {

@@ -37,7 +37,7 @@ extension DockerClient {
         // Without a tag or digest, the engine would pull every tag of the repository.
         let tag = Self.repository(of: image) == image ? "&tag=latest" : ""
         var request = HTTPRequest(.POST, "/images/create?fromImage=\(PercentEncoding.part(image))\(tag)", body: [])
-        request.timeouts = HTTPTimeouts(answer: Self.pullTimeout, silence: Self.pullTimeout)
+        request.timeouts = HTTPTimeouts(head: Self.pullTimeout, read: Self.pullTimeout)
         let status: UInt
         // The response is a stream of JSON progress lines. If the pull fails, the last line has the reason.
         var tail: [UInt8] = []

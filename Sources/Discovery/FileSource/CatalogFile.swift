@@ -153,7 +153,7 @@ struct CatalogFile: Hashable, Sendable {
         for member in members where member.key != list.key && !member.definesAnchor {
             ignored.addTopLevel(member.key, at: member.location.text)
         }
-        if list.value.isNothing { return [] }
+        if list.value.isNull { return [] }
         guard case .list(let entries) = list.value.content else {
             throw ParseError(location: list.value.location.text, reason: "instances: expected a list")
         }
@@ -269,7 +269,7 @@ extension YAMLValue {
         case .list(let values): return .array(values.map(\.json))
         case .text(let text, let isQuoted):
             if isQuoted { return .string(text) }
-            if isNothing { return .null }
+            if isNull { return .null }
             switch text {
             case "true", "True", "TRUE": return .bool(true)
             case "false", "False", "FALSE": return .bool(false)

@@ -115,7 +115,7 @@ extension YAMLValue {
     /// Returns a map's value for a key; nil if it is missing or null.
     fileprivate subscript(name: String) -> YAMLValue? {
         guard case .map(let fields) = content else { return nil }
-        return fields.first { $0.key == name }.flatMap { $0.value.isNothing ? nil : $0.value }
+        return fields.first { $0.key == name }.flatMap { $0.value.isNull ? nil : $0.value }
     }
 
     fileprivate var text: String? {

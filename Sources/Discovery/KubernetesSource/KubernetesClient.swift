@@ -186,7 +186,7 @@ struct KubernetesClient: Sendable {
         _ take: (inout HTTPBody) async throws -> Result
     ) async throws -> Result {
         var request = try makeRequest(target, accepting: accepting)
-        request.timeouts.silence = idleTimeout
+        request.timeouts.read = idleTimeout
         do {
             return try await agent.stream(request) { head, body in
                 guard head.status == .ok else {

@@ -20,7 +20,7 @@ final class RegistryServers: Sendable {
             _ target: String, _ headers: HTTPHeaders = [:], wait: Duration = .zero
         ) async throws(CatalogError) -> HTTPReply {
             var request = makeRequest(target, headers)
-            request.timeouts.answer = .seconds(30) + wait
+            request.timeouts.head = .seconds(30) + wait
             do throws(HTTPRequestError) {
                 return try await agent.send(request)
             } catch {

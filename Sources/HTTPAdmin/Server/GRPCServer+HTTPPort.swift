@@ -13,6 +13,6 @@ extension GRPCServer {
         configuration.headerBytesMax = limits.headerBytes + 32 * limits.headerFields + 4_096
         configuration.idleDeadline = limits.idleTimeout
         configuration.sendingDeadline = limits.writeTimeout
-        return GRPCServer(routes: GRPCRoutes(), configuration: configuration, held: budget)
+        return GRPCServer(routes: GRPCRoutes(), configuration: configuration, memoryBudget: budget)
     }
 }

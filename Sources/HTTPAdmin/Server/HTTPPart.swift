@@ -69,7 +69,7 @@ package final class HTTPPart: Service, ServerPart {
                 addresses, responder: router, limits: limits, counters: counters, budget: budget,
                 hangReport: hangReport,
                 tls: tls?.hooks(flag: "--http", logger: logger),
-                http2: { [http2] in try http2.configure($0, requests: $1, farewell: $2) },
+                http2: { [http2] in try http2.configure($0, requests: $1, closeGracefully: $2) },
                 browserGuard: browserGuard, eventLoopGroup: ServerContext.operatorLoops)
             for socket in listener.sockets { await connectionLimiter.manage(for: socket, "--http", usesReserve: true) }
             return listener

@@ -71,7 +71,7 @@ final class ExchangeHandler: ChannelInboundHandler {
             deliver(part, promise)
         } else if let context, transportError == nil {
             waiter = promise
-            let limit = hasHead ? timeouts.silence : timeouts.answer
+            let limit = hasHead ? timeouts.read : timeouts.head
             if let limit {
                 let transportError: HTTPTransportError = hasHead ? .readTimeout(limit) : .responseTimeout(limit)
                 partTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {

@@ -70,19 +70,19 @@ package struct HTTPTimeouts: Hashable, Sendable {
     /// The timeout for connecting, including the TLS handshake.
     package var connection: Duration = .seconds(5)
     /// The timeout for the response head.
-    package var answer: Duration? = .seconds(30)
+    package var head: Duration? = .seconds(30)
     /// The timeout for each read of the body.
-    package var silence: Duration? = .seconds(60)
+    package var read: Duration? = .seconds(60)
     /// The timeout for the whole request, from connecting to the last byte.
     package var total: Duration?
 
     package init(
-        connection: Duration = .seconds(5), answer: Duration? = .seconds(30), silence: Duration? = .seconds(60),
+        connection: Duration = .seconds(5), head: Duration? = .seconds(30), read: Duration? = .seconds(60),
         total: Duration? = nil
     ) {
         self.connection = connection
-        self.answer = answer
-        self.silence = silence
+        self.head = head
+        self.read = read
         self.total = total
     }
 }

@@ -25,27 +25,27 @@ package enum RevisionStatus: Hashable, Sendable {
 /// for this: it skips to a revision at which nothing changed.
 ///
 /// The sequence also leaps after an unclean shutdown, because clients may have seen changes that were not persisted. It
-/// therefore consists of *stretches*. No change is missing within a stretch; revisions between two stretches were lost
+/// therefore consists of *ranges*. No change is missing within a range; revisions between two ranges were lost
 /// or belong to another node.
 struct RevisionSequence: Sendable {
-    /// The stretches, oldest first. Empty in a mirror, whose revisions come from the external store, and before
+    /// The ranges, oldest first. Empty in a mirror, whose revisions come from the external store, and before
     /// revisions have been started.
-    private(set) var stretches: [RevisionStretch] = []
+    private(set) var revisionRanges: [RevisionRange] = []
     /// The wall clock that cluster revisions follow, or nil on a standalone node.
     private var unixMilliseconds: (@Sendable () -> Int64)?
-    /// The number of stretches retained. A client that has missed more restarts than this must read the current state
+    /// The number of ranges retained. A client that has missed more restarts than this must read the current state
     /// again.
-    private static let maxStretches = 64
-    /// How many of the newest stretches were started for clients, and the limit on that number.
-    private var clientStretches = 0
-    private static let maxClientStretches = 4
+    private static let maxRanges = 64
+    /// How many of the newest ranges were started for clients, and the limit on that number.
+    private var clientRangeCount = 0
+    private static let maxClientRanges = 4
 
     /// Whether this node issues clock-based cluster revisions.
     var followsClock: Bool { unixMilliseconds != nil }
 
     /// Returns the revision for the next batch.
     func next(after revision: Int64) -> Int64 {
-        guard let unixMilliseconds, let mark = stretches.last?.mark, mark != 0 else {
+        guard let unixMilliseconds, let mark = revisionRanges.last?.mark, mark != 0 else {
             // An external store may have reported the maximum revision. Reuse it instead of overflowing.
             return revision == .max ? .max : revision + 1
         }
@@ -54,7 +54,9 @@ struct RevisionSequence: Sendable {
 
     /// Classifies a client's revision, given the store's `current` revision.
     func status(of number: Int64, current: Int64) -> RevisionStatus {
-        guard let last = stretches.last else { return number < 0 ? .unknown : number <= current ? .known : .future }
+        guard let last = revisionRanges.last else {
+            return number < 0 ? .unknown : number <= current ? .known : .future
+        }
         guard number <= current else {
             let isLocal =
                 last.mark == 0
@@ -64,14 +66,14 @@ struct RevisionSequence: Sendable {
                 : number == current + 1 && ClusterRevisions.mark(of: number) == last.mark
             return isLocal ? .future : .unknown
         }
-        guard let stretch = stretches.last(where: { $0.first <= number }), number <= stretch.last ?? current,
-            stretch.mark == 0 || ClusterRevisions.mark(of: number) == stretch.mark
+        guard let range = revisionRanges.last(where: { $0.first <= number }), number <= range.last ?? current,
+            range.mark == 0 || ClusterRevisions.mark(of: number) == range.mark
         else { return .unknown }
         return .known
     }
 
     /// Returns whether a watch starting at `number` would miss nothing that this node can know of. The revision just
-    /// after the end of a stretch is allowed, because such a client has seen everything before it.
+    /// after the end of a range is allowed, because such a client has seen everything before it.
     func canFollow(from number: Int64, current: Int64) -> Bool {
         if status(of: number, current: current) != .unknown { return true }
         return number > .min && number <= current && status(of: number - 1, current: current) == .known
@@ -83,7 +85,7 @@ struct RevisionSequence: Sendable {
         from revision: Int64, mark: UInt8, unixMilliseconds: @escaping @Sendable () -> Int64
     ) -> Int64 {
         self.unixMilliseconds = mark == 0 ? nil : unixMilliseconds
-        guard let last = stretches.last else { return begin(after: revision, last: revision, mark: mark) }
+        guard let last = revisionRanges.last else { return begin(after: revision, last: revision, mark: mark) }
         if mark == 0, last.mark == 0 { return revision }
         // Other nodes issued revisions while this one was down, possibly with the same mark. Starting from the clock
         // puts the new revisions above theirs.
@@ -91,56 +93,56 @@ struct RevisionSequence: Sendable {
         return begin(after: max(revision, known &- 1), last: revision, mark: mark)
     }
 
-    /// Skips to a revision above `number` without making a change, starts a new stretch there, and returns that
+    /// Skips to a revision above `number` without making a change, starts a new range there, and returns that
     /// revision.
     ///
     /// - Parameter last: The last revision that was issued and not lost.
     mutating func leap(above number: Int64, last: Int64) -> Int64 {
-        begin(after: max(number, last), last: last, mark: stretches.last?.mark ?? 0)
+        begin(after: max(number, last), last: last, mark: revisionRanges.last?.mark ?? 0)
     }
 
     /// Like `leap`, at a client's request. Beyond a few such leaps the oldest of their gaps is closed, so that clients
-    /// cannot evict the stretches that hold other clients' history. No write was lost in such a gap.
+    /// cannot evict the ranges that hold other clients' history. No write was lost in such a gap.
     mutating func leapForClient(above number: Int64, last: Int64) -> Int64 {
-        var count = clientStretches
-        if count == Self.maxClientStretches {
-            let oldest = stretches.count - count
+        var count = clientRangeCount
+        if count == Self.maxClientRanges {
+            let oldest = revisionRanges.count - count
             if oldest > 0 {
-                let merged = stretches.remove(at: oldest)
-                stretches[oldest - 1].last = merged.last
+                let merged = revisionRanges.remove(at: oldest)
+                revisionRanges[oldest - 1].last = merged.last
             }
             count -= 1
         }
         let first = leap(above: number, last: last)
-        clientStretches = count + 1
+        clientRangeCount = count + 1
         return first
     }
 
     private mutating func begin(after number: Int64, last: Int64, mark: UInt8) -> Int64 {
-        clientStretches = 0
-        if let open = stretches.indices.last { stretches[open].last = last }
-        stretches.append(RevisionStretch(first: number, last: nil, mark: mark))
+        clientRangeCount = 0
+        if let open = revisionRanges.indices.last { revisionRanges[open].last = last }
+        revisionRanges.append(RevisionRange(first: number, last: nil, mark: mark))
         let first = next(after: number)
-        stretches[stretches.count - 1].first = first
-        if stretches.count > Self.maxStretches { stretches.removeFirst(stretches.count - Self.maxStretches) }
+        revisionRanges[revisionRanges.count - 1].first = first
+        if revisionRanges.count > Self.maxRanges { revisionRanges.removeFirst(revisionRanges.count - Self.maxRanges) }
         return first
     }
 
-    /// Restores the stretches persisted before a restart. Their last mark stays in use until a new one is set.
-    mutating func restore(_ stretches: [RevisionStretch], unixMilliseconds: @escaping @Sendable () -> Int64) {
-        self.stretches = stretches
-        clientStretches = 0
-        self.unixMilliseconds = (stretches.last?.mark ?? 0) == 0 ? nil : unixMilliseconds
+    /// Restores the ranges persisted before a restart. Their last mark stays in use until a new one is set.
+    mutating func restore(_ revisionRanges: [RevisionRange], unixMilliseconds: @escaping @Sendable () -> Int64) {
+        self.revisionRanges = revisionRanges
+        clientRangeCount = 0
+        self.unixMilliseconds = (revisionRanges.last?.mark ?? 0) == 0 ? nil : unixMilliseconds
     }
 }
 
 /// A run of one node's revisions within which no change is missing.
-package struct RevisionStretch: Hashable, Sendable {
+package struct RevisionRange: Hashable, Sendable {
     /// The first revision, at which nothing changed.
     package var first: Int64
-    /// The last revision, or nil while this is the current stretch.
+    /// The last revision, or nil while this is the current range.
     package var last: Int64?
-    /// The node tag contained in all of the stretch's revisions, or 0 for a standalone node, which uses every number.
+    /// The node tag contained in all of the range's revisions, or 0 for a standalone node, which uses every number.
     package var mark: UInt8
 
     package init(first: Int64, last: Int64?, mark: UInt8) {

@@ -98,15 +98,15 @@ package struct DurableBatch: Hashable, Sendable {
 package struct DurableHistory: Hashable, Sendable {
     /// The last revision.
     package var revision: Int64
-    package var stretches: [RevisionStretch]
+    package var revisionRanges: [RevisionRange]
     /// The history contains every change after this revision.
     package var compacted: Int64
     /// The batches, oldest first.
     package var batches: [DurableBatch]
 
-    package init(revision: Int64, stretches: [RevisionStretch], compacted: Int64, batches: [DurableBatch]) {
+    package init(revision: Int64, revisionRanges: [RevisionRange], compacted: Int64, batches: [DurableBatch]) {
         self.revision = revision
-        self.stretches = stretches
+        self.revisionRanges = revisionRanges
         self.compacted = compacted
         self.batches = batches
     }
@@ -126,8 +126,8 @@ extension StoreCore {
         var states: [Location: Entry?] = [:]
         states.reserveCapacity(history.batches.reduce(0) { $0 + $1.changes.count })
         var batches: [ChangeBatch] = []
-        // Nothing changed at the first revision of a stretch, so a watch that starts there misses nothing.
-        let isEmpty = history.stretches.contains { $0.first == history.compacted }
+        // Nothing changed at the first revision of a range, so a watch that starts there misses nothing.
+        let isEmpty = history.revisionRanges.contains { $0.first == history.compacted }
         var through = isEmpty ? history.compacted - 1 : history.compacted
         reading: for batch in history.batches.reversed() {
             var changes: [Change] = []

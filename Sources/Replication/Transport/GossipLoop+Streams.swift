@@ -33,7 +33,7 @@ extension GossipLoop {
     private func makeRoom() -> Bool {
         guard incoming.count >= settings.limits.streams else { return true }
         let idlest = incoming.min { $0.stream.lastReadAt < $1.stream.lastReadAt }
-        guard let idlest, clock() - idlest.stream.lastReadAt > settings.limits.silenceMilliseconds else { return false }
+        guard let idlest, clock() - idlest.stream.lastReadAt > settings.limits.idleMilliseconds else { return false }
         counters.silentStreamsEvicted += 1
         idlest.stream.close()
         return incoming.count < settings.limits.streams

@@ -47,7 +47,7 @@ package struct SettingsFile: Sendable {
         var values: [String: Value] = [:]
         switch root?.content {
         case .map(let entries): try Self.collect(entries, prefix: [], path: path, table: table, into: &values)
-        case _ where root?.isNothing ?? true: break
+        case _ where root?.isNull ?? true: break
         default:
             throw UserError(
                 what: "\(path):\(root?.location.line ?? 1)", why: "the file is not a YAML mapping",
@@ -95,7 +95,7 @@ package struct SettingsFile: Sendable {
                 throw UserError(what: location, why: "is set twice", remedy: "remove one of the two")
             }
             // A key without a value leaves the setting unset.
-            if entry.value.isNothing { continue }
+            if entry.value.isNull { continue }
             values[name] = Value(
                 text: try text(of: entry.value, for: spec, location: location), line: entry.location.line)
         }

@@ -64,16 +64,16 @@ final class ClusterConnection: Sendable {
         var request = EtcdAuthenticateRequest()
         request.name = credentials.user
         request.password = credentials.password
-        let answer: EtcdAuthenticateResponse
+        let response: EtcdAuthenticateResponse
         do throws(GRPCStatus) {
-            answer = try await Self.call(
+            response = try await Self.call(
                 client, "/etcdserverpb.Auth/Authenticate", request, metadata: [], timeout: configuration.writeDeadline)
         } catch {
             // Authentication is disabled on the cluster. Continue without a token, as etcdctl does.
             if error.code == .failedPrecondition { return forgetToken() }
             throw error
         }
-        state.withLock { $0.token = answer.token }
+        state.withLock { $0.token = response.token }
     }
 
     // MARK: Tokens
@@ -147,8 +147,8 @@ final class ClusterConnection: Sendable {
     private static func call<Request: Message & Sendable, Answer: Message & Sendable>(
         _ client: GRPCClient, _ path: String, _ request: Request, metadata: [(String, String)], timeout: Duration
     ) async throws(GRPCStatus) -> Answer {
-        let answer = try await client.unary(path, try bytes(of: request), metadata: metadata, timeout: timeout)
-        return try message(in: answer)
+        let response = try await client.unary(path, try bytes(of: request), metadata: metadata, timeout: timeout)
+        return try message(in: response)
     }
 
     static func bytes(of message: some Message) throws(GRPCStatus) -> ByteBuffer {

@@ -33,11 +33,11 @@ package enum ClusterReader {
     private static func queryAll(
         for key: [UInt8], _ configuration: EtcdStoreConfiguration
     ) async throws(GRPCStatus) -> [UInt8]? {
-        let answer = await first(
+        let response = await first(
             of: configuration.endpoints.shuffled().prefix(maxMembers).map { endpoint in
                 { await query(endpoint, for: key, configuration) }
             })
-        return try answer.get()
+        return try response.get()
     }
 
     /// Queries all members concurrently and returns the first success, or else the last failure. It does not wait for
@@ -49,9 +49,9 @@ package enum ClusterReader {
         let tasks = members.map { query in Task { _ = found.yield(await query()) } }
         defer { for task in tasks { task.cancel() } }
         var last = Result<Value, GRPCStatus>.failure(GRPCStatus(.unavailable, "no etcd endpoint is configured"))
-        for await answer in answers.prefix(members.count) {
-            last = answer
-            if case .success = answer { break }
+        for await response in answers.prefix(members.count) {
+            last = response
+            if case .success = response { break }
         }
         return last
     }
@@ -63,18 +63,18 @@ package enum ClusterReader {
         configuration.client.connectTimeout = timeout
         configuration.writeDeadline = timeout
         let connection = ClusterConnection(configuration)
-        let answer: Result<[UInt8]?, GRPCStatus>
+        let response: Result<[UInt8]?, GRPCStatus>
         do throws(GRPCStatus) {
             try await connection.connect(to: endpoint)
             var request = EtcdRangeRequest()
             request.key = Data(key)
             let found: EtcdRangeResponse = try await connection.call(
                 "/etcdserverpb.KV/Range", request, timeout: timeout)
-            answer = .success(found.kvs.first.map { Array($0.value) })
+            response = .success(found.kvs.first.map { Array($0.value) })
         } catch {
-            answer = .failure(error)
+            response = .failure(error)
         }
         await connection.release("the key was read")?.close()
-        return answer
+        return response
     }
 }

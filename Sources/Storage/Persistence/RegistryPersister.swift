@@ -337,7 +337,7 @@ package final class RegistryPersister: Sendable {
         reserve(for: group.revision, &metadata)
         guard let file = disk.file else { return }
         let changes = changes(through: group.revision, after: file.history.through)
-        if let stretches = changes.last?.stretches { metadata.stretches = stretches }
+        if let revisionRanges = changes.last?.revisionRanges { metadata.revisionRanges = revisionRanges }
         let notes = state.withLock { $0.notes }
         guard file.needs(group, metadata) || !changes.isEmpty || !notes.isEmpty else {
             return persistedPosition.store(group.position, ordering: .releasing)

@@ -39,7 +39,7 @@ package protocol HTTP2Request: AnyObject {
     /// Signals the end of the request body.
     func ended()
     /// Signals that the server is shutting down. An open-ended response must finish now.
-    func serverStops()
+    func serverWillStop()
     /// Called exactly once, when either side has closed the stream.
     ///
     /// - Parameter isUnread: Whether the stream was closed because the client did not read the response for too long.

@@ -168,7 +168,7 @@ int cdatagram_send_one(int fd, const void *bytes, int length, const struct socka
 
 void cdatagram_name_thread(const char *name) { pthread_setname_np(pthread_self(), name); }
 
-void cdatagram_take_short_turns(void) {
+void cdatagram_request_short_slices(void) {
   // The layout from sched_setattr(2), which the C library does not declare.
   struct { uint32_t size, policy; uint64_t flags; int32_t nice; uint32_t priority; uint64_t runtime, deadline, period; }
   attributes = {0};
@@ -180,7 +180,7 @@ void cdatagram_take_short_turns(void) {
 
 enum { HIGHEST_NICE = -20, DEFAULT_NICE = 0 }; // nice values
 
-int cdatagram_go_first(int is_high) {
+int cdatagram_set_high_priority(int is_high) {
   // On Linux the nice value is per thread, and ID 0 means the calling thread.
   if (getpriority(PRIO_PROCESS, 0) != (is_high ? DEFAULT_NICE : HIGHEST_NICE)) return -EPERM;
   return setpriority(PRIO_PROCESS, 0, is_high ? HIGHEST_NICE : DEFAULT_NICE) ? -errno : 0;

@@ -193,7 +193,7 @@ void cxdp_detach(cxdp_program *p) {
   *p = (cxdp_program){-1, -1, -1, 0, 0};
 }
 
-int cxdp_ask(const cxdp_program *p, const uint8_t address[16], uint16_t port, int is_wanted) {
+int cxdp_set_redirect(const cxdp_program *p, const uint8_t address[16], uint16_t port, int is_wanted) {
   struct address_key key = {.port = htons(port)};
   memcpy(key.address, address, sizeof key.address);
   uint8_t value = 1;
@@ -365,7 +365,7 @@ static bool parse_frame(const uint8_t *frame, int frame_length, struct query *q)
   return true;
 }
 
-void cxdp_ends(const cxdp_socket *s, int slot, int is_mapped, struct sockaddr_storage *client,
+void cxdp_get_addresses(const cxdp_socket *s, int slot, int is_mapped, struct sockaddr_storage *client,
                struct sockaddr_storage *server) {
   const struct query *q = &s->queries[slot];
   const uint8_t *ip = q->frame + ETHERNET, *udp = q->data - UDP;

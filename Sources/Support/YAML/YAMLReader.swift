@@ -51,9 +51,9 @@ package struct YAMLReader {
             guard event.kind == .document else { continue }
             let value = try node(try events.next(), depth: 0).value
             // A stray `---` at either end of a file adds an empty document.
-            if root?.isNothing ?? true {
+            if root?.isNull ?? true {
                 root = value
-            } else if !value.isNothing {
+            } else if !value.isNull {
                 throw YAMLError(location: event.location, reason: "has more than one YAML document")
             }
         }

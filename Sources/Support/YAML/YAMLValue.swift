@@ -24,7 +24,7 @@ package struct YAMLValue: Hashable, Sendable {
     package let location: YAMLLocation
 
     /// Whether the value is null: empty, as after `key:`, or an unquoted `~` or `null`.
-    package var isNothing: Bool {
+    package var isNull: Bool {
         guard case .text(let text, isQuoted: false) = content else { return false }
         return ["", "~", "null", "Null", "NULL"].contains(text)
     }

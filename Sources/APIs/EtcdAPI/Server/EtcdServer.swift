@@ -34,11 +34,12 @@ package final class EtcdServer: Service {
         // HTTP/1.1 and gRPC connections share one budget for buffered bytes.
         let memoryBudget = MemoryBudget(limit: configuration.limits.heldBytes)
         let routes = StartupGate.gating(routes, until: handler.initialLoad)
-        let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: memoryBudget)
+        let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, memoryBudget: memoryBudget)
         let listener = try await HTTPListener.bind(
             configuration.addresses, responder: handler, limits: configuration.limits, counters: HTTPCounters(),
             budget: memoryBudget, tls: configuration.tls,
-            http2: { try grpc.configure($0, requests: $1, farewell: $2) }, browserGuard: configuration.browserGuard,
+            http2: { try grpc.configure($0, requests: $1, closeGracefully: $2) },
+            browserGuard: configuration.browserGuard,
             eventLoopGroup: eventLoopGroup)
         return EtcdServer(listener: listener, handler: handler, grpc: grpc, eventLoopGroup: eventLoopGroup)
     }

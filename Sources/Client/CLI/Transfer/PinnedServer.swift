@@ -114,7 +114,7 @@ struct PinnedServer: Sendable {
         _ path: String, headers: HTTPHeaders = [:]
     ) async throws(UserError) -> (HTTPResponseHead, HTTPBody) {
         do throws(RegdnsError) {
-            return try await link.open(path, headers: headers, silence: Self.idleTimeout)
+            return try await link.open(path, headers: headers, readTimeout: Self.idleTimeout)
         } catch {
             throw UserError(error)
         }

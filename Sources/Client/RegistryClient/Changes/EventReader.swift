@@ -10,7 +10,7 @@ import NIOHTTP1
 /// either, the caller must list the instances again.
 package final class EventReader {
     /// The read timeout. The server sends a keep-alive every 15 seconds.
-    private static let silence: Duration = .seconds(60)
+    private static let readTimeout: Duration = .seconds(60)
 
     private let client: RegdnsClient
     private let path: String
@@ -79,7 +79,7 @@ package final class EventReader {
         link = client.servers.current
         var headers: HTTPHeaders = ["Accept": "text/event-stream"]
         if let lastID { headers.add(name: "Last-Event-ID", value: lastID) }
-        let (head, body) = try await link.open(path, headers: headers, silence: Self.silence)
+        let (head, body) = try await link.open(path, headers: headers, readTimeout: Self.readTimeout)
         guard head.status == .ok else { throw await rejection(head, body) }
         self.body = body
         parser = EventStreamParser()

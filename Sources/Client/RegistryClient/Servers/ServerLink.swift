@@ -62,7 +62,7 @@ package struct ServerLink: Sendable {
     ) async throws(RegdnsError) -> HTTPReply {
         var request = request(method, path, body: body, type: type)
         request.isRepeatable = true
-        request.timeouts = HTTPTimeouts(answer: nil, silence: nil, total: deadline)
+        request.timeouts = HTTPTimeouts(head: nil, read: nil, total: deadline)
         let finalRequest = request
         let reply: HTTPReply = try await connectionSlots.take { () async throws(RegdnsError) in
             do throws(HTTPRequestError) {
@@ -78,13 +78,13 @@ package struct ServerLink: Sendable {
     /// Sends a GET and returns the response head and a streaming body. The caller must call `finish` on the body when
     /// done.
     ///
-    /// - Parameter silence: The timeout for each read of the body.
+    /// - Parameter readTimeout: The timeout for each read of the body.
     package func open(
-        _ path: String, headers: HTTPHeaders, silence: Duration
+        _ path: String, headers: HTTPHeaders, readTimeout: Duration
     ) async throws(RegdnsError) -> (HTTPResponseHead, HTTPBody) {
         var request = request(.GET, path)
         request.headers.add(contentsOf: headers)
-        request.timeouts = HTTPTimeouts(answer: deadline, silence: silence)
+        request.timeouts = HTTPTimeouts(head: deadline, read: readTimeout)
         let response: (head: HTTPResponseHead, body: HTTPBody)
         do throws(HTTPRequestError) {
             response = try await agent.open(request)

@@ -47,7 +47,7 @@ extension ForwarderCounters {
             .counter(
                 "regdns_forward_unsuitable_packets_total",
                 "Packets from upstream addresses that matched no query in flight; many may indicate spoofing.",
-                unsuitablePackets),
+                mismatchedResponses),
             .gauge(
                 "regdns_forward_in_flight", "Queries currently waiting for an upstream server.", inFlight),
         ]

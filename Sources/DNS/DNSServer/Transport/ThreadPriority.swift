@@ -21,7 +21,7 @@ struct ThreadPriority {
         let interval = isRaised ? Self.short : Self.long
         if !isPossible || last.map({ now &- $0.now < interval }) ?? false { return }
         guard let wanted = evaluate(now: now, ran: cdatagram_thread_time()), wanted != isRaised else { return }
-        isPossible = cdatagram_go_first(wanted ? 1 : 0) == 0
+        isPossible = cdatagram_set_high_priority(wanted ? 1 : 0) == 0
         if isPossible { isRaised = wanted }
     }
 

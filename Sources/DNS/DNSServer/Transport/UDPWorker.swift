@@ -231,7 +231,7 @@ private func udpWorkerMain(_ context: UnsafeMutableRawPointer?) -> UnsafeMutable
     // SAFETY: the callee reads the string before it returns.
     unsafe cdatagram_name_thread("dns-udp")
     // Request short time slices: queries are more latency-sensitive than the writes that share the CPU.
-    cdatagram_take_short_turns()
+    cdatagram_request_short_slices()
     worker.run()
     return nil
 }

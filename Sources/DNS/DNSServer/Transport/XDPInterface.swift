@@ -104,7 +104,7 @@ final class XDPInterface: Sendable {
                 let isWanted = wanted.contains(endpoint)
                 var address = endpoint.address.bits.bigEndian
                 let result = unsafe withUnsafeBytes(of: &address) { bytes in
-                    unsafe cxdp_ask(
+                    unsafe cxdp_set_redirect(
                         &program, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), endpoint.port,
                         isWanted ? 1 : 0)
                 }

@@ -96,7 +96,7 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
     private func addresses(_ slot: Int, isMapped: Bool) -> (client: sockaddr_storage, server: sockaddr_storage) {
         var client = sockaddr_storage()
         var server = sockaddr_storage()
-        unsafe cxdp_ends(socket, Int32(truncatingIfNeeded: slot), isMapped ? 1 : 0, &client, &server)
+        unsafe cxdp_get_addresses(socket, Int32(truncatingIfNeeded: slot), isMapped ? 1 : 0, &client, &server)
         return (client, server)
     }
 

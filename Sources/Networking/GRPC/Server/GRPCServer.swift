@@ -11,11 +11,11 @@ package struct GRPCServer: Sendable {
 
     /// - Parameters:
     ///   - routes: The methods to serve. Any other call fails with `Unimplemented`.
-    ///   - held: The memory budget for requests and responses, shared by all connections.
-    package init(routes: GRPCRoutes, configuration: GRPCServerConfiguration, held: MemoryBudget) {
+    ///   - memoryBudget: The memory budget for requests and responses, shared by all connections.
+    package init(routes: GRPCRoutes, configuration: GRPCServerConfiguration, memoryBudget: MemoryBudget) {
         self.routes = routes
         self.configuration = configuration
-        self.memoryBudget = held
+        self.memoryBudget = memoryBudget
     }
 
     /// Appends the HTTP/2 and gRPC handlers to a channel's pipeline. Must be called on the channel's event loop, before
@@ -25,13 +25,14 @@ package struct GRPCServer: Sendable {
     ///
     /// - Parameters:
     ///   - requests: Handles requests whose content type is not gRPC. If nil, they are rejected.
-    ///   - farewell: Closes the connection gracefully after GOAWAY has been flushed, because a plain close could
+    ///   - closeGracefully: Closes the connection gracefully after GOAWAY has been flushed, because a plain close could
     ///     discard that frame. Called at most once, on the event loop.
     package func configure(
         _ channel: any Channel, requests: (any HTTP2RequestHandlerFactory)? = nil,
-        farewell: @escaping (any Channel) -> Void
+        closeGracefully: @escaping (any Channel) -> Void
     ) throws {
-        try ServerConnection(server: self, channel: channel, requests: requests, closeChannel: farewell).addHandlers(
-            to: channel)
+        try ServerConnection(server: self, channel: channel, requests: requests, closeChannel: closeGracefully)
+            .addHandlers(
+                to: channel)
     }
 }

@@ -119,7 +119,7 @@ final class ServerConnection: HTTP2Connection {
             if let stream = stream as? ServerStream {
                 if case .streaming = stream.work { finish(stream, configuration.drainStatus) }
             } else if let stream = stream as? PlainStream {
-                stream.request?.serverStops()
+                stream.request?.serverWillStop()
             }
         }
         flushNow()

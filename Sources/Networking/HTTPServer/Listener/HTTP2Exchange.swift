@@ -155,7 +155,7 @@ final class HTTP2Exchange: HTTP2Request {
 
     // MARK: Closing
 
-    func serverStops() {
+    func serverWillStop() {
         isStopping = true
         if cancelsOnShutdown { cancelWork?() }
     }

@@ -22,7 +22,7 @@ package enum CoreEvent: Hashable, Sendable {
     case withdraw
     /// Becomes a member again, with this metadata, after `leaveDone` or `withdraw`. Dials no peer until the next
     /// `join`.
-    case comeBack(meta: [UInt8])
+    case resumeMembership(meta: [UInt8])
     /// Marks a dead member as left, so that it is no longer dialled.
     case forceLeave(NodeName)
     case updateMeta([UInt8])

@@ -112,7 +112,7 @@ extension MembershipCore {
 
     /// Becomes a member again with a higher incarnation. The old member list is discarded, because gossiping it would
     /// resurrect members that have since gone. The next join provides a current one.
-    mutating func comeBack(meta new: [UInt8]) {
+    mutating func resumeMembership(meta new: [UInt8]) {
         guard phase == .left else { return }
         guard new.count <= CoreSettings.maxMetaBytes else {
             counters.invalidMembers += 1

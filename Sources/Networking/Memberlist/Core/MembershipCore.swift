@@ -132,7 +132,7 @@ package struct MembershipCore: Sendable {
         case .exchange(let addresses): exchange(with: addresses)
         case .leave: leave()
         case .withdraw: withdraw()
-        case .comeBack(let meta): comeBack(meta: meta)
+        case .resumeMembership(let meta): resumeMembership(meta: meta)
         case .forceLeave(let name): forceLeave(name)
         case .updateMeta(let meta): update(meta: meta)
         case .broadcast(let bytes): broadcast(user: bytes)

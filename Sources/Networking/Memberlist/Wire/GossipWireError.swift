@@ -21,7 +21,7 @@ package enum GossipWireError: Error, Hashable, Sendable {
     /// Values or wrappers are nested too deeply.
     case tooDeep(limit: Int)
     /// A size or count exceeds its limit.
-    case tooMuch(Quantity, limit: Int)
+    case limitExceeded(Quantity, limit: Int)
     /// The type byte is unknown or not allowed in this position.
     case unknownType(UInt8)
     /// A checksum that does not match.

@@ -4,7 +4,7 @@ extension LZW {
     /// Decompresses `input`.
     ///
     /// - Parameter limit: The maximum output size in bytes. Input can expand by a factor of thousands.
-    /// - Throws: `badLZW` for an undefined code or a missing end code, and `tooMuch` at the limit.
+    /// - Throws: `badLZW` for an undefined code or a missing end code, and `limitExceeded` at the limit.
     package static func decode(_ input: [UInt8], limit: Int) throws(GossipWireError) -> [UInt8] {
         var output: [UInt8] = []
         // The table: each 12-bit code expands to the expansion of `prefix[code]`, followed by `suffix[code]`.
@@ -41,7 +41,7 @@ extension LZW {
             }
             let first = UInt8(truncatingIfNeeded: cursor)
             expansion.append(first)
-            guard expansion.count <= limit - output.count else { throw .tooMuch(.plainBytes, limit: limit) }
+            guard expansion.count <= limit - output.count else { throw .limitExceeded(.plainBytes, limit: limit) }
             expansion.reverse()
             output += expansion
             if last != noCode {

@@ -59,7 +59,7 @@ struct MessagePackReader {
     }
 
     mutating func head() throws(GossipWireError) -> Head {
-        guard elementsLeft > 0 else { throw .tooMuch(.elements, limit: Self.maxElements) }
+        guard elementsLeft > 0 else { throw .limitExceeded(.elements, limit: Self.maxElements) }
         elementsLeft -= 1
         let start = offset
         do {
@@ -110,7 +110,7 @@ struct MessagePackReader {
     private func container(_ head: Head) throws(GossipWireError) -> Head {
         switch head {
         case .array(let count) where count > elementsLeft, .map(let count) where count > elementsLeft / 2:
-            throw .tooMuch(.elements, limit: Self.maxElements)
+            throw .limitExceeded(.elements, limit: Self.maxElements)
         default: return head
         }
     }

@@ -55,7 +55,7 @@ package struct PacketCodec: Sendable {
         var stack = [(bytes: message, depth: 0)]
         while let (bytes, depth) = stack.popLast() {
             guard contents.messages.count + contents.problems.count < Self.maxMessages else {
-                contents.problems.append(.tooMuch(.messages, limit: Self.maxMessages))
+                contents.problems.append(.limitExceeded(.messages, limit: Self.maxMessages))
                 break
             }
             do {

@@ -39,9 +39,9 @@ struct PushPullCollector {
             default: try reader.skip()
             }
         }
-        guard (0...limits.nodes).contains(header.nodes) else { throw .tooMuch(.nodes, limit: limits.nodes) }
+        guard (0...limits.nodes).contains(header.nodes) else { throw .limitExceeded(.nodes, limit: limits.nodes) }
         guard (0...limits.userStateBytes).contains(header.userState) else {
-            throw .tooMuch(.userStateBytes, limit: limits.userStateBytes)
+            throw .limitExceeded(.userStateBytes, limit: limits.userStateBytes)
         }
         offset = reader.offset
         return header

@@ -43,7 +43,7 @@ package struct StreamDecoder: Sendable {
     package mutating func append(_ bytes: some Collection<UInt8>) throws(GossipWireError) -> StreamMessage? {
         guard phase != .done else { return nil }
         guard bytes.count <= limits.streamBytes - input.count else {
-            throw .tooMuch(.streamBytes, limit: limits.streamBytes)
+            throw .limitExceeded(.streamBytes, limit: limits.streamBytes)
         }
         input += bytes
         while input.count >= needed, phase != .done {
@@ -56,7 +56,7 @@ package struct StreamDecoder: Sendable {
                 }
             } catch .truncated(let count) {
                 guard count <= limits.streamBytes else {
-                    throw .tooMuch(.streamBytes, limit: limits.streamBytes)
+                    throw .limitExceeded(.streamBytes, limit: limits.streamBytes)
                 }
                 needed = max(count, input.count + 1)
             }
@@ -102,7 +102,7 @@ package struct StreamDecoder: Sendable {
         let head = input.prefix(5)
         guard let length = UInt32(bigEndianBytes: head.dropFirst()) else { throw .truncated(needed: 5) }
         guard length <= StreamLimits.sealedBytes else {
-            throw .tooMuch(.sealedBytes, limit: StreamLimits.sealedBytes)
+            throw .limitExceeded(.sealedBytes, limit: StreamLimits.sealedBytes)
         }
         let sealed = input.dropFirst(5).prefix(Int(length))
         guard sealed.count == Int(length) else { throw .truncated(needed: 5 + Int(length)) }
@@ -162,13 +162,13 @@ package struct StreamDecoder: Sendable {
         try reader.fields { (field, reader) throws(GossipWireError) in
             if field == .userMsgLen { count = try reader.number(field) } else { try reader.skip() }
         }
-        guard (0...limits.userBytes).contains(count) else { throw .tooMuch(.userBytes, limit: limits.userBytes) }
+        guard (0...limits.userBytes).contains(count) else { throw .limitExceeded(.userBytes, limit: limits.userBytes) }
         return try reader.rawBytes(count)
     }
 
     private func customBody(_ bytes: [UInt8]) throws(GossipWireError) -> [UInt8] {
         guard let count = UInt32(bigEndianBytes: bytes.dropFirst().prefix(4)) else { throw .truncated(needed: 5) }
-        guard count <= limits.userBytes else { throw .tooMuch(.userBytes, limit: limits.userBytes) }
+        guard count <= limits.userBytes else { throw .limitExceeded(.userBytes, limit: limits.userBytes) }
         guard bytes.count >= 5 + Int(count) else { throw .truncated(needed: 5 + Int(count)) }
         return Array(bytes[5..<5 + Int(count)])
     }

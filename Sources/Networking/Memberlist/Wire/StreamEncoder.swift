@@ -23,7 +23,9 @@ package struct StreamEncoder: Sendable {
         _ bytes: [UInt8], _ key: GossipKey, _ random: inout some RandomNumberGenerator
     ) throws(GossipWireError) -> [UInt8] {
         let count = Sealing.sealedCount(bytes.count, security.sealVersion)
-        guard count <= StreamLimits.sealedBytes else { throw .tooMuch(.sealedBytes, limit: StreamLimits.sealedBytes) }
+        guard count <= StreamLimits.sealedBytes else {
+            throw .limitExceeded(.sealedBytes, limit: StreamLimits.sealedBytes)
+        }
         let head = [MessageType.encrypt.rawValue] + UInt32(count).bigEndianBytes
         return head
             + (try Sealing.seal(

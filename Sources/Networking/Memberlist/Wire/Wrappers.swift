@@ -19,12 +19,12 @@ package enum Compound {
     package static let overhead = 2
     package static let partOverhead = 2
 
-    /// - Throws: `tooMuch` if there are too many parts or one is too long.
+    /// - Throws: `limitExceeded` if there are too many parts or one is too long.
     package static func encode(_ parts: [[UInt8]]) throws(GossipWireError) -> [UInt8] {
-        guard parts.count <= maxPartsWritten else { throw .tooMuch(.parts, limit: maxPartsWritten) }
+        guard parts.count <= maxPartsWritten else { throw .limitExceeded(.parts, limit: maxPartsWritten) }
         var bytes = [MessageType.compound.rawValue, UInt8(parts.count)]
         for part in parts {
-            guard let length = UInt16(exactly: part.count) else { throw .tooMuch(.partBytes, limit: 0xffff) }
+            guard let length = UInt16(exactly: part.count) else { throw .limitExceeded(.partBytes, limit: 0xffff) }
             bytes += [UInt8(length >> 8), UInt8(length & 0xff)]
         }
         for part in parts { bytes += part }

@@ -34,14 +34,14 @@ final class AppliedRevision: Sendable {
     /// Waits until the mirror reaches `revision`. Returns false on timeout.
     func wait(for revision: Int64, until deadline: Int64) async -> Bool {
         await withCheckedContinuation { continuation in
-            let answer: Bool? = state.withLock { state in
+            let response: Bool? = state.withLock { state in
                 if state.revision >= revision { return true }
                 guard state.waiters.count < Self.maxWaiters else { return false }
                 state.last += 1
                 state.waiters[state.last] = (revision, deadline, continuation)
                 return nil
             }
-            if let answer { continuation.resume(returning: answer) }
+            if let response { continuation.resume(returning: response) }
         }
     }
 }

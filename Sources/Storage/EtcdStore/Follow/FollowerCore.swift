@@ -323,7 +323,7 @@ struct FollowerCore {
             guard now - lastMessage > timings.watchCreation else { return [] }
             return fail(GRPCStatus(.unavailable, "timed out creating the watch"), now: now, random: &random)
         case .watching:
-            guard now - lastMessage <= timings.silence else {
+            guard now - lastMessage <= timings.idleTimeout else {
                 return fail(GRPCStatus(.unavailable, "the watch stopped responding"), now: now, random: &random)
             }
             var effects = audit(now: now, random: &random)

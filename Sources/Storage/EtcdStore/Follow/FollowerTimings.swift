@@ -7,7 +7,7 @@ package struct FollowerTimings: Sendable {
     /// The interval between progress requests, which check that the watch is alive.
     package var progress: Int64 = 15_000
     /// The time without any message after which a watch is considered dead.
-    package var silence: Int64 = 45_000
+    package var idleTimeout: Int64 = 45_000
     /// The interval between audits, with 10% jitter.
     package var audit: Int64 = 600_000
     /// The delay between an audit's list and its comparison, so that in-flight events are not counted as missed.

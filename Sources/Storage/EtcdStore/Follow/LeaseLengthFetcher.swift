@@ -65,11 +65,11 @@ final class LeaseLengthFetcher: Sendable {
         counters.leaseLengthRequests.count()
         var request = EtcdLeaseTimeToLiveRequest()
         request.id = lease.rawValue
-        let answer: EtcdLeaseTimeToLiveResponse = try await connection.call(
+        let response: EtcdLeaseTimeToLiveResponse = try await connection.call(
             "/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: .seconds(3))
         // A TTL of -1 means that the lease has expired and its keys will be deleted.
-        guard answer.ttl >= 0 else { return }
-        registry.setMirroredLease(lease, seconds: answer.ttl, of: answer.grantedTtl)
+        guard response.ttl >= 0 else { return }
+        registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
     }
 }
 

@@ -130,8 +130,8 @@ final class KeepAliveConnection: Sendable {
     private func read(_ stream: AuthorizedStream) async {
         do throws(GRPCStatus) {
             while let message = try await stream.call.next() {
-                let answer: EtcdLeaseKeepAliveResponse = try ClusterConnection.message(in: message)
-                for waiter in answered(answer.id) { waiter.promise.fulfil(.success(answer.ttl)) }
+                let response: EtcdLeaseKeepAliveResponse = try ClusterConnection.message(in: message)
+                for waiter in answered(response.id) { waiter.promise.fulfil(.success(response.ttl)) }
             }
             fail(stream.call, GRPCStatus(.unavailable, "etcd closed the keep-alive stream"))
         } catch {

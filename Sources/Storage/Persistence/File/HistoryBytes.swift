@@ -123,19 +123,19 @@ extension ByteReader {
 /// Encodes revision ranges as comma-separated `first-last-mark` triples. `last` is empty for a range that is still
 /// open, and `mark` identifies the cluster node that issued the revisions.
 enum RevisionRangeText {
-    static func text(of ranges: [RevisionStretch]) -> String {
+    static func text(of ranges: [RevisionRange]) -> String {
         ranges.map { "\($0.first)-\($0.last.map(String.init) ?? "")-\($0.mark)" }.joined(separator: ",")
     }
 
     /// Parses the ranges, or returns nil if the text is malformed.
-    static func ranges(_ text: String) -> [RevisionStretch]? {
-        var ranges: [RevisionStretch] = []
+    static func ranges(_ text: String) -> [RevisionRange]? {
+        var ranges: [RevisionRange] = []
         for part in text.split(separator: ",") {
             let numbers = part.split(separator: "-", omittingEmptySubsequences: false)
             guard numbers.count == 3, let first = Int64(numbers[0]), let mark = UInt8(numbers[2]) else { return nil }
             let last = Int64(numbers[1])
             guard last != nil || numbers[1].isEmpty else { return nil }
-            ranges.append(RevisionStretch(first: first, last: last, mark: mark))
+            ranges.append(RevisionRange(first: first, last: last, mark: mark))
         }
         return ranges
     }

@@ -27,21 +27,21 @@ extension SQLiteDatabase {
         let ranges = loaded.metadata.recoverRevisionRanges(upTo: latestRevision)
         guard !ranges.isEmpty else { return }
         loaded.history = DurableHistory(
-            revision: latestRevision, stretches: ranges, compacted: historyStart, batches: batches)
+            revision: latestRevision, revisionRanges: ranges, compacted: historyStart, batches: batches)
         loaded.content.updateRevisions(from: batches)
     }
 }
 
 extension DatabaseMetadata {
-    /// Returns the ranges of revision numbers (`stretches`) that this node had used up to `revision`. A range is a run
+    /// Returns the ranges of revision numbers that this node had used up to `revision`. A range is a run
     /// of revisions in which no change is missing.
     ///
     /// The changes of later ranges were lost, but clients may have seen their revisions. `reserved`, the highest
     /// revision that must not be used again, is therefore raised to the start of the last range.
-    fileprivate mutating func recoverRevisionRanges(upTo revision: Int64) -> [RevisionStretch] {
-        reserved = max(reserved, stretches.last?.first ?? 0)
-        var recovered = stretches.filter { $0.first <= revision }
-        if let last = recovered.indices.last, recovered.count < stretches.count { recovered[last].last = nil }
+    fileprivate mutating func recoverRevisionRanges(upTo revision: Int64) -> [RevisionRange] {
+        reserved = max(reserved, revisionRanges.last?.first ?? 0)
+        var recovered = revisionRanges.filter { $0.first <= revision }
+        if let last = recovered.indices.last, recovered.count < revisionRanges.count { recovered[last].last = nil }
         return recovered
     }
 }

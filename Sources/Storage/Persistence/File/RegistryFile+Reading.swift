@@ -54,7 +54,7 @@ extension SQLiteDatabase {
             case "reserved": loaded.metadata.reserved = Int64(value) ?? 0
             case "node": loaded.metadata.node = value
             case "layout": loaded.metadata.layout = value
-            case "revisions": loaded.metadata.stretches = RevisionRangeText.ranges(value) ?? []
+            case "revisions": loaded.metadata.revisionRanges = RevisionRangeText.ranges(value) ?? []
             default: break
             }
         }

@@ -10,7 +10,7 @@ package struct DatabaseMetadata: Hashable, Sendable {
     /// its keys then have a different meaning.
     package var layout: String?
     /// The ranges of revision numbers that have been used.
-    package var stretches: [RevisionStretch] = []
+    package var revisionRanges: [RevisionRange] = []
 
     package init(reserved: Int64 = 0, node: String? = nil, layout: String? = nil) {
         self.reserved = reserved
@@ -450,8 +450,8 @@ struct RegistryFile: Sendable {
         if new.reserved != metadata.reserved { try putMetadata("reserved", String(new.reserved)) }
         if let node = new.node, node != metadata.node { try putMetadata("node", node) }
         if let layout = new.layout, layout != metadata.layout { try putMetadata("layout", layout) }
-        if new.stretches != metadata.stretches {
-            try putMetadata("revisions", RevisionRangeText.text(of: new.stretches))
+        if new.revisionRanges != metadata.revisionRanges {
+            try putMetadata("revisions", RevisionRangeText.text(of: new.revisionRanges))
         }
         metadata = new
     }

@@ -43,10 +43,10 @@ int cdatagram_send_one(int fd, const void *bytes, int length, const struct socka
 void cdatagram_name_thread(const char *name);
 /// Requests short time slices for the calling thread, so that it preempts long-running threads soon after waking. Has
 /// no effect before Linux 6.12.
-void cdatagram_take_short_turns(void);
+void cdatagram_request_short_slices(void);
 /// Raises the calling thread's priority to nice -20, or restores it to 0. Returns 0 or -errno. Fails if RLIMIT_NICE
 /// forbids it or the thread was started with a custom nice value.
-int cdatagram_go_first(int is_high);
+int cdatagram_set_high_priority(int is_high);
 /// Returns the calling thread's CPU time in nanoseconds.
 int64_t cdatagram_thread_time(void);
 /// Whether the program is built with AddressSanitizer.

@@ -34,12 +34,12 @@ typedef struct {
   int code;
 } cxdp_failure;
 
-/// Attaches the program to an interface. Nothing is redirected until `cxdp_ask` and `cxdp_open` are called.
+/// Attaches the program to an interface. Nothing is redirected until `cxdp_set_redirect` and `cxdp_open` are called.
 /// Returns 0, or sets `failure` and returns -1.
 int cxdp_attach(cxdp_program *program, unsigned interface_index, cxdp_failure *failure);
 void cxdp_detach(cxdp_program *program);
 /// Starts or stops redirecting queries for an address (IPv4-mapped for IPv4) and port. Returns 0 or -errno.
-int cxdp_ask(const cxdp_program *program, const uint8_t address[16], uint16_t port, int is_wanted);
+int cxdp_set_redirect(const cxdp_program *program, const uint8_t address[16], uint16_t port, int is_wanted);
 
 /// The socket of one receive queue; used by one thread at a time.
 typedef struct cxdp_socket cxdp_socket;
@@ -58,7 +58,7 @@ int cxdp_receive(cxdp_socket *socket);
 /// Returns the payload of a receive slot, which is followed by 64 bytes of readable slack.
 const uint8_t *cxdp_received(const cxdp_socket *socket, int slot, int *length);
 /// Gets a query's source and destination. With `is_mapped`, IPv4 addresses are IPv4-mapped, as on an IPv6 socket.
-void cxdp_ends(const cxdp_socket *socket, int slot, int is_mapped, struct sockaddr_storage *client,
+void cxdp_get_addresses(const cxdp_socket *socket, int slot, int is_mapped, struct sockaddr_storage *client,
                struct sockaddr_storage *server);
 
 uint8_t *cxdp_send_bytes(const cxdp_socket *socket, int slot);
