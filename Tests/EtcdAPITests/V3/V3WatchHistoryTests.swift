@@ -108,7 +108,7 @@ struct V3WatchHistoryTests {
             }
             let key = random.bytes(upTo: 3, of: alphabet) + [97]
             var found: [ObjectIdentifier] = []
-            index.forEach(concernedBy: key) { found.append(ObjectIdentifier($0)) }
+            index.forEach(matching: key) { found.append(ObjectIdentifier($0)) }
             let expected = groups.filter { $0.interest.keys.contains(key) }.map { ObjectIdentifier($0) }
             #expect(found.count == expected.count && Set(found) == Set(expected))
         }
