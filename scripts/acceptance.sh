@@ -6,10 +6,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # shellcheck source=scripts/lanes.sh
 source scripts/lanes.sh
 
-# scripts/test-long.sh runs the remaining suites.
+# scripts/test-long.sh runs the remaining suites, and the health tests that need a cluster or an external store.
+export HEALTH_TESTS='test_api test_backup test_cli test_consul test_etcd_watch test_policies test_probes'
 # Each lane has its own port range, because a port stays unbound between being chosen and being used.
 start_lane conformance-1 env FREE_PORTS=11000-21000 scripts/conformance.sh "$lane_counts/conformance-1" \
-    released skydns malformed manual monitoring xdp archive
+    released skydns malformed manual health monitoring xdp archive
 start_lane conformance-2 env FREE_PORTS=21500-32000 scripts/conformance.sh "$lane_counts/conformance-2" \
     amalgam8 openapi redis eureka consul kubernetes compliance crash docker
 # The budget needs a release build. Instruction counts do not depend on load, so it uses the CPU time that is left over.

@@ -395,8 +395,12 @@ run_crash() {
         --start "$(serve_data sync-http "$http" "$etcd" --sync always)" --count 10 --send "$request"
 }
 
-# Health checks, drains and routing policies, with real backends.
-run_health() { suite health 600 "$python" -B "$cases/health/run.py"; }
+# Health checks, drains and routing policies, with real backends. $HEALTH_TESTS selects some of the suite's files.
+run_health() {
+    local files
+    read -ra files <<<"${HEALTH_TESTS:-}"
+    suite health 600 "$python" -B "$cases/health/run.py" "${files[@]}"
+}
 
 # What users of released versions have stored, and programs that were written against them.
 run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
