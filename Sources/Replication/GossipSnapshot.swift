@@ -18,6 +18,7 @@ package struct GossipSnapshot: Sendable {
     package let userQueue: (messages: Int, bytes: Int)
     /// The number of messages dropped because a queue was full.
     package let queueDropped: Int
+    /// The gossip encryption keys in use.
     package let keys: KeyChain
     /// Whether this node has announced its leave.
     package let hasLeft: Bool

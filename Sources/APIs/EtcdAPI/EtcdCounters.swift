@@ -62,7 +62,7 @@ package struct EtcdCounters: Sendable, Equatable {
     package var rememberedDirectories = 0
     package var rememberedCreations = 0
     package var treeForgotten = 0
-    /// The counters of `FullKeyspace`, or nil if there is none.
+    /// The counters of `FullKeyspace`, which exists only with an external etcd store.
     package var fullKeyspace: FullKeyspace.Counts?
 
     package init() {}

@@ -1,5 +1,10 @@
 /// Deletes of keys that this node does not have. In a cluster an earlier write of such a key may still be on its way,
 /// so the delete leaves a tombstone. It takes no revision and causes no watch event.
+///
+/// A delete by key range or by instance ID cannot name such keys. Its tombstone is a *selector* (`DeleteSelector`) that
+/// describes them, and it deletes each older matching write when that arrives.
+///
+/// These tombstones are not in the change feed, so they are queued in `silentOperations` for the replicator to send.
 extension StoreCore {
     /// Adds the tombstone of a missing key to a batch.
     mutating func deleteUnseen(
@@ -50,7 +55,7 @@ extension StoreCore {
         return latest > operation.version.hlc ? latest : nil
     }
 
-    /// Deletes the key of a write that a selector matches, with the selector's time, and announces that to all nodes.
+    /// Deletes the key of a write that a selector matches, at the selector's time. The delete is replicated.
     mutating func delete(
         selected operation: RemoteOperation, over current: Entry?, at time: UInt64, _ batch: inout Batch, now: Moment
     ) {

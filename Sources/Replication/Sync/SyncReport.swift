@@ -1,10 +1,14 @@
 package import RegistryStore
 
-/// The result of a pull.
+/// The result of a sync session in which this node fetched operations from a peer.
+///
+/// An ordinary session sends only the operations that this node lacks. In a *reset*, the peer no longer has all the
+/// tombstones that this node needs, so it also lists its entries and this node removes the others. A *repair* is a reset
+/// that this node requested, and it sends every entry.
 package struct SyncReport: Sendable {
     /// The peer's hello, with its identity and its digest at the start of the stream.
     package let peer: HelloFrame
-    /// Never `open`.
+    /// How the session ended. It is `open` only while the report is being built.
     package internal(set) var state = SyncProgress.State.open
     package internal(set) var wasReset = false
     /// Whether the peer honoured the repair request.
@@ -14,9 +18,10 @@ package struct SyncReport: Sendable {
     package internal(set) var operations = 0
     /// The number of local entries that changed.
     package internal(set) var changes = 0
-    /// The number of operations that became the latest version of their key.
+    /// The number of operations that won against the local version of their key. Unlike `changes`, it includes deletes
+    /// of keys that this node did not have.
     package internal(set) var fresh = 0
-    /// The number of operations rejected. If there are any, the peer's causal context is not merged.
+    /// The number of operations rejected. If there are any, the next session sends them again.
     package internal(set) var refused = 0
     /// The number of entries that a reset removed.
     package internal(set) var dropped = 0

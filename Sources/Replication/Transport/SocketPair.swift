@@ -21,6 +21,7 @@ struct SocketPair {
     ///
     /// - Parameters:
     ///   - open: Already bound sockets to use instead of opening new ones.
+    ///   - unsentBytes: The high-water mark of the datagram channel's write buffer.
     ///   - accept: Called on the event loop for each connection, which is closed if it throws. Nothing is read until
     ///     `GossipLoop.open`.
     static func bind(

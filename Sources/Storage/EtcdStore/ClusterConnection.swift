@@ -4,8 +4,8 @@ import NIOCore
 import SwiftProtobuf
 import Synchronization
 
-/// The connection to the etcd cluster and its auth token. The follower opens it, and the writer and lease tasks share
-/// it.
+/// The connection to the etcd cluster and its auth token. `Follower`, which mirrors the cluster, opens it, and the
+/// writer and lease tasks share it.
 final class ClusterConnection: Sendable {
     private struct State {
         var client: GRPCClient?

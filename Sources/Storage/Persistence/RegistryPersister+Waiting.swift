@@ -43,6 +43,8 @@ extension RegistryPersister: RegistryDurability {
 
     package var persistedNotes: [[UInt8]: [UInt8]] { state.withLock { $0.allNotes } }
 
+    /// Stores a small record of an API's own, outside the registry, with the next commit. Nil deletes it. `notes` holds
+    /// the changes that await that commit, and `allNotes` the current records.
     package func persist(note: [UInt8]?, of key: [UInt8]) {
         state.withLock { state in
             state.notes[key] = .some(note)
@@ -50,6 +52,7 @@ extension RegistryPersister: RegistryDurability {
         }
     }
 
+    /// Calls `done` once all earlier writes are committed, which includes the fsync with `--sync always`.
     package func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void) {
         let isClosed = state.withLock { state in
             // The group in progress may have been taken before this write, so wait for the next one.
@@ -81,20 +84,19 @@ extension RegistryPersister {
         var written = -1
         var lastSync = ContinuousClock.now
         while (try? await Task.sleep(for: settings.flushInterval)) != nil {
-            // Whether `syncInterval` has elapsed.
-            let isSecond = ContinuousClock.now - lastSync >= settings.syncInterval
-            if isSecond {
+            let isSyncDue = ContinuousClock.now - lastSync >= settings.syncInterval
+            if isSyncDue {
                 lastSync = .now
                 checkFile()
             }
             let position = registry.journalPosition
             // Write once per `syncInterval` (a second by default) even without changes: a put that leaves the value
             // unchanged still consumes a revision, and a failed disk must be retried.
-            if position != written || isSecond {
+            if position != written || isSyncDue {
                 written = position
-                if isSecond || failure == nil { schedule() }
+                if isSyncDue || failure == nil { schedule() }
             }
-            if isSecond, settings.sync == .interval { await onSyncQueue { self.syncLog() } }
+            if isSyncDue, settings.sync == .interval { await onSyncQueue { self.syncLog() } }
         }
         close()
     }

@@ -3,7 +3,8 @@ package struct EtcdV3Configuration: Sendable {
     /// Whether this node gossips, even if it has no peers yet. If so, locks and elections are rejected, because a node
     /// that joins later could grant the same lock again.
     package var isGossipEnabled = false
-    /// Whether a gossiping node evaluates conditions on all keys against its own state (`--etcd-compare local`).
+    /// Whether a cluster node accepts every transaction compare and evaluates it against its own state
+    /// (`--etcd-compare local`). Otherwise it rejects those that clients could use as a lock.
     package var comparesLocally = false
     /// The minimum lease TTL in seconds. Shorter TTLs are raised to it. The default is etcd's: 1.5 election timeouts.
     package var minLeaseSeconds: Int64 = 2

@@ -23,7 +23,8 @@ struct WirePut {
         ignoreLease = request.ignoreLease
     }
 
-    /// Decodes a request by hand. Falls back to SwiftProtobuf for unknown fields or unusual encodings.
+    /// Decodes a request by hand, which avoids allocating a message for the most frequent call. Falls back to
+    /// SwiftProtobuf for unknown fields or unusual encodings.
     static func read(_ buffer: ByteBuffer) throws(GRPCStatus) -> WirePut {
         var put = WirePut()
         var rest = buffer

@@ -3,7 +3,7 @@ import NIOCore
 
 /// Makes the connections of TCP probes, on plain sockets. Confined to one event loop.
 ///
-/// A TCP probe sends no data, and a SwiftNIO channel would cost about as much again as the connection itself. One
+/// A TCP probe sends no data, and a SwiftNIO channel would roughly double its CPU time. One
 /// `poll` call collects all connections that have completed, so a batch of probes needs only a few wake-ups.
 final class TCPConnector {
     private struct Attempt {
