@@ -28,9 +28,11 @@ import Testing
         Case("huge number of nodes", header(nodes: huge, userState: zero), .limitExceeded(.nodes, limit: 65_536)),
         Case("enormous number of nodes", header(nodes: enormous, userState: zero), .outOfRange(.nodes, offset: 14)),
         Case(
-            "negative number of nodes", header(nodes: negative, userState: zero), .limitExceeded(.nodes, limit: 65_536)),
+            "negative number of nodes", header(nodes: negative, userState: zero),
+            .limitExceeded(.nodes, limit: 65_536)),
         Case(
-            "huge user state", header(nodes: zero, userState: huge), .limitExceeded(.userStateBytes, limit: 20_971_520)),
+            "huge user state", header(nodes: zero, userState: huge),
+            .limitExceeded(.userStateBytes, limit: 20_971_520)),
         Case(
             "negative user state", header(nodes: zero, userState: negative),
             .limitExceeded(.userStateBytes, limit: 20_971_520)),

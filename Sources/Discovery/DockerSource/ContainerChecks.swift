@@ -83,8 +83,8 @@ package final class ContainerChecks: Sendable {
 
     // MARK: Containers
 
-    /// Sets a container's checks from its instances. Unchanged checks keep their state. An invalid check is skipped with
-    /// a warning, and does not affect its instance.
+    /// Sets a container's checks from its instances. Unchanged checks keep their state. An invalid check is skipped
+    /// with a warning, and does not affect its instance.
     ///
     /// - Parameter predatesStartup: Whether the container was running before this process started. If so, its checks
     ///   start with the health that the registry has.

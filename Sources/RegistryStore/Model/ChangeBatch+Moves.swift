@@ -2,7 +2,8 @@ extension ChangeBatch {
     /// The changes, with the delete and the put that move an instance within its service joined into one write. Its
     /// `previous` and `current` have different keys.
     ///
-    /// The etcd store moves an instance to a hidden key while it must not resolve, and may change alias keys in between.
+    /// The etcd store moves an instance to a hidden key while it must not resolve, and may change alias keys in
+    /// between.
     package var changesJoiningMoves: [Change] {
         guard changes.count > 1 else { return changes }
         var joined: [Change] = []

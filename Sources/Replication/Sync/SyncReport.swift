@@ -3,8 +3,8 @@ package import RegistryStore
 /// The result of a sync session in which this node fetched operations from a peer.
 ///
 /// An ordinary session sends only the operations that this node lacks. In a *reset*, the peer no longer has all the
-/// tombstones that this node needs, so it also lists its entries and this node removes the others. A *repair* is a reset
-/// that this node requested, and it sends every entry.
+/// tombstones that this node needs, so it also lists its entries and this node removes the others. A *repair* is a
+/// reset that this node requested, and it sends every entry.
 package struct SyncReport: Sendable {
     /// The peer's hello, with its identity and its digest at the start of the stream.
     package let peer: HelloFrame

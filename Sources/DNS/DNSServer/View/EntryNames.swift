@@ -7,14 +7,14 @@ struct EntryNames {
     let layout: KeyLayout
     let domains: Domains
 
-    /// Returns the names at which an entry is a leaf, or none if it does not resolve without fail-open. Names in another
-    /// tenant's domain are excluded.
+    /// Returns the names at which an entry is a leaf, or none if it does not resolve without fail-open. Names in
+    /// another tenant's domain are excluded.
     func names(of entry: Entry) -> [[UInt8]] {
         entry.isAnswered ? possibleNames(of: entry) : []
     }
 
-    /// Whether two versions of one key are certain to have the same possible names. This holds for plain keys, whose name
-    /// depends only on the key.
+    /// Whether two versions of one key are certain to have the same possible names. This holds for plain keys, whose
+    /// name depends only on the key.
     func areSame(_ entry: Entry, _ other: Entry) -> Bool {
         entry.instance == nil && other.instance == nil
     }

@@ -4,8 +4,8 @@ import RegistryStore
 
 /// Decides when each check is probed, and which results are transitions. It has no clock and does no I/O.
 ///
-/// A check is always in one of three places: in the deadline heap, waiting for a slot, or running. Every operation takes
-/// logarithmic time.
+/// A check is always in one of three places: in the deadline heap, waiting for a slot, or running. Every operation
+/// takes logarithmic time.
 struct ScheduleCore {
     typealias TransitionHandler = @Sendable (CheckTransition) -> Void
 
