@@ -161,12 +161,12 @@ struct ScheduleCoreTests {
         var fixture = Fixture(slots: 4_096)
         for number in 0..<4_000 { fixture.set("a/\(number)/tcp") { $0.interval = .seconds(seconds) } }
         var (largest, total) = (0, fixture.advance(0).map { fixture.finish($0) }.count)
-        for _ in 0..<2 * seconds * 50 {
-            let starts = fixture.advance(20)
+        for _ in 0..<2 * seconds * 20 {
+            let starts = fixture.advance(50)
             (largest, total) = (max(largest, starts.count), total + starts.count)
             for start in starts { fixture.finish(start) }
         }
-        #expect(largest < 130 && 8_000...8_002 ~= total)
+        #expect(largest < 300 && 8_000...8_002 ~= total)
     }
 
     @Test("Random changes never lose a check or a slot")

@@ -136,9 +136,13 @@ package final class CheckScheduler: Sendable {
 
     private func finish(probeID: Int, outcome: ProbeOutcome, _ driver: Driver) {
         driver.probes[probeID] = nil
-        let report = state.withLock { $0.core.finish(probeID: probeID, outcome: outcome, now: .now()) }
+        var report: (transition: CheckTransition, handler: ScheduleCore.TransitionHandler)?
+        // Probes finish in batches, and one step afterwards reuses all of their slots.
+        update { [isStepping = driver.isStepping] state in
+            report = state.core.finish(probeID: probeID, outcome: outcome, now: .now())
+            return !isStepping
+        }
         if let report { report.handler(report.transition) }
-        if !driver.isStepping { step() }
     }
 
     private func setTimer(_ deadline: NIODeadline?, _ driver: Driver) {

@@ -17,7 +17,7 @@ struct ScheduleCore {
     }
 
     /// Deadlines are rounded up to a multiple of this, so that one wake-up starts many probes.
-    static let resolution = TimeAmount.milliseconds(20)
+    static let resolution = TimeAmount.milliseconds(50)
     /// The time between the first probes of a namespace's new checks, which spreads out a large batch.
     static let firstProbeSpacing = TimeAmount.microseconds(500)
 
