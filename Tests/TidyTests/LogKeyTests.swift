@@ -16,7 +16,8 @@ struct LogKeyTests {
                 }
             }
             // Also find keys that are assigned individually or listed as ordered pairs.
-            for match in file.text.matches(of: /fields\["([a-z_-]+)"\] =/) where file.text.contains("Logger.Metadata") {
+            for match in file.text.matches(of: /(?:fields|metadata)\["([a-z_-]+)"\] =/)
+            where file.text.contains("Logger.Metadata") {
                 found[String(match.1), default: []].insert(file.path)
             }
             if file.text.contains("Logger.MetadataProvider") {

@@ -157,7 +157,9 @@ class Round:
         for kind, registry in self.places:
             wanted = dict(left)
             # Of several with one key the first one counts.
-            wanted.update(kind.expected(item) for item in reversed(playing.outcome(case)))
+            # Like Consul, the Consul API rejects the unspecified address.
+            wanted.update(kind.expected(item) for item in reversed(playing.outcome(case))
+                          if kind is not CONSUL or item["IP"] != "0.0.0.0")
 
             def content():
                 return {key: one for key, one in kind.content(registry).items() if "mark-" not in key}

@@ -26,6 +26,9 @@ def before_call(context, case, kwargs):
         case.body = {**body, "ttl": 0}
     if isinstance(body, dict) and isinstance(body.get("checks"), list):
         case.body = {**case.body, "checks": without_probes(body["checks"], case.meta.generation.mode.is_positive)}
+    # An empty ID means "choose one", so inferred links must not use it in a path.
+    if isinstance(body, dict) and body.get("instance_id") == "" and case.path == "/api/v1/instances":
+        case.body = {name: value for name, value in case.body.items() if name != "instance_id"}
     # The service in a policy must match the path.
     if isinstance(body, dict) and case.path.startswith("/api/v1/policies/") and isinstance(body.get("service"), str):
         case.body = {name: value for name, value in body.items() if name != "service"}
