@@ -59,6 +59,9 @@ class ClusterTest(HealthTest):
         self.assertEqual(sum(node.metric("regdns_check_scheduled") for node in others), 1)
 
         failing.start("--node", "n3")
+        # Peers sample the member list once a second, and report the failure again until they have seen the node.
+        for node in others:
+            wait_for(lambda node=node: "3 alive" in str(node.call("GET", "/healthz")), "the peers see n3 again")
         wait_for_addresses(nodes, "local", ["127.0.0.1"])
 
         failing.stop()

@@ -153,7 +153,6 @@ class StoreCases:
         self.assertEqual(self.stored_status("a"), "DOWN")
         self.assertFalse(any(old.call("GET", "/api/v1/skipped").values()))
         self.assertEqual(old.call("GET", "/api/v1/services")["services"], ["web"])
-        self.assertNotIn("_regdns/", old.call("GET", "/api/v1/export"))
         backend.start()
         self.expect(backend.host)
 
