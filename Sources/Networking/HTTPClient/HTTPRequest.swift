@@ -45,7 +45,10 @@ package struct HTTPRequest: Sendable {
         var head = HTTPRequestHead(version: .http1_1, method: method, uri: target)
         head.headers.add(name: "Host", value: headers.first(name: "Host") ?? origin.authority)
         if !keepAlive { head.headers.add(name: "Connection", value: "close") }
-        head.headers.add(contentsOf: headers.filter { $0.name.lowercased() != "host" })
+        // Append them as `HTTPHeaders`: the overload for sequences traps on a name that is not ASCII.
+        var otherHeaders = headers
+        otherHeaders.remove(name: "Host")
+        head.headers.add(contentsOf: otherHeaders)
         head.headers.add(contentsOf: credentials)
         for (name, value) in head.headers where !Self.isToken(name) || value.utf8.contains(where: Self.isControl) {
             throw HTTPTransportError(
