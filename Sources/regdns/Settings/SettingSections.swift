@@ -50,7 +50,7 @@ enum RegistrySection: SettingSection {
 }
 
 enum HealthSection: SettingSection {
-    static let title = "Health checks"
+    static let title = "Health check probes"
     static let settings: [SettingSpec] = HealthSettings.all
 }
 
