@@ -200,7 +200,8 @@ struct HealthMonitorTests {
     func rawValues() async throws {
         let node = try MonitorFixture()
         try node.register("a", [tcp], node: "other")
-        let bytes = node.registry.value(of: try node.entry())
+        // The space makes it another value. An equal put would leave the entry a registration.
+        let bytes = node.registry.value(of: try node.entry()) + [UInt8(ascii: " ")]
         try node.registry.apply([.put(namespace: .default, key: node.key(), value: .bytes(bytes), lease: .permanent)])
         let revision = node.registry.revision
         await node.settle()

@@ -125,7 +125,7 @@ struct ScheduleCoreTests {
         for number in 0..<8 { fixture.set("a/many/\(number)") }
         fixture.set("a/single/tcp")
         var order: [String] = []
-        var starts = fixture.advance(20)
+        var starts = fixture.advance(50)
         while let start = starts.first {
             order.append(start.key.instance)
             fixture.finish(start)
