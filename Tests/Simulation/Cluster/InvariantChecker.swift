@@ -149,8 +149,10 @@ extension ClusterWorld {
     /// Checks that a node does not expire a lease within one duration of acknowledging a heartbeat. If only processes
     /// fail, no other node may either, because successors wait longer.
     func checkExpiry(of key: [UInt8], _ ended: Version?, by node: ClusterNode, _ process: ClusterProcess) {
+        // Looking up a key that the ledger has not seen extends `byKey`, so this must come first.
+        let number = ledger.number(of: key)
         // Skip this if a newer write exists, because the heartbeat may have been for that one.
-        guard let ended, !ledger.byKey[ledger.number(of: key)].contains(where: { $0.version > ended }) else { return }
+        guard let ended, !ledger.byKey[number].contains(where: { $0.version > ended }) else { return }
         guard let client = clients.first(where: { $0.isOn && $0.isLeased && $0.keys.contains(key) }) else { return }
         // A first heartbeat at another node may arrive too late if it is sent just before the expiry.
         let mindsOthers = hasReliableNetwork && client.steadySince < now - lease
