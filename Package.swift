@@ -42,7 +42,8 @@ let runtime: [Target] = [
 ]
 
 let networking: [Target] = [
-    module("Networking/DNSClient", ["DNSWire", "NIOCore", "NIOPosix"]),
+    module("Networking/DNSConnections", ["DNSClient", "TLS", "NIOCore"]),
+    module("Networking/DNSClient", ["Basics", "DNSWire", "Settings", "NIOCore", "NIOPosix"]),
     module("Networking/GRPC", ["Basics", "NIOCore", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),
     module("Networking/HTTPClient", ["Basics", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix"]),
     module(
