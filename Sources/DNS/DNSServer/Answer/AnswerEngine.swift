@@ -1,4 +1,3 @@
-import CDatagram
 import DNSWire
 import RegistryStore
 
@@ -30,6 +29,14 @@ struct AnswerEngine: ~Copyable {
     enum Transport {
         case udp
         case tcp
+        /// DNS over TLS (RFC 7858).
+        case tls
+        /// DNS over HTTPS (RFC 8484).
+        case https
+
+        /// Whether a handshake has verified the client's address, and messages may have up to 65,535 bytes.
+        @inline(__always) var isStream: Bool { self != .udp }
+        @inline(__always) var isEncrypted: Bool { self == .tls || self == .https }
     }
 
     /// The `stepBudget` of threads that serve clients: a few hundred microseconds of work.
@@ -56,6 +63,8 @@ struct AnswerEngine: ~Copyable {
     let forwardedTable: NameTable
     var forwardReader: ForwardCacheReader
     let udpSizes: UDPSizes
+    /// The EDNS option settings and rate limits that all engines share.
+    let protection: ResponseProtection
     /// Whether external names are forwarded.
     private(set) var forwards: Bool
     /// Whether forwarded addresses are rotated (round robin). Local responses have their own flag for this.
@@ -95,7 +104,7 @@ struct AnswerEngine: ~Copyable {
     init?(
         view: DNSView, deadlines: LeaseDeadlines, stubs: StubMatcher?,
         forwardCache: ForwardCache = ForwardCache(ndots: 0),
-        udpSizes: UDPSizes, version: String
+        udpSizes: UDPSizes, version: String, protection: ResponseProtection = ResponseProtection()
     ) {
         guard let reader = view.epochs.register(), let cacheReader = ForwardCacheReader(forwardCache) else {
             return nil
@@ -106,6 +115,7 @@ struct AnswerEngine: ~Copyable {
         self.deadlines = deadlines
         self.reader = reader
         self.stubs = stubs
+        self.protection = protection
         self.forwardReader = cacheReader
         forwardedAnswers = forwardCache
         forwardedTable = forwardCache.table
@@ -155,90 +165,9 @@ struct AnswerEngine: ~Copyable {
         forwardReader.leave(forwardedAnswers)
     }
 
-    // MARK: Prefetching
-
-    /// The size of one scratch slot. It holds the zero-padded lowercased name, its hash, the parsed query and the
-    /// likely address of the name's first response.
-    static let slotStride = 320
-    /// The offsets within a slot. The name comes first, and takes up to 255 bytes plus padding.
-    private static let hashOffset = 272
-    private static let parsedOffset = 280
-    private static let answersOffset = 304
-    /// The number of scratch slots, which is the largest batch.
-    static let slots = 64
-    private static var selectionOffset: Int { slotStride * slots + 64 }
-
-    /// The records chosen for the routed response that is being written.
-    @inline(__always)
-    var selection: RecordSelection {
-        unsafe RecordSelection(block: scratch.slice(at: Self.selectionOffset, count: RecordSelection.size))
-    }
-
-    /// The part of a scratch slot that holds the folded name and its zero padding.
-    @inline(__always)
-    func nameBuffer(at offset: Int) -> UnsafeMutableRawPointer {
-        unsafe scratch.pointer(at: offset, count: Self.hashOffset)
-    }
-
-    /// The lowercased name of the current query.
-    @inline(__always)
-    var foldedBytes: UnsafeRawPointer { unsafe UnsafeRawPointer(nameBuffer(at: nameOffset)) }
-
-    /// Parses a query into `slot` (below 64), hashes its name and prefetches its hash table bucket.
-    mutating func prepare(_ slot: Int, _ query: UnsafeRawPointer, length: Int) {
-        let base = slot &* Self.slotStride
-        let parsed = unsafe QueryParser.parse(
-            RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
-        unsafe scratch.store(parsed, at: base &+ Self.parsedOffset)
-        guard parsed.disposition == .answer else { return }
-        let hash = unsafe table.fold(query + WireFormat.headerSize, parsed.nameLength, to: nameBuffer(at: base))
-        unsafe scratch.store(hash, at: base &+ Self.hashOffset)
-        unsafe cdatagram_prefetch(table.prefetchAddress(hash))
-    }
-
-    /// Prefetches the memory for the first `count` prepared queries, one level of pointers at a time.
-    func lookAhead(_ count: Int) {
-        guard count > 1 else { return }
-        for slot in 0..<count {
-            prefetch(table.firstCandidate(hash(slot)))
-        }
-        for slot in 0..<count {
-            let candidate = table.firstCandidate(hash(slot))
-            guard candidate != 0 else {
-                unsafe scratch.store(UInt(0), at: slot &* Self.slotStride &+ Self.answersOffset)
-                continue
-            }
-            let node = unsafe NameNode(address: candidate)
-            unsafe scratch.store(node.answers, at: slot &* Self.slotStride &+ Self.answersOffset)
-            prefetch(node.answers)
-            if node.isShort { prefetch(node.suffix.address) }
-        }
-        for slot in 0..<count {
-            let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
-            guard answers != 0 else { continue }
-            // If the first block is for another type, prefetch the next one.
-            let first = unsafe AnswerBlock(address: answers)
-            let parsed = unsafe scratch.load(slot &* Self.slotStride &+ Self.parsedOffset, as: ParsedQuery.self)
-            if first.type != parsed.qtype.rawValue { prefetch(first.next) }
-        }
-    }
-
-    /// Prefetches two 64-byte cache lines, unless `address` is 0.
-    @inline(__always)
-    private func prefetch(_ address: UInt) {
-        guard address != 0 else { return }
-        unsafe cdatagram_prefetch(UnsafeRawPointer(bitPattern: address))
-        unsafe cdatagram_prefetch(UnsafeRawPointer(bitPattern: address &+ 64))
-    }
-
-    @inline(__always)
-    private func hash(_ slot: Int) -> UInt64 {
-        unsafe scratch.load(slot &* Self.slotStride &+ Self.hashOffset, as: UInt64.self)
-    }
-
     // MARK: Answering
 
-    /// Answers one query into `out`.
+    /// Answers one query into `out`. The response is finished: see `ResponseProtection`.
     mutating func answer(
         _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int, transport: Transport,
         client: ClientAddress
@@ -271,7 +200,7 @@ struct AnswerEngine: ~Copyable {
     /// Returns the size in bytes of the largest response that the client accepts.
     @inline(__always)
     func sizeLimit(for parsed: ParsedQuery, transport: Transport, client: @autoclosure () -> ClientAddress) -> Int {
-        transport == .tcp ? WireFormat.maxTCPSize : udpSizes.limit(parsed, client: client())
+        transport.isStream ? WireFormat.maxTCPSize : udpSizes.limit(parsed, client: client())
     }
 
     /// Returns the variant under which the response to a query is cached.

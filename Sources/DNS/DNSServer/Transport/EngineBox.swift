@@ -53,7 +53,7 @@ final class EngineBox: @unchecked Sendable {
         var bytes: [UInt8] { if case .response(let bytes) = self { bytes } else { [] } }
     }
 
-    /// Answers a query. Call this inside an epoch.
+    /// Answers a query. The response is finished and ready to send. Call this inside an epoch.
     func answer(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Outcome {
         unsafe withRequest(query, transport: transport, client: client) { request in
             unsafe value.answer(
@@ -62,7 +62,14 @@ final class EngineBox: @unchecked Sendable {
         }
     }
 
-    /// Retries a deferred query with its upstream responses. Call this inside an epoch.
+    /// Answers a query that was deferred as slow. Pass the response to `ResponseProtection.finish` before sending it.
+    /// Call this inside an epoch.
+    func answerUnfinished(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Outcome {
+        answer(query, transport: transport, client: client)
+    }
+
+    /// Retries a deferred query with its upstream responses. Pass the response to `ResponseProtection.finish` before
+    /// sending it. Call this inside an epoch.
     func answer(
         _ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], transport: AnswerEngine.Transport,
         client: ClientAddress
