@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # in $CONFIGURATION). Suites: skydns, amalgam8, openapi, redis, eureka, consul, docker, kubernetes, malformed, compliance,
-# etcd, cluster, crash, health, released, dashboard, monitoring, xdp, lab, manual, archive, and by their names alone images,
-# container and engine, which start a Docker engine, and ssdp, which needs root.
+# etcd, cluster, crash, health, resolver, released, dashboard, monitoring, xdp, lab, manual and archive. Others run only
+# when named: images, container and engine, which start a Docker engine, and ssdp, which needs root.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -12,7 +12,7 @@ counts=${1:--}
 suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 openapi redis eureka consul docker kubernetes malformed compliance etcd cluster crash
-        health released dashboard monitoring xdp lab manual archive)
+        health resolver released dashboard monitoring xdp lab manual archive)
 scripts/install-test.sh || exit 2
 if [ -z "${REGDNS:-}" ]; then
     scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
@@ -399,8 +399,11 @@ run_crash() {
 run_health() {
     local files
     read -ra files <<<"${HEALTH_TESTS:-}"
-    suite health 600 "$python" -B "$cases/health/run.py" "${files[@]}"
+    suite health 600 "$python" -B "$cases/run_unittests.py" health "${files[@]}"
 }
+
+# Forwarding, hosts files, encrypted transports and rate limits, with kdig, curl and Unbound.
+run_resolver() { suite resolver 600 "$python" -B "$cases/run_unittests.py" resolver; }
 
 # What users of released versions have stored, and programs that were written against them.
 run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }

@@ -1,21 +1,27 @@
-"""Runs the health suite's test_*.py files, or the named ones, against $REGDNS. The last line is `N passed, N failed`.
+"""run_unittests.py SUITE [MODULE…]: runs a folder's test_*.py files, or the named ones, against $REGDNS.
 
 Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so files overlap.
+The last line of the output is `N passed, N failed`.
 """
 
+import os
 import re
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-FOLDER = Path(__file__).resolve().parent
+SUITES = Path(__file__).resolve().parent
+FOLDER = SUITES / sys.argv[1]
 
 
 def run(module):
     """Returns the numbers of passed and failed tests."""
     command = [sys.executable, "-B", "-m", "unittest", "--verbose", module]
-    result = subprocess.run(command, cwd=FOLDER, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    environment = {**os.environ, "PYTHONPATH": str(SUITES)}
+    result = subprocess.run(
+        command, cwd=FOLDER, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    )
     for reason in re.findall(r"\bskipped ['\"].*", result.stdout):
         print(f"{module}: {reason}")
     passed = len(re.findall(r"(?:^|\.\.\. )ok$", result.stdout, re.MULTILINE))
@@ -26,7 +32,7 @@ def run(module):
 
 
 def main():
-    modules = sys.argv[1:] or sorted(path.stem for path in FOLDER.glob("test_*.py"))
+    modules = sys.argv[2:] or sorted(path.stem for path in FOLDER.glob("test_*.py"))
     with ThreadPoolExecutor(3) as pool:
         passed, failed = map(sum, zip(*pool.map(run, modules), strict=True))
     print(f"{passed} passed, {failed} failed")

@@ -3,7 +3,8 @@
 import json
 import urllib.parse
 
-from support import HealthTest, wait_for
+from servers import wait_for
+from support import HealthTest
 
 # The address of each instance of `web`, by the API or source that registers it. None of them has an active check.
 HOSTS = {"amalgam8": "10.0.0.1", "eureka": "10.0.0.2", "consul": "10.0.0.3", "etcd": "10.0.0.4", "files": "10.0.0.5"}

@@ -4,7 +4,8 @@ import json
 import os
 import subprocess
 
-from support import HealthTest, wait_for
+from servers import wait_for
+from support import HealthTest
 
 CHECK = {"type": "http", "path": "/healthz", "interval": "200ms", "timeout": "2s", "fall": 1}
 # A proxy header makes a request from loopback count as remote.

@@ -16,7 +16,8 @@ import threading
 import time
 from pathlib import Path
 
-from support import DOMAIN, HealthTest, wait_for
+from servers import DOMAIN, wait_for
+from support import HealthTest
 
 FAST = ("--check-interval", "200ms", "--check-fall", "1")
 

@@ -3,7 +3,8 @@
 import subprocess
 import time
 
-from support import HealthTest, Server, enter_private_network, wait_for
+from servers import Server, enter_private_network, wait_for
+from support import HealthTest
 
 INTERVAL_SECONDS, FALL = 0.5, 2
 CHECK = {"type": "http", "path": "/healthz", "interval": "500ms", "fall": FALL}

@@ -2,7 +2,8 @@
 
 import socket
 
-from support import HealthTest, wait_for
+from servers import wait_for
+from support import HealthTest
 
 
 def register(server, name, **fields):

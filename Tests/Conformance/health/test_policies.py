@@ -4,7 +4,9 @@ import collections
 import socket
 import unittest
 
-from support import DOMAIN, HealthTest, dnsraw, wait_for
+import dnsraw
+from servers import DOMAIN, wait_for
+from support import HealthTest
 
 TTL_CHECK = {"type": "ttl", "ttl": "1h"}
 

@@ -8,7 +8,8 @@ import subprocess
 import threading
 import unittest
 
-from support import HealthTest, wait_for
+from servers import wait_for
+from support import HealthTest
 
 # A proxied request does not count as local.
 REMOTE = {"X-Forwarded-For": "127.0.0.9"}

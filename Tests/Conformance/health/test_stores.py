@@ -9,7 +9,8 @@ import urllib.request
 from pathlib import Path
 from unittest import mock
 
-from support import HealthTest, enter_private_network, wait_for
+from servers import enter_private_network, wait_for
+from support import HealthTest
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 CHECK = {"type": "tcp", "interval": "200ms", "timeout": "2s", "fall": 1}

@@ -4,7 +4,8 @@ import os
 import unittest
 from unittest import mock
 
-from support import HealthTest, enter_private_network, wait_for
+from servers import enter_private_network, wait_for
+from support import HealthTest
 
 CHECK = {"type": "http", "path": "/healthz", "interval": "500ms"}
 GOSSIP = ("--gossip", "127.0.0.1:0", "--gossip-profile", "local")
