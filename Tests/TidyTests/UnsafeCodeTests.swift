@@ -9,6 +9,7 @@ struct UnsafeCodeTests {
         "AcceptedAuthorization.swift",
         "AnswerBlock+Sole.swift",
         "AnswerBlock.swift",
+        "AnswerEngine+Prefetching.swift",
         "AnswerEngine+Routing.swift",
         "AnswerEngine+SlowPath.swift",
         "AnswerEngine+Writing.swift",

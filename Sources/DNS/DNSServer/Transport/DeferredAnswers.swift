@@ -14,6 +14,8 @@ struct DeferredQuery: Sendable {
     }
 
     let bytes: [UInt8]
+    /// Finishes the response in `reply`. `DeferredAnswers.submit` sets it.
+    var protection: ResponseProtection?
     var deferral: AnswerEngine.Deferral
     let transport: AnswerEngine.Transport
     let path: Path
@@ -35,7 +37,9 @@ struct DeferredQuery: Sendable {
 
     var client: ClientAddress { endpoints.client }
 
+    /// Adds the EDNS options, applies the rate limits and sends the response.
     func reply(_ answer: [UInt8]) {
+        let answer = protection?.finish(answer, for: bytes, transport: transport, client: client) ?? answer
         switch path {
         case .udp(let path): if !answer.isEmpty { path.send(answer) }
         case .tcp(_, let deliver): deliver(answer)
@@ -57,6 +61,7 @@ final class DeferredAnswers: Sendable {
     private let stubs: StubMatcher?
     private let clock: RegistryClock
     private let udpSizes: UDPSizes
+    private let protection: ResponseProtection
     /// Whether the engine has any query taps.
     private let isTapped: Bool
     let latency = LatencyHistogram()
@@ -72,6 +77,7 @@ final class DeferredAnswers: Sendable {
     ) {
         self.view = view
         isTapped = engine.isTapped
+        protection = engine.value.protection
         self.engine = Mutex(engine)
         self.slowQueries = slowQueries
         self.forwarder = forwarder
@@ -89,6 +95,8 @@ final class DeferredAnswers: Sendable {
 
     /// Accepts a query from a hot-path thread without blocking.
     func submit(_ query: DeferredQuery) {
+        var query = query
+        query.protection = protection
         if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
         guard inFlight.add(1, ordering: .relaxed).newValue <= Self.maxInFlight else {
             inFlight.subtract(1, ordering: .relaxed)
@@ -104,7 +112,7 @@ final class DeferredAnswers: Sendable {
         slowQueries.submit(priority) { engine in
             guard let engine else { return query.reply(self.failure(.servFail, nil, query)) }
             let outcome = self.run(engine) {
-                $0.answer(query.bytes, transport: query.transport, client: query.client)
+                $0.answerUnfinished(query.bytes, transport: query.transport, client: query.client)
             }
             if case .deferred(let deferral) = outcome {
                 var query = query
@@ -150,7 +158,7 @@ final class DeferredAnswers: Sendable {
 
     private func respond(to query: DeferredQuery, using handler: any MessageHandler) async -> [UInt8] {
         let request = HandlerRequest(
-            bytes: query.bytes, parsed: parsed(query), client: query.client, isTCP: query.transport == .tcp)
+            bytes: query.bytes, parsed: parsed(query), client: query.client, isTCP: query.transport.isStream)
         var responses = ResponseStream(maxMessageSize: limit(query), writer: query.streamWriter)
         do {
             try await handler.respond(to: request, on: &responses)
@@ -171,7 +179,7 @@ final class DeferredAnswers: Sendable {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
         let metadata = QueryMetadata(
-            endpoints: query.endpoints, isTCP: query.transport == .tcp,
+            endpoints: query.endpoints, isTCP: query.transport.isStream,
             queryTime: now - Int64(query.age / .nanoseconds(1)), answeredAt: now)
         engine.withLock { $0.record(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
     }
@@ -194,7 +202,7 @@ final class DeferredAnswers: Sendable {
 
     /// Converts a query to a forward request, or returns nil if it is malformed.
     private func request(of query: DeferredQuery) -> ForwardRequest? {
-        let transport: DNSTransport = query.transport == .tcp ? .tcp : .udp
+        let transport: DNSTransport = query.transport.isStream ? .tcp : .udp
         var request = ForwardRequest(query: query.bytes, transport: transport, limit: limit(query))
         request?.rotatesAddresses = view.configuration.roundRobin
         return request
