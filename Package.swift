@@ -83,8 +83,8 @@ let dns: [Target] = [
     module(
         "DNS/DNSForwarder",
         [
-            "Basics", "DNSClient", "DNSServer", "DNSWire", "Files", "Metrics", "RegistryStore", "ServerRuntime",
-            "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "Basics", "DNSClient", "DNSConnections", "DNSServer", "DNSWire", "Files", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(
         "DNS/DNSZones",

@@ -155,7 +155,7 @@ import Testing
                 let forwarder = forwarder(to: [silent.address, good.address], clock: clock, patience: Self.patience)
                 _ = try await forwarder.ask(ClientQuery("a.example.org"))
                 #expect(silent.count == 1)
-                #expect(forwarder.unresponsiveUpstreams == [silent.address])
+                #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)])
                 _ = try await forwarder.ask(ClientQuery("b.example.org"))
                 #expect(silent.count == 1, "not asked again")
                 clock.advance(milliseconds: 10000)

@@ -1,3 +1,4 @@
+import DNSClient
 import DNSWire
 import NIOCore
 import RegistryStore
@@ -109,7 +110,7 @@ import Testing
             let request = try ClientQuery(name, .ptr).request
             #expect(forwarder.cachedAnswer(request) == nil)
             let plan = forwarder.plan(request, Forwarder.Flight(key: request.key, zone: nil, generation: 0))
-            #expect(plan.upstreams.servers == servers)
+            #expect(plan.upstreams.servers == servers.map { .plain($0) })
         }
     }
 

@@ -1,3 +1,4 @@
+import DNSClient
 import DNSWire
 import NIOCore
 import RegdnsTestKit
@@ -17,7 +18,7 @@ import Testing
             let forwarder = forwarder(to: [try await closedPort()])
             #expect(await forwarder.forward(try Self.client.request) == .failure(.servFail, .networkError))
             #expect(forwarder.unresponsiveUpstreams.count == 1)
-            forwarder.use(Upstreams(servers: [upstream.address], policy: .sequential))
+            forwarder.use(Upstreams(servers: [.plain(upstream.address)], policy: .sequential))
             #expect(forwarder.unresponsiveUpstreams == [])
             try await forwarder.expectAddress(Self.client)
         }
@@ -33,7 +34,7 @@ import Testing
                 let forwarder = forwarder(to: [old.address])
                 async let first = forwarder.ask(Self.client)
                 await eventually("the old one is asked") { old.count == 1 }
-                forwarder.use(Upstreams(servers: [new.address], policy: .sequential))
+                forwarder.use(Upstreams(servers: [.plain(new.address)], policy: .sequential))
                 try await forwarder.expectAddress(Self.client)
                 #expect(new.count == 1)
                 old.open()
@@ -105,7 +106,8 @@ import Testing
     ) throws {
         let conf = ResolvConf.parse("nameserver 192.0.2.1\n\(options)\nnameserver 192.0.2.2\n")
         var expected = Upstreams(
-            servers: try ["192.0.2.1", "192.0.2.2"].map { try SocketAddress(ipAddress: $0, port: 53) }, policy: policy)
+            servers: try ["192.0.2.1", "192.0.2.2"].map { .plain(try SocketAddress(ipAddress: $0, port: 53)) },
+            policy: policy)
         expected.queryTimeout = .seconds(seconds)
         expected.attempts = attempts
         expected.totalTimeout = .milliseconds(total)
@@ -123,7 +125,7 @@ import Testing
     @Test(arguments: ["", "search example.org\n", "nameserver nonsense\n"])
     func fileWithoutServersMeansThisMachine(_ text: String) throws {
         let own = try SocketAddress(ipAddress: "127.0.0.1", port: 53)
-        #expect(ResolvConf.parse(text).upstreams(policy: nil).servers == [own])
+        #expect(ResolvConf.parse(text).upstreams(policy: nil).servers == [.plain(own)])
     }
 
     /// The default maximum is seven days (RFC 8767 §4).

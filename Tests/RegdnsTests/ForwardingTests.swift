@@ -1,3 +1,4 @@
+import DNSClient
 import DNSServer
 import Foundation
 import Logging
@@ -40,7 +41,7 @@ struct ForwardingTests {
         defer { scratch.remove() }
         let path = scratch.file.path()
         let (source, forwarder) = try Self.source(["forward": [path], "dns": ["127.0.0.2:53"]])
-        var servers: [String] { forwarder.upstreams.servers.map(SocketEndpoint.text) }
+        var servers: [String] { forwarder.upstreams.servers.map(\.description) }
         try source.load()
         #expect(servers == ["127.0.0.1:53"], "as for every resolver")
         try scratch.write("nameserver 192.0.2.1\nnameserver 127.0.0.2\nnameserver 192.0.2.2\noptions rotate\n")
@@ -81,7 +82,7 @@ struct ForwardingTests {
             try FileManager.default.createSymbolicLink(
                 atPath: scratch.file.path(), withDestinationPath: scratch.folder.appending(path: "\(number)").path())
             source.reload(acceptsEmptyFile: false)
-            #expect(forwarder.upstreams.servers.map(SocketEndpoint.text) == ["192.0.2.\(number):53"])
+            #expect(forwarder.upstreams.servers.map(\.description) == ["192.0.2.\(number):53"])
         }
     }
 

@@ -1,3 +1,4 @@
+import DNSClient
 import DNSServer
 import DNSWire
 import NIOCore
@@ -119,9 +120,21 @@ extension Forwarder {
         mutating func nextOrder(now: Int64, random: ForwarderRandom) -> [Int] { order.next(now: now, random: random) }
 
         /// Returns the upstreams that did not respond to their last query.
-        func unresponsive(now: Int64) -> [SocketAddress] { order.unresponsive(now: now).map { upstreams.servers[$0] } }
+        func unresponsive(now: Int64) -> [UpstreamAddress] {
+            order.unresponsive(now: now).map { upstreams.servers[$0] }
+        }
 
         // MARK: Cache
+
+        var excluded: Set<UpstreamAddress> = []
+
+        mutating func flush(_ name: OwnerName) -> Int {
+            let keys = cache.keysByUse.filter {
+                (try? OwnerName(wire: $0.name.dropLast()))?.isSubdomain(of: name) ?? false
+            }
+            for key in keys { cache.remove(key) }
+            return keys.count
+        }
 
         /// Returns a fresh cached result, or a stale one if upstream failed recently and is not to be retried yet.
         mutating func cached(_ key: QuestionKey, now: Int64) -> Resolution? {

@@ -1,4 +1,5 @@
 package import DNSClient
+package import DNSConnections
 package import DNSServer
 package import DNSWire
 package import NIOCore
@@ -22,6 +23,8 @@ package final class Forwarder: QueryForwarder {
     private let tap: ForwarderTap?
     /// The lock-free copy of the cache for worker threads.
     package let sharedCache: ForwardCache
+    /// The TCP, TLS and HTTPS connections to the upstreams. The forwarder's owner sets the CAs that they trust.
+    package let connections: UpstreamConnections
 
     /// The maximum TTL of the records that `lookup` returns, as in SkyDNS.
     private static let maxLookupTTL: UInt32 = 60
@@ -36,6 +39,7 @@ package final class Forwarder: QueryForwarder {
     ) {
         self.configuration = configuration
         self.group = group
+        connections = UpstreamConnections(group: group)
         self.now = clock.monotonicMilliseconds
         self.random = random
         sharedCache = ForwardCache(ndots: configuration.ndots)
@@ -47,7 +51,7 @@ package final class Forwarder: QueryForwarder {
     package var counters: ForwarderCounters { state.withLock { $0.snapshot() } }
 
     /// The upstreams that did not respond to their last query, in configuration order.
-    package var unresponsiveUpstreams: [SocketAddress] {
+    package var unresponsiveUpstreams: [UpstreamAddress] {
         let time = now()
         return state.withLock { $0.unresponsive(now: time) }
     }
@@ -55,7 +59,32 @@ package final class Forwarder: QueryForwarder {
     /// The current upstreams.
     package var upstreams: Upstreams { state.withLock { $0.upstreams } }
 
-    package var upstreamServers: [SocketAddress] { upstreams.servers }
+    /// The statistics of the default upstreams in configuration order, followed by those of the forward zones' servers.
+    package var upstreamStatistics: [UpstreamStatistics] { upstreams.servers.map(UpstreamStatistics.init) }
+
+    /// Stops using the servers that forward queries back to this one. Each call replaces the previous set.
+    package func exclude(_ loopingUpstreams: Set<UpstreamAddress>) { state.withLock { $0.excluded = loopingUpstreams } }
+
+    /// Removes the cached responses and failures for `name` and all names below it, or for all names if it is nil.
+    ///
+    /// - Returns: The number of entries removed.
+    @discardableResult
+    package func flush(name: OwnerName? = nil) -> Int { state.withLock { $0.flush(name ?? .root) } }
+
+    package func route(for name: OwnerName) -> ForwardRoute { ForwardRoute(zone: nil, servers: upstreams.servers) }
+
+    package func forward(
+        _ request: ForwardRequest, to zone: StubZone?, completion: @escaping @Sendable (ForwardOutcome) -> Void
+    ) {
+        Task { completion(await trace(request, to: zone).outcome) }
+    }
+
+    package func trace(
+        _ request: ForwardRequest, to zone: StubZone?
+    ) async -> (outcome: ForwardOutcome, server: UpstreamAddress?) {
+        guard let zone else { return (await forwardUpstream(request), nil) }
+        return (await forward(request, toStub: zone), nil)
+    }
 
     /// Replaces the upstreams. Cached responses remain, but queries that just failed are tried again.
     package func use(_ upstreams: Upstreams) { state.withLock { $0.use(upstreams) } }
@@ -76,7 +105,7 @@ package final class Forwarder: QueryForwarder {
 
     /// Answers from the cache or from upstream. With the default settings it always returns within five seconds.
     /// Cancellation is ignored.
-    package func forward(_ request: ForwardRequest) async -> ForwardOutcome {
+    private func forwardUpstream(_ request: ForwardRequest) async -> ForwardOutcome {
         if let resolution = immediateResult(request, countsMiss: true) { return outcome(of: resolution, for: request) }
         return outcome(of: await resolve(request, zone: nil), for: request)
     }
@@ -91,7 +120,7 @@ package final class Forwarder: QueryForwarder {
 
     /// Queries a stub zone's servers in order, starting at a random one. AA and the RCODE are passed through, and
     /// nothing is cached. The caller must already have rejected queries with the stub loop option.
-    package func forward(_ request: ForwardRequest, to zone: StubZone) async -> ForwardOutcome {
+    private func forward(_ request: ForwardRequest, toStub zone: StubZone) async -> ForwardOutcome {
         state.withLock { $0.counters.queries += 1 }
         return outcome(of: await resolve(request, zone: zone), for: request)
     }
@@ -103,8 +132,9 @@ package final class Forwarder: QueryForwarder {
     }
 
     /// Resolves an external target or CNAME for one of this server's own responses.
-    package func lookup(name: DomainName, type: RRType) async -> ForwardedRRset {
+    package func lookup(name: DomainName, type: RRType, in zone: StubZone?) async -> ForwardedRRset {
         let request = ForwardRequest(lookup: name, type: type)
+        if let zone { return rrset(of: await resolve(request, zone: zone), type: type) }
         if let resolution = immediateResult(request, countsMiss: true) { return rrset(of: resolution, type: type) }
         return rrset(of: await resolve(request, zone: nil), type: type)
     }
@@ -206,10 +236,11 @@ package final class Forwarder: QueryForwarder {
             if let zone = flight.zone {
                 let start = Int(random.next() % UInt64(max(1, zone.servers.count)))
                 let indices = UpstreamOrder.rotated(count: zone.servers.count, start: start)
-                upstreams.servers = indices.map { zone.servers[$0] }
+                upstreams.servers = indices.map { .plain(zone.servers[$0]) }
                 return (upstreams, indices, false)
             }
             var indices = state.nextOrder(now: time, random: random)
+            indices.removeAll { state.excluded.contains(upstreams.servers[$0]) }
             if request.specialName == .siteLocal { indices.removeAll { !upstreams.servers[$0].isPrivateUse } }
             upstreams.servers = indices.map { upstreams.servers[$0] }
             return (upstreams, indices, state.hasStale(request.key, now: time))
@@ -225,5 +256,12 @@ package final class Forwarder: QueryForwarder {
 
     private func count(_ counter: WritableKeyPath<ForwarderCounters, Int>) {
         state.withLock { $0.counters[keyPath: counter] += 1 }
+    }
+}
+
+extension UpstreamAddress {
+    fileprivate var isPrivateUse: Bool {
+        guard case .plain(let address) = self else { return false }
+        return address.isPrivateUse
     }
 }

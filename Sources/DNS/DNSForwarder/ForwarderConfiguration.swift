@@ -1,3 +1,4 @@
+import DNSClient
 package import DNSServer
 package import NIOCore
 
@@ -39,7 +40,7 @@ package struct ForwarderConfiguration: Sendable {
 
     /// Creates a configuration with the defaults of `regdns serve`.
     package init(upstreams: [SocketAddress], policy: ForwardPolicy = .random) {
-        self.upstreams = Upstreams(servers: upstreams, policy: policy)
+        self.upstreams = Upstreams(servers: upstreams.map { .plain($0) }, policy: policy)
     }
 }
 

@@ -1,3 +1,4 @@
+import DNSClient
 package import NIOCore
 
 /// The name servers and query options of a `resolv.conf` file (resolv.conf(5)).
@@ -67,7 +68,8 @@ package struct ResolvConf: Sendable {
     package func upstreams(policy: ForwardPolicy?) -> Upstreams {
         let loopback = (try? SocketAddress(ipAddress: "127.0.0.1", port: 53)).map { [$0] } ?? []
         var upstreams = Upstreams(
-            servers: nameservers.isEmpty ? loopback : nameservers, policy: policy ?? (rotates ? .rotate : .sequential))
+            servers: (nameservers.isEmpty ? loopback : nameservers).map { .plain($0) },
+            policy: policy ?? (rotates ? .rotate : .sequential))
         guard timeout != nil || attempts != nil else { return upstreams }
         if let timeout { upstreams.queryTimeout = timeout }
         upstreams.attempts = attempts

@@ -100,7 +100,8 @@ struct UpstreamRound {
             let id = UInt16(truncatingIfNeeded: random.next())
             let query = UpstreamQuery(request, id: id, isStub: isStub, withEDNS: withEDNS)
             report.sent += 1
-            switch await exchange.send(query, at: upstreams.servers[index], over: transport, until: deadline) {
+            guard case .plain(let server) = upstreams.servers[index] else { return .noResponse }
+            switch await exchange.send(query, at: server, over: transport, until: deadline) {
             case .answer(let message):
                 report.unresponsive.remove(index)
                 report.responsive.insert(index)

@@ -1,4 +1,5 @@
-package import NIOCore
+package import DNSClient
+package import DNSWire
 
 /// The order in which upstreams are tried. Recently unresponsive servers always come last.
 package enum ForwardPolicy: String, CaseIterable, Sendable {
@@ -12,8 +13,10 @@ package enum ForwardPolicy: String, CaseIterable, Sendable {
 
 /// The upstream servers and how to query them. They can be replaced while a forwarder is running.
 package struct Upstreams: Hashable, Sendable {
-    /// The server addresses. If empty, queries that miss the cache get SERVFAIL.
-    package var servers: [SocketAddress]
+    /// The default servers. If empty, queries outside `zones` that miss the cache get SERVFAIL.
+    package var servers: [UpstreamAddress]
+    /// The servers of each forward zone, by apex. The closest zone that contains a name overrides `servers`.
+    package var zones: [OwnerName: [UpstreamAddress]]
     /// The order in which the servers are tried.
     package var policy: ForwardPolicy
     /// The timeout for one attempt.
@@ -24,8 +27,9 @@ package struct Upstreams: Hashable, Sendable {
     /// every server is tried. The default is below the five seconds that stub resolvers wait.
     package var totalTimeout: Duration = .milliseconds(4500)
 
-    package init(servers: [SocketAddress], policy: ForwardPolicy) {
+    package init(servers: [UpstreamAddress], zones: [OwnerName: [UpstreamAddress]] = [:], policy: ForwardPolicy) {
         self.servers = servers
+        self.zones = zones
         self.policy = policy
     }
 }

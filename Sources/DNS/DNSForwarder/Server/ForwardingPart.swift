@@ -1,3 +1,4 @@
+import DNSClient
 package import DNSServer
 package import Metrics
 import NIOPosix
@@ -76,7 +77,7 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
 
     package var degradations: [Degradation] {
         let unresponsive = forwarder.unresponsiveUpstreams.map {
-            "upstream \(SocketEndpoint.text(of: $0)) is not responding"
+            "upstream \($0) is not responding"
         }
         return ([provider.degradation].compactMap { $0 } + unresponsive).map { .init(what: "forwarding", why: $0) }
     }

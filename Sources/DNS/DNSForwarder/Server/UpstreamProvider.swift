@@ -1,3 +1,4 @@
+import DNSClient
 import Files
 import Logging
 import NIOCore
@@ -86,7 +87,9 @@ final class UpstreamProvider: Service {
         var upstreams = configured
         // A listener on port 0 needs no special handling, because no configured upstream has its ephemeral port.
         upstreams.servers = Forwarder.excluding(
-            configured.servers, listeners: configuration.listeners.compactMap(\.socketAddress))
+            configured.servers.compactMap(\.socketAddress),
+            listeners: configuration.listeners.compactMap(\.socketAddress)
+        ).map { .plain($0) }
         let isEmpty = file?.nameservers.isEmpty ?? false
         let isNew = state.withLock { state in
             defer { state.wasEmpty = isEmpty }
@@ -121,7 +124,10 @@ final class UpstreamProvider: Service {
         switch configuration.target {
         case .off: return nil
         case .servers(let servers):
-            return (Upstreams(servers: servers.compactMap(\.socketAddress), policy: policy ?? .random), nil)
+            return (
+                Upstreams(servers: servers.compactMap(\.socketAddress).map { .plain($0) }, policy: policy ?? .random),
+                nil
+            )
         case .file(let path):
             let file = ResolvConf.parse(try text(of: path))
             return (file.upstreams(policy: policy), file)
@@ -139,7 +145,7 @@ final class UpstreamProvider: Service {
         }
     }
 
-    private func logUpstreams(_ upstreams: Upstreams, skipped: [SocketAddress], _ file: ResolvConf?) {
+    private func logUpstreams(_ upstreams: Upstreams, skipped: [UpstreamAddress], _ file: ResolvConf?) {
         for line in file?.ignored ?? [] {
             logger.warning(
                 "ignoring invalid line in the resolver configuration",
@@ -148,14 +154,14 @@ final class UpstreamProvider: Service {
         for server in skipped {
             logger.warning(
                 "ignoring an upstream server that is this server itself",
-                metadata: ["server": "\(SocketEndpoint.text(of: server))"])
+                metadata: ["server": "\(server)"])
         }
         guard !upstreams.servers.isEmpty else {
             return logger.warning("no upstream servers; queries for external names get SERVFAIL")
         }
         logger.info(
             "forwarding external names to upstream servers",
-            metadata: ["servers": "\(upstreams.servers.map(SocketEndpoint.text).joined(separator: " "))"])
+            metadata: ["servers": "\(upstreams.servers.map(\.description).joined(separator: " "))"])
     }
 
     /// Returns the DNS servers used to resolve the names of cluster members: the upstreams, or the host's resolvers if

@@ -139,15 +139,18 @@ final class Explainer: Sendable {
                     : "\(name) is a special-use name that is never forwarded.")
         case .cached(let server, let seconds, let isExpired):
             notes.setSource(.cache)
-            let origin = server.map { " from \(Self.text([$0]))" } ?? ""
+            let origin = server.map { " from \($0)" } ?? ""
             let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
             notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
         case nil:
             notes.setSource(.forward)
             if case .cached(let server?, _, _) = after {
-                notes.note(.forward, "The query was forwarded to \(Self.text([server])).")
+                notes.note(.forward, "The query was forwarded to \(server).")
             } else {
-                notes.note(.forward, "The query was forwarded to \(Self.text(forwarder.upstreamServers)).")
+                notes.note(
+                    .forward,
+                    "The query was forwarded to \(Self.text(forwarder.route(for: .root).servers.compactMap(\.socketAddress)))."
+                )
             }
         }
     }

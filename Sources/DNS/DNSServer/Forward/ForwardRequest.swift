@@ -1,6 +1,5 @@
 package import DNSClient
 package import DNSWire
-package import NIOCore
 
 /// A client's query to be forwarded, and the constraints on its response.
 package struct ForwardRequest: Sendable {
@@ -93,7 +92,7 @@ package enum ForwardOrigin: Sendable {
     /// The name is never forwarded. `isShort` is true if that is because it has too few labels.
     case name(isShort: Bool)
     /// The response has been in the cache for `seconds`.
-    case cached(server: SocketAddress?, seconds: Int64, isExpired: Bool)
+    case cached(server: UpstreamAddress?, seconds: Int64, isExpired: Bool)
 }
 
 /// The result of an internal upstream lookup.

@@ -1,31 +1,68 @@
+package import DNSClient
 package import DNSWire
-package import NIOCore
 
-/// Resolves external names for the slow path. The `DNSForwarder` module implements it.
+/// Resolves external names. The `DNSForwarder` module implements it.
 ///
-/// Worker threads never call a forwarder. They read its `sharedCache` directly.
+/// Worker threads answer cache hits from `sharedCache` directly, and pass misses to `forward(_:to:completion:)`.
 package protocol QueryForwarder: AnyObject, Sendable {
     /// The lock-free cache in which the forwarder publishes responses for the worker threads.
     var sharedCache: ForwardCache { get }
-    /// The addresses of the current upstream servers.
-    var upstreamServers: [SocketAddress] { get }
 
+    /// Returns the closest forward zone that contains `name`, if any, and the servers that its queries go to.
+    func route(for name: OwnerName) -> ForwardRoute
     /// Returns the result if no upstream query is needed. Never waits.
     func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome?
     /// Returns where the result of `cachedAnswer` comes from, or nil if there is no such result.
     func origin(of request: ForwardRequest) -> ForwardOrigin?
-    /// Answers from the cache or from the upstream servers.
-    func forward(_ request: ForwardRequest) async -> ForwardOutcome
-    /// Answers from the servers of a stub zone, without caching.
-    func forward(_ request: ForwardRequest, to zone: StubZone) async -> ForwardOutcome
-    /// Resolves an external target or CNAME for one of this server's own responses.
-    func lookup(name: DomainName, type: RRType) async -> ForwardedRRset
+    /// Answers from the cache or from the servers of the name's route. With a stub zone, it queries that zone's servers
+    /// and caches nothing. Never waits for the network.
+    ///
+    /// - Parameter completion: Called exactly once, either before this method returns or later on the forwarding
+    ///   thread. It must not block.
+    func forward(
+        _ request: ForwardRequest, to zone: StubZone?, completion: @escaping @Sendable (ForwardOutcome) -> Void)
+    /// Like `forward`, but also returns the server that gave the response, even if the response is not cached.
+    func trace(
+        _ request: ForwardRequest, to zone: StubZone?
+    ) async -> (outcome: ForwardOutcome, server: UpstreamAddress?)
+    /// Resolves an external target or CNAME for one of this server's own responses, in the same way as `forward`.
+    func lookup(name: DomainName, type: RRType, in zone: StubZone?) async -> ForwardedRRset
+}
+
+/// Where the queries for a name are forwarded.
+package struct ForwardRoute: Hashable, Sendable {
+    /// The apex of the forward zone, or nil if the name goes to the default upstreams.
+    package let zone: OwnerName?
+    /// The servers in configuration order, without those that cause a forwarding loop.
+    package let servers: [UpstreamAddress]
+
+    package init(zone: OwnerName?, servers: [UpstreamAddress]) {
+        self.zone = zone
+        self.servers = servers
+    }
 }
 
 extension QueryForwarder {
+    /// Like `forward(_:to:completion:)` without a stub zone.
+    package func forward(_ request: ForwardRequest, completion: @escaping @Sendable (ForwardOutcome) -> Void) {
+        forward(request, to: nil, completion: completion)
+    }
+
+    /// Waits for the result of `forward(_:to:completion:)`. Cancellation is ignored.
+    package func forward(_ request: ForwardRequest, to zone: StubZone? = nil) async -> ForwardOutcome {
+        await trace(request, to: zone).outcome
+    }
+
+    /// Like `lookup(name:type:in:)` without a stub zone.
+    package func lookup(name: DomainName, type: RRType) async -> ForwardedRRset {
+        await lookup(name: name, type: type, in: nil)
+    }
+
     /// Whether this is an address query for a name with fewer than `ndots` labels, which is probably local or mistyped.
-    /// Other types are always forwarded, because validating resolvers need them even for the root.
+    /// Other types are always forwarded, because validating resolvers need them even for the root. So are the names in
+    /// a forward zone other than the root.
     package func isTooShort(_ question: Question) -> Bool {
         sharedCache.isTooShort(labels: question.name.labelCount, question.type)
+            && route(for: question.name.folded).zone?.isRoot ?? true
     }
 }
