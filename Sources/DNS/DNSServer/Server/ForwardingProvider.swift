@@ -14,13 +14,16 @@ package protocol ForwardingProvider: Sendable {
 
 /// Whether the server resolves external names, and for which clients.
 package struct RecursionPolicy: Sendable {
-    /// Whether external names are forwarded, which sets RA in responses.
+    /// Whether external names outside all forward zones are forwarded. False for `--forward off`.
     let isAvailable: Bool
     /// The client networks whose queries are forwarded. Other clients get REFUSED.
     let clients: [IPNetwork]
+    /// The apexes of the forward zones.
+    let zones: [OwnerName]
 
-    package init(isAvailable: Bool, clients: [IPNetwork]) {
+    package init(isAvailable: Bool, clients: [IPNetwork], zones: [OwnerName] = []) {
         self.isAvailable = isAvailable
         self.clients = clients
+        self.zones = zones
     }
 }
