@@ -46,6 +46,7 @@ package final class DNSView: RegistryObserver, Sendable {
         /// `localhost`.
         var own: [ServedZone]
         var files: [ServedZone] = []
+        var hosts: HostsTable?
         /// Replaced zone tables, each with the epoch in which it was retired.
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
     }
@@ -185,6 +186,15 @@ package final class DNSView: RegistryObserver, Sendable {
         releaseZones()
     }
 
+    /// Replaces the names from hosts files. It invalidates all cached responses, because an alias can lead to any name.
+    package func setHosts(_ hosts: HostsTable?) {
+        parts.withLock { parts in
+            parts.hosts = hosts
+            serve(&parts, rebuilding: true)
+        }
+        releaseZones()
+    }
+
     /// Applies the settings that `ViewConfiguration.take` allows to change, and invalidates all cached responses.
     package func use(_ configuration: ViewConfiguration) {
         parts.withLock { parts in
@@ -210,7 +220,8 @@ package final class DNSView: RegistryObserver, Sendable {
         var served = parts.files.filter { apexes.insert($0.authority.apex).inserted }
         served.insert(contentsOf: parts.own.filter { !apexes.contains($0.authority.apex) }, at: 0)
         // The table cannot change meanwhile, because replacing it requires the `parts` lock.
-        let next = ZoneTable(served, after: state.withLock { $0.zones }, names: table, rebuilding: isNew)
+        let next = ZoneTable(
+            served, hosts: parts.hosts, after: state.withLock { $0.zones }, names: table, rebuilding: isNew)
         let defaults = configuration.defaults
         let previous = state.withLock { state in
             let previous = state.zones
@@ -432,7 +443,10 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// Publishes a response. See `ViewState.publish`.
+    ///
+    /// A name in a hosts file never has a cached response, so the hot path need not search the hosts files on a hit.
     func publish(_ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: Base) -> Bool {
-        state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
+        guard base.zones.hosts?.contains(lookup.question) != true else { return false }
+        return state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
     }
 }

@@ -21,6 +21,10 @@ package struct ViewConfiguration: Sendable {
     package var ndots: Int = 2
     /// Whether the records of a response are rotated.
     package var roundRobin = true
+    /// Whether a name returns the etcd keys of its whole subtree, as in SkyDNS, or only its own.
+    package var subtreeAnswers = true
+    /// The names that the PTR records of instances point to.
+    package var ptrNames = PTRNames.instance
     /// The domains whose names are synthesized by a `NameScheme`.
     private(set) var nameSchemes: [any NameScheme] = []
     /// Whether responses to queries with the DO bit are composed and cached separately. See `ResponseVariant`.
@@ -35,6 +39,14 @@ package struct ViewConfiguration: Sendable {
 
     /// The first domain of the default namespace.
     package var domain: OwnerName { tenant.domain }
+}
+
+/// The name that the PTR record of an instance points to.
+package enum PTRNames: String, Sendable {
+    /// `ID.SERVICE.DOMAIN`
+    case instance
+    /// `SERVICE.DOMAIN`, provided that this name returns the address.
+    case service
 }
 
 /// The default TTL and priority for registrations that have none.
@@ -63,6 +75,8 @@ extension ViewConfiguration {
         priority = other.priority
         ndots = other.ndots
         roundRobin = other.roundRobin
+        subtreeAnswers = other.subtreeAnswers
+        ptrNames = other.ptrNames
         forwards = other.forwards
     }
 

@@ -14,6 +14,8 @@ struct ZoneReader {
         static var apexes: Int { 8 }
         /// A set of 256 bits: the lengths that apexes have.
         static var apexLengths: Int { 16 }
+        /// `UInt`: the address of the `HostsTable`, which the zone table retains; 0 if there is none.
+        static var hosts: Int { 48 }
     }
 
     private enum EntryOffset {
@@ -27,13 +29,15 @@ struct ZoneReader {
         static var hasNames: Int { 20 }
     }
 
-    private static let headerSize = 48
+    private static let headerSize = 56
     private static let entrySize = 32
 
-    static func make(_ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames) -> ZoneReader {
+    static func make(_ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames, hosts: HostsTable?) -> ZoneReader
+    {
         let reader = unsafe ZoneReader(block: .allocate(headerSize + zones.count * entrySize))
         unsafe reader.block.store(UInt64(zones.count), at: Offset.zoneCount)
         unsafe reader.block.store(apexes.slots.address, at: Offset.apexes)
+        if let hosts { unsafe reader.block.store(UInt(bitPattern: ObjectIdentifier(hosts)), at: Offset.hosts) }
         for (number, zone) in zones.enumerated() {
             guard let zone else { continue }
             let length = zone.authority.apex.count & 255
@@ -79,6 +83,18 @@ struct ZoneReader {
         let lengths = unsafe block.load(Offset.apexLengths &+ (length & 255) &>> 3, as: UInt8.self)
         return lengths &>> UInt8(truncatingIfNeeded: length & 7) & 1 != 0
     }
+
+    /// The names from hosts files, or nil if there are none.
+    @inline(__always)
+    var hosts: Unmanaged<HostsTable>? {
+        guard let address = unsafe UnsafeRawPointer(bitPattern: block.load(Offset.hosts, as: UInt.self)) else {
+            return nil
+        }
+        return unsafe Unmanaged.fromOpaque(address)
+    }
+
+    @inline(__always)
+    var hasHosts: Bool { unsafe block.load(Offset.hosts, as: UInt.self) != 0 }
 
     /// The hash slots of all apexes.
     @inline(__always)

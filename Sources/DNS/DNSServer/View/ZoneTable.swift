@@ -6,6 +6,8 @@
 final class ZoneTable: Sendable {
     /// The zones by number.
     let zones: [ServedZone?]
+    /// The names from hosts files, which override those of the zones. Nil without `--hosts`.
+    let hosts: HostsTable?
     let reader: ZoneReader
     private let stamps: [UInt32]
     private let apexes: FixedNames
@@ -17,7 +19,10 @@ final class ZoneTable: Sendable {
     /// gets number 0.
     ///
     /// - Parameter isNew: Whether to invalidate the responses of all zones.
-    init(_ served: [ServedZone], after previous: ZoneTable?, names: NameTable, rebuilding isNew: Bool = false) {
+    init(
+        _ served: [ServedZone], hosts: HostsTable? = nil, after previous: ZoneTable?, names: NameTable,
+        rebuilding isNew: Bool = false
+    ) {
         var lastStamp = previous?.lastStamp ?? 0
         func nextStamp() -> UInt32 {
             lastStamp = lastStamp == .max ? 1 : lastStamp + 1
@@ -61,11 +66,12 @@ final class ZoneTable: Sendable {
             stamps[Int(zone.number)] = nextStamp()
         }
         self.zones = zones
+        self.hosts = hosts
         self.stamps = stamps
         self.apexes = apexes
         self.lastStamp = lastStamp
         enclosers = Self.enclosers(of: served)
-        reader = ZoneReader.make(zones, stamps, apexes)
+        reader = ZoneReader.make(zones, stamps, apexes, hosts: hosts)
     }
 
     // SAFETY: the epochs keep a table alive while any reader can see it.

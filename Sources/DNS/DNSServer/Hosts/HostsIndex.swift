@@ -1,0 +1,121 @@
+/// The names and addresses of one hosts file, in a few flat arrays. `HostsIndex.Builder` creates it.
+///
+/// A name takes its own length, 12 bytes for its entry and 5 to 11 bytes of hash slots. Its addresses form a linked
+/// list, which the names of a blocklist all share.
+package struct HostsIndex: Sendable {
+    struct Entry: Equatable {
+        /// The offset in `names`. An ancestor points into a name below it.
+        let name: UInt32
+        /// The first link of the address list, or `none` if the name is only an ancestor of listed names.
+        var link = HostsIndex.none
+        /// The first line that lists the name.
+        var line: UInt32 = 0
+    }
+
+    struct Link: Equatable {
+        let address: HostsAddress
+        let next: UInt32
+    }
+
+    /// The PTR record of an address.
+    struct Pointer: Equatable {
+        /// The link that holds the address.
+        let link: UInt32
+        /// The entry of the target name.
+        let entry: UInt32
+    }
+
+    static var none: UInt32 { .max }
+    /// Selects the bits of a slot that hold an entry's index plus one. The others hold bits of its name's hash.
+    static var entryMask: UInt32 { 0x00FF_FFFF }
+    private static let seed = UInt64.random(in: .min ... .max)
+
+    package let path: String
+    /// The number of listed names.
+    package internal(set) var nameCount = 0
+    /// The lowercased names in wire format.
+    var names: [UInt8] = []
+    var entries: [Entry] = []
+    /// A hash table with linear probing. Its size is a power of two, it is never full, and 0 marks an empty slot.
+    var slots = [UInt32](repeating: 0, count: 16)
+    var links: [Link] = []
+    /// Sorted by address.
+    var pointers: [Pointer] = []
+
+    /// The memory that the index uses, in bytes.
+    package var byteCount: Int {
+        names.count + entries.count * MemoryLayout<Entry>.stride + slots.count * MemoryLayout<UInt32>.stride
+            + links.count * MemoryLayout<Link>.stride + pointers.count * MemoryLayout<Pointer>.stride
+    }
+
+    /// Whether both indexes list the same names and addresses on the same lines.
+    package func hasSameContent(as other: HostsIndex) -> Bool {
+        names == other.names && entries == other.entries && links == other.links && pointers == other.pointers
+    }
+
+    /// FNV-1a with a random start and a final mix, so that the author of a downloaded list cannot predict the slots.
+    static func hash(_ name: Span<UInt8>) -> UInt64 {
+        var hash = seed
+        var index = 0
+        while index < name.count {
+            hash = (hash ^ UInt64(name[index])) &* 0x100_0000_01B3
+            index &+= 1
+        }
+        let product = hash.multipliedFullWidth(by: 0x9E37_79B9_7F4A_7C15)
+        return product.high ^ product.low
+    }
+
+    /// The bits of a hash that a slot stores, so that a lookup rarely reads another name's entry.
+    static func tag(_ hash: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: hash >> 32) & ~entryMask }
+
+    /// Returns the index of the entry for a lowercased wire-format name.
+    func find(_ name: Span<UInt8>, hash: UInt64) -> Int? {
+        let (mask, tag) = (slots.count &- 1, Self.tag(hash))
+        var position = Int(truncatingIfNeeded: hash) & mask
+        while case let slot = slots[position], slot != 0 {
+            let entry = Int(slot & Self.entryMask) &- 1
+            if slot & ~Self.entryMask == tag, matches(name, at: Int(entries[entry].name)) { return entry }
+            position = (position &+ 1) & mask
+        }
+        return nil
+    }
+
+    /// A wire-format name ends with the root label, so a matching prefix is a complete match.
+    private func matches(_ name: Span<UInt8>, at offset: Int) -> Bool {
+        guard name.count <= names.count - offset else { return false }
+        var index = 0
+        while index < name.count, names[offset &+ index] == name[index] { index &+= 1 }
+        return index == name.count
+    }
+
+    /// Returns the position of an entry's name in `names`.
+    func nameRange(of entry: Int) -> Range<Int> {
+        let start = Int(entries[entry].name)
+        var end = start
+        while names[end] != 0 { end += 1 + Int(names[end]) }
+        return start..<(end + 1)
+    }
+
+    /// Adds an entry's addresses of one family to `addresses`.
+    func collectAddresses(of entry: Int, isIPv4: Bool, into addresses: inout HostsAddressSet) {
+        var next = entries[entry].link
+        while next != Self.none {
+            let link = links[Int(next)]
+            if link.address.isIPv4 == isIPv4 { addresses.insert(link.address) }
+            next = link.next
+        }
+    }
+
+    /// Returns the entry that the PTR record of the lowest address in `range` points to.
+    func pointerTarget(in range: ReverseRange) -> Int? {
+        var (low, high) = (0, pointers.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if address(of: pointers[middle]) < range.first { low = middle + 1 } else { high = middle }
+        }
+        guard low < pointers.count, address(of: pointers[low]) <= range.last else { return nil }
+        return Int(pointers[low].entry)
+    }
+
+    func address(of pointer: Pointer) -> HostsAddress { links[Int(pointer.link)].address }
+}
