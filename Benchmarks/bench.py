@@ -15,15 +15,18 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from harness import load  # noqa: E402
 from harness.alternatives import alternatives  # noqa: E402
+from harness.cachemiss import cachemiss  # noqa: E402
 from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
+from harness.encrypted import encrypted  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
 from harness.forward import forward  # noqa: E402
 from harness.fresh import fresh  # noqa: E402
 from harness.gossip import gossip  # noqa: E402
 from harness.growth import growth  # noqa: E402
 from harness.heartbeats import heartbeats  # noqa: E402
+from harness.hosts import hosts  # noqa: E402
 from harness.load import Tools  # noqa: E402
 from harness.million import memory, restart  # noqa: E402
 from harness.missing import missing  # noqa: E402
@@ -40,8 +43,8 @@ from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    alternatives, names, service, policy, missing, tcp, forward, churn, heartbeats, etcd, writes, memory, restart,
-    fresh, zones, checks, growth, gossip, xdp)}
+    alternatives, names, service, policy, missing, tcp, forward, cachemiss, encrypted, hosts, churn, heartbeats, etcd,
+    writes, memory, restart, fresh, zones, checks, growth, gossip, xdp)}
 # Without them a run ends within half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp"}
 

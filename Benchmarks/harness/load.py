@@ -8,7 +8,7 @@ from pathlib import Path
 from .process import BenchError, Server, end, pinned
 
 SOURCES = Path(__file__).parent.parent / "load"
-LIBRARIES = {"httpload": ["-lssl", "-lcrypto"]}
+LIBRARIES = {"httpload": ["-lssl", "-lcrypto"], "dnsload": ["-lnghttp2", "-lssl", "-lcrypto"]}
 
 
 def build(directory: Path) -> None:
@@ -16,7 +16,8 @@ def build(directory: Path) -> None:
     directory.mkdir(parents=True, exist_ok=True)
     for source in sorted(SOURCES.glob("*.c")):
         binary = directory / source.stem
-        if not binary.exists() or binary.stat().st_mtime < source.stat().st_mtime:
+        changed = max(path.stat().st_mtime for path in (source, *SOURCES.glob("*.h")))
+        if not binary.exists() or binary.stat().st_mtime < changed:
             command = [os.environ.get("CC", "gcc"), "-O2", "-std=gnu11", "-o", str(binary), str(source),
                        *LIBRARIES.get(source.stem, [])]
             done = subprocess.run(command, capture_output=True, text=True, timeout=120)
@@ -70,7 +71,7 @@ class Tools:
     @staticmethod
     def right(server: Server, burst: dict) -> dict:
         server.check()
-        wrong = {key: burst[key] for key in ("bad_rcode", "bad_count", "bad_question") if burst[key]}
+        wrong = {key: burst[key] for key in ("bad_rcode", "bad_count", "bad_question", "bad_address") if burst[key]}
         # What comes after its question was given up for lost is unknown to the load tool.
         if burst["unknown"] > burst["lost"]:
             wrong["unknown"] = burst["unknown"] - burst["lost"]

@@ -11,8 +11,10 @@ from .process import BenchError, Server, first_line, free_port, tail
 from .starter import Starter
 
 
-def knot(starter: Starter, zone: str, zone_file: Path, address: str = "127.0.0.1") -> Server:
+def knot(starter: Starter, zone: str, zone_file: Path, address: str = "127.0.0.1", xdp: str = "") -> Server:
+    """With `xdp`, Knot also serves its port on that interface through AF_XDP."""
     room, port = starter.room("knot"), free_port()
+    xdp_section = f"xdp:\n    listen: {xdp}@{port}" if xdp else ""
     (room / "knot.conf").write_text(f"""
 server:
     rundir: "{room}"
@@ -21,6 +23,7 @@ server:
     tcp-workers: 1
     background-workers: 1
     udp-max-payload: 1232
+{xdp_section}
 database:
     storage: "{room}"
 log:
@@ -68,9 +71,22 @@ zone:
     return Server("nsd", starter.spawn(["nsd", "-d", "-c", room / "nsd.conf"], room), room / "log", port)
 
 
-def unbound(starter: Starter, upstream: int) -> Server:
-    """Forwards everything to a port of 127.0.0.1, and validates nothing, as regdns does."""
+def unbound(starter: Starter, upstream: int, tls: int = 0, https: int = 0) -> Server:
+    """Forwards everything to a port of 127.0.0.1, and validates nothing, as regdns does. It never contacts the root
+    servers. Cache sizes and source port randomization are the defaults. `tls` and `https`, which go together, are the
+    ports for DNS over TLS and over HTTPS."""
     room, port = starter.room("unbound"), free_port()
+    encrypted = ""
+    if tls:
+        certificate, key = starter.certificate()
+        encrypted = f"""
+    interface: 127.0.0.1@{tls}
+    interface: 127.0.0.1@{https}
+    tls-port: {tls}
+    https-port: {https}
+    tls-service-pem: "{certificate}"
+    tls-service-key: "{key}"
+    incoming-num-tcp: 100"""
     (room / "unbound.conf").write_text(f"""
 server:
     interface: 127.0.0.1@{port}
@@ -86,6 +102,7 @@ server:
     do-not-query-localhost: no
     edns-buffer-size: 1232
     so-rcvbuf: 4m
+    outgoing-interface: 127.0.0.1{encrypted}
 remote-control:
     control-enable: no
 forward-zone:
@@ -96,11 +113,13 @@ forward-zone:
     return Server("unbound", starter.spawn(command, room), room / "log", port)
 
 
-def dnsmasq(starter: Starter, upstream: int) -> Server:
+def dnsmasq(starter: Starter, upstream: int = 0, hosts: Path | None = None) -> Server:
+    """Forwards to a port of 127.0.0.1, or serves a hosts file."""
     room, port = starter.room("dnsmasq"), free_port()
     command = ["dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--log-facility=-", "--pid-file=",
                "--user=root", "--no-resolv", "--no-hosts", "--bind-interfaces", "--listen-address=127.0.0.1",
-               f"--port={port}", f"--server=127.0.0.1#{upstream}", "--cache-size=10000", "--dns-forward-max=10000"]
+               f"--port={port}", "--cache-size=10000", "--dns-forward-max=10000",
+               f"--addn-hosts={hosts}" if hosts else f"--server=127.0.0.1#{upstream}"]
     return Server("dnsmasq", starter.spawn(command, room), room / "log", port)
 
 

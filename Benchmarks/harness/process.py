@@ -128,10 +128,11 @@ class Server:
             before = now
         raise BenchError(f"{self.kind} does not come to rest within {seconds} s")
 
-    def rss_kib(self) -> int:
+    def rss_kib(self, field: str = "VmRSS") -> int:
+        """The resident memory of all its processes; `VmHWM` gives the peak."""
         total = 0
         for pid in self.pids:
-            found = re.search(r"^VmRSS:\s+(\d+) kB", Path(f"/proc/{pid}/status").read_text(), re.MULTILINE)
+            found = re.search(rf"^{field}:\s+(\d+) kB", Path(f"/proc/{pid}/status").read_text(), re.MULTILINE)
             total += int(found.group(1)) if found else 0
         return total
 
@@ -164,7 +165,7 @@ class Server:
         if self.leavings:
             shutil.rmtree(self.leavings, ignore_errors=True)
 
-    def __enter__(self):
+    def __enter__(self) -> "Server":
         return self
 
     def __exit__(self, *_):

@@ -120,7 +120,7 @@ def write_table(context: Context, title: str, variants: list[Variant], bursts: B
         f"{title}: CPU time of an answer, us",
         ["questions", *names, *(f"over {name}" for name in names if name != "regdns"), "octets"], rows)
     every = [burst for of in bursts.values() for each in of.values() for burst in each]
-    disturbed = sum(burst["load_tool_share"] < SHARE_OF_CPU for burst in every)
+    disturbed = sum(burst.get("load_tool_share", 1) < SHARE_OF_CPU for burst in every)
     if disturbed:
         context.report.paragraph(
             f"In {disturbed} of {len(every)} bursts other programs had a part of the load tool's CPU.")

@@ -15,7 +15,11 @@ class Starter:
 
     def unpinned(self) -> "Starter":
         """The same for servers that may use all CPUs."""
-        return Starter(self.directory, self.regdns_binary, self.regdns_options, None)
+        return self.on_cpu(None)
+
+    def on_cpu(self, cpu: int | None) -> "Starter":
+        """The same for servers that run on another CPU."""
+        return Starter(self.directory, self.regdns_binary, self.regdns_options, cpu)
 
     def certificate(self) -> tuple[Path, Path]:
         """A certificate of the run's own and its key, as most have them: ECDSA with P-256."""

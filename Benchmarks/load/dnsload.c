@@ -1,15 +1,16 @@
-// dnsload: asks a DNS server as fast as it answers (or at a fixed rate), checks every answer, and reads the server's
-// CPU time around the measured part. One thread. Prints one JSON object.
+// dnsload: queries a DNS server as fast as it responds (or at a fixed rate), checks every response, and reads the
+// server's CPU time around the measured part. One thread. Prints one JSON object.
 //
-// The number of outstanding questions is bounded. An answer counts only when its id, QR bit, question, RCODE and least
-// number of answer records fit; a question without an answer is lost after one second. At a fixed rate (-r) the loop is
-// open: latency counts from the time at which the question was due, sent or not.
+// The number of outstanding queries is limited. A response is correct if its ID, QR bit, question, RCODE, number of
+// answer records and, if the query file gives one, address are as expected. A query is lost after one second without a
+// response. At a fixed rate (-r) the loop is open: latency counts from the time at which the query was due.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <netinet/tcp.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -20,36 +21,41 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "measuring.h"
+#include "dnsstream.h"
+
 enum {
     batchSize = 64,         // messages of one recvmmsg or sendmmsg
     slotBits = 10,          // outstanding questions of one socket, at most
     slotCount = 1 << slotBits,
     receiveSize = 8192,
-    carrySize = 1 << 18,    // TCP: several whole answers of 65,535 octets
-    writeSize = 1 << 16,
+    paddingBlock = 128,     // RFC 8467 §4.1
     lostAfter = 1000000000, // nanoseconds
     retriesMax = 5,
-    threadsMax = 512,
 };
 
-typedef struct { uint32_t offset; uint16_t length, questionLength, minAnswers; uint8_t rcode, tries; } Query;
+typedef struct {
+    uint32_t offset;
+    uint16_t length, questionLength, minAnswers;
+    uint8_t rcode, tries, address[4];
+    bool hasAddress;
+} Query;
 typedef struct { uint64_t sent; uint32_t query; uint16_t id; bool live; } Slot;
 typedef struct {
     int fd;
     uint32_t outstanding, freeCount, turn;
     Slot slots[slotCount];
     uint16_t freeSlots[slotCount];
-    uint8_t *carry, *pending;       // TCP: what was read of an unfinished frame; what the socket did not take yet
-    size_t carried, pendingStart, pendingEnd;
+    Stream *stream;                 // NULL for UDP
 } Connection;
-typedef struct { int pid, tid; char name[16]; uint64_t runtime; } Thread;
 
 static struct {
     const char *host, *queries, *pids;
     int port, connections, window, edns;
     double seconds, warmup, rate;
     uint32_t first;
-    bool tcp, once, truncationAllowed, anyAnswer;
+    Transport transport;
+    bool once, truncationAllowed, anyAnswer, yields, drains;
 } option = {.host = "127.0.0.1", .connections = 12, .window = 192, .seconds = 1, .warmup = 0.3};
 
 static uint8_t *wire;               // all questions as they are sent, one after the other
@@ -58,9 +64,8 @@ static Query *queries;
 static uint32_t queryCount, queryCapacity, cursor, asked;
 static uint32_t *again, againCount; // once: questions whose answer was lost
 static struct {
-    uint64_t ok, badRcode, badCount, badQuestion, unknown, lost, truncated, answers, octets, blocked;
+    uint64_t ok, badRcode, badCount, badQuestion, badAddress, unknown, lost, truncated, answers, octets, blocked;
 } count;
-static uint32_t histogram[4096];
 static bool measuring;
 static volatile sig_atomic_t stopping;
 
@@ -69,80 +74,6 @@ static void stop(int signal) { (void)signal; stopping = 1; }
 static void fail(const char *what) {
     fprintf(stderr, "dnsload: %s: %s\n", what, strerror(errno));
     exit(2);
-}
-
-static uint64_t now(clockid_t clock) {
-    struct timespec time;
-    if (clock_gettime(clock, &time)) return 0;
-    return (uint64_t)time.tv_sec * 1000000000u + (uint64_t)time.tv_nsec;
-}
-
-// MARK: latency, log-linear: 64 buckets for each power of two nanoseconds
-
-static void record(uint64_t value) {
-    int index = (int)value;
-    if (value >= 64) {
-        int exponent = 63 - __builtin_clzll(value);
-        index = (exponent - 5) * 64 + (int)((value >> (exponent - 6)) & 63);
-    }
-    histogram[index < 4096 ? index : 4095]++;
-}
-
-static double percentile(double part) {
-    uint64_t total = 0, seen = 0;
-    for (int i = 0; i < 4096; i++) total += histogram[i];
-    for (int i = 0; i < 4096; i++) {
-        seen += histogram[i];
-        if ((double)seen > part * (double)total) {
-            uint64_t value = i < 64 ? (uint64_t)i : (1ull << (i / 64 + 5)) | ((uint64_t)(i % 64) << (i / 64 - 1));
-            return (double)value / 1000;
-        }
-    }
-    return 0;
-}
-
-// MARK: the server's CPU time
-
-// Nanoseconds on a CPU of all threads of the processes, ended threads included: the scheduler's count that also stands,
-// for each living thread, in /proc/<pid>/task/*/schedstat.
-static uint64_t serverTime(void) {
-    uint64_t total = 0;
-    for (const char *p = option.pids; p && *p; p += strcspn(p, ","), p += *p == ',') {
-        clockid_t clock;
-        if (!clock_getcpuclockid(atoi(p), &clock)) total += now(clock);
-    }
-    return total;
-}
-
-// The same for each living thread, to tell the parts of a server apart by the threads' names.
-static int threadTimes(Thread *threads) {
-    int found = 0;
-    for (const char *p = option.pids; p && *p; p += strcspn(p, ","), p += *p == ',') {
-        char path[300];
-        int pid = atoi(p);
-        snprintf(path, sizeof path, "/proc/%d/task", pid);
-        DIR *directory = opendir(path);
-        if (!directory) continue;
-        for (struct dirent *entry; (entry = readdir(directory)) && found < threadsMax;) {
-            Thread *thread = &threads[found];
-            if (!isdigit((unsigned char)entry->d_name[0])) continue;
-            *thread = (Thread){.pid = pid, .tid = atoi(entry->d_name)};
-            snprintf(path, sizeof path, "/proc/%d/task/%d/schedstat", pid, thread->tid);
-            FILE *file = fopen(path, "r");
-            if (!file) continue;
-            unsigned long long runtime = 0;
-            if (fscanf(file, "%llu", &runtime) == 1) thread->runtime = runtime;
-            fclose(file);
-            snprintf(path, sizeof path, "/proc/%d/task/%d/comm", pid, thread->tid);
-            if ((file = fopen(path, "r"))) {
-                if (fscanf(file, "%15[^\n]", thread->name) != 1) thread->name[0] = 0;
-                fclose(file);
-            }
-            found++;
-        }
-        closedir(directory);
-    }
-    return found;
 }
 
 // MARK: questions
@@ -164,20 +95,31 @@ static int typeCode(const char *name) {
     return atoi(name);
 }
 
-// Lines: NAME TYPE RCODE LEAST-NUMBER-OF-ANSWER-RECORDS
+// Appends the OPT record of the query that starts at `offset`. Encrypted queries are padded, as real clients do.
+static void appendOPT(size_t offset) {
+    append((uint8_t[9]){0, 0, 41, (uint8_t)(option.edns >> 8), (uint8_t)option.edns}, 9);
+    if (option.transport != overTLS && option.transport != overHTTPS) { append((uint8_t[2]){0}, 2); return; }
+    uint8_t padding = (uint8_t)(-(wireLength - offset + 6) % paddingBlock);
+    append((uint8_t[6 + paddingBlock]){0, (uint8_t)(4 + padding), 0, 12, 0, padding}, 6u + padding);
+}
+
+// Lines: NAME TYPE RCODE MINIMUM-NUMBER-OF-ANSWER-RECORDS [IPV4-ADDRESS-OF-THE-FIRST-RECORD]
 static void readQueries(void) {
     FILE *file = fopen(option.queries, "r");
     if (!file) fail(option.queries);
-    char line[512], name[256], type[16];
+    char line[512], name[256], type[16], address[16];
     int rcode, minAnswers;
     while (fgets(line, sizeof line, file)) {
-        if (sscanf(line, "%255s %15s %d %d", name, type, &rcode, &minAnswers) != 4) continue;
+        int fields = sscanf(line, "%255s %15s %d %d %15s", name, type, &rcode, &minAnswers, address);
+        if (fields < 4) continue;
         if (queryCount == queryCapacity) {
             queryCapacity = queryCapacity ? queryCapacity * 2 : 4096;
             if (!(queries = realloc(queries, queryCapacity * sizeof *queries))) fail("memory");
         }
         Query *query = &queries[queryCount++];
         *query = (Query){.offset = (uint32_t)wireLength, .rcode = (uint8_t)rcode, .minAnswers = (uint16_t)minAnswers};
+        query->hasAddress = fields == 5;
+        if (query->hasAddress && inet_pton(AF_INET, address, query->address) != 1) { errno = EINVAL; fail(address); }
         append((uint8_t[12]){[2] = 1 /* RD, as stub resolvers ask */, [5] = 1, [11] = option.edns ? 1 : 0}, 12);
         for (char *label = name; *label;) {
             size_t length = strcspn(label, ".");
@@ -188,7 +130,7 @@ static void readQueries(void) {
         int code = typeCode(type);
         append((uint8_t[5]){0, (uint8_t)(code >> 8), (uint8_t)code, 0, 1}, 5);
         query->questionLength = (uint16_t)(wireLength - query->offset - 12);
-        if (option.edns) append((uint8_t[11]){0, 0, 41, (uint8_t)(option.edns >> 8), (uint8_t)option.edns}, 11);
+        if (option.edns) appendOPT(query->offset);
         query->length = (uint16_t)(wireLength - query->offset);
     }
     fclose(file);
@@ -231,7 +173,17 @@ static void release(Connection *connection, Slot *slot) {
 
 // MARK: answers
 
-static void check(Connection *connection, const uint8_t *answer, size_t length, uint64_t time) {
+// Returns whether the first answer record is an A record with the expected address.
+static bool hasExpectedAddress(const Query *query, const uint8_t *answer, size_t length) {
+    size_t at = 12u + query->questionLength;
+    while (at < length && answer[at] && answer[at] < 0xC0) at += 1u + answer[at];
+    at += at < length && answer[at] ? 2 : 1;
+    return at + 14 <= length && !memcmp(answer + at, "\0\1\0\1", 4) && !memcmp(answer + at + 8, "\0\4", 2) &&
+           !memcmp(answer + at + 10, query->address, 4);
+}
+
+static void check(void *context, const uint8_t *answer, size_t length, uint64_t time) {
+    Connection *connection = context;
     if (length < 12 || !(answer[2] & 0x80)) { count.unknown++; return; }
     uint16_t id = (uint16_t)(answer[0] << 8 | answer[1]);
     Slot *slot = &connection->slots[id & (slotCount - 1)];
@@ -250,6 +202,7 @@ static void check(Connection *connection, const uint8_t *answer, size_t length, 
     if (option.anyAnswer) { count.ok++; count.octets += length; return; }
     if ((answer[3] & 15) != query->rcode) { count.badRcode++; return; }
     if (answers < query->minAnswers && !(truncated && option.truncationAllowed)) { count.badCount++; return; }
+    if (query->hasAddress && !hasExpectedAddress(query, answer, length)) { count.badAddress++; return; }
     count.ok++;
     count.answers += (uint64_t)answers;
     count.octets += length;
@@ -272,7 +225,7 @@ static void dropLost(Connection *connections, uint64_t time) {
 
 static struct mmsghdr received[batchSize], sending[batchSize];
 static struct iovec receivedParts[batchSize], sendingParts[batchSize];
-static uint8_t receivedBytes[batchSize][receiveSize], sendingBytes[batchSize][512];
+static uint8_t receivedBytes[batchSize][receiveSize], sendingBytes[batchSize][querySizeMax];
 
 static void receiveUDP(Connection *connection) {
     for (int i = 0; i < batchSize; i++) received[i].msg_hdr.msg_flags = 0;
@@ -281,21 +234,9 @@ static void receiveUDP(Connection *connection) {
     for (int i = 0; i < messages; i++) check(connection, receivedBytes[i], received[i].msg_len, time);
 }
 
-static void receiveTCP(Connection *connection) {
-    ssize_t length =
-        recv(connection->fd, connection->carry + connection->carried, carrySize - connection->carried, MSG_DONTWAIT);
-    if (length == 0) { errno = ECONNRESET; fail("the server closed a TCP connection"); }
-    if (length < 0) return;
-    uint64_t time = now(CLOCK_MONOTONIC);
-    size_t start = 0, end = connection->carried + (size_t)length;
-    while (end - start >= 2) {
-        size_t frame = (size_t)(connection->carry[start] << 8 | connection->carry[start + 1]);
-        if (end - start < 2 + frame) break;
-        check(connection, connection->carry + start + 2, frame, time);
-        start += 2 + frame;
-    }
-    memmove(connection->carry, connection->carry + start, end - start);
-    connection->carried = end - start;
+static void receive(Connection *connection) {
+    if (connection->stream) streamReceive(connection->stream);
+    else receiveUDP(connection);
 }
 
 // Sends up to `wanted` questions and returns how many.
@@ -315,24 +256,14 @@ static int sendUDP(Connection *connection, int wanted, uint64_t time) {
     return messages;
 }
 
-static int sendTCP(Connection *connection, int wanted, uint64_t time) {
+static int sendStream(Connection *connection, int wanted, uint64_t time) {
     int messages = 0;
-    while (messages < wanted && connection->pendingEnd + 514 <= writeSize) {
-        uint8_t *frame = connection->pending + connection->pendingEnd;
-        size_t length = arm(connection, frame + 2, time);
+    for (; messages < wanted && streamHasRoom(connection->stream); messages++) {
+        size_t length = arm(connection, sendingBytes[0], time);
         if (!length) break;
-        frame[0] = (uint8_t)(length >> 8);
-        frame[1] = (uint8_t)length;
-        connection->pendingEnd += 2 + length;
-        messages++;
+        streamQueue(connection->stream, sendingBytes[0], length);
     }
-    while (connection->pendingStart < connection->pendingEnd) {
-        ssize_t sent = send(connection->fd, connection->pending + connection->pendingStart,
-                            connection->pendingEnd - connection->pendingStart, MSG_DONTWAIT | MSG_NOSIGNAL);
-        if (sent <= 0) break;
-        connection->pendingStart += (size_t)sent;
-    }
-    if (connection->pendingStart == connection->pendingEnd) connection->pendingStart = connection->pendingEnd = 0;
+    streamFlush(connection->stream);
     return messages;
 }
 
@@ -343,17 +274,13 @@ static Connection *openConnections(void) {
     if (!connections) fail("memory");
     for (int i = 0; i < option.connections; i++) {
         Connection *connection = &connections[i];
-        int size = 4 << 20, one = 1;
-        connection->fd = socket(AF_INET, option.tcp ? SOCK_STREAM : SOCK_DGRAM, 0);
+        int size = 4 << 20;
+        bool isStream = option.transport != overUDP;
+        connection->fd = socket(AF_INET, isStream ? SOCK_STREAM : SOCK_DGRAM, 0);
         if (connection->fd < 0) fail("socket");
-        if (!option.tcp) setsockopt(connection->fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
+        if (!isStream) setsockopt(connection->fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
         if (connect(connection->fd, (struct sockaddr *)&address, sizeof address)) fail("connect");
-        if (option.tcp) {
-            setsockopt(connection->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
-            connection->carry = malloc(carrySize);
-            connection->pending = malloc(writeSize);
-            if (!connection->carry || !connection->pending) fail("memory");
-        }
+        if (isStream) connection->stream = streamOpen(connection->fd, option.transport, check, connection);
         connection->turn = (uint32_t)i * 7;
         for (int place = slotCount; place > 0;) connection->freeSlots[connection->freeCount++] = (uint16_t)--place;
     }
@@ -374,12 +301,12 @@ static void turn(Connection *connections, uint64_t start, uint64_t *sent) {
     int each = option.window / option.connections > 0 ? option.window / option.connections : 1;
     for (int i = 0; i < option.connections; i++) {
         Connection *connection = &connections[i];
-        if (connection->outstanding) (option.tcp ? receiveTCP : receiveUDP)(connection);
+        if (connection->outstanding) receive(connection);
         int room = each - (int)connection->outstanding;
         // Small refills would make small batches, whose cost would be the generator's choice and not the server's.
         bool refill = room >= (each < 8 ? 1 : each / 4);
-        if (option.rate > 0 || (!refill && connection->pendingEnd == 0)) continue;
-        (option.tcp ? sendTCP : sendUDP)(connection, room > 0 ? room : 0, now(CLOCK_MONOTONIC));
+        if (option.rate > 0 || !(refill || (connection->stream && streamHasOutput(connection->stream)))) continue;
+        (connection->stream ? sendStream : sendUDP)(connection, room > 0 ? room : 0, now(CLOCK_MONOTONIC));
     }
     if (option.rate <= 0) return;
     double gap = 1e9 / option.rate;
@@ -387,7 +314,7 @@ static void turn(Connection *connections, uint64_t start, uint64_t *sent) {
     for (; *sent < due; ++*sent) {
         Connection *connection = &connections[*sent % (uint64_t)option.connections];
         uint64_t time = start + (uint64_t)((double)*sent * gap);
-        if (!(option.tcp ? sendTCP : sendUDP)(connection, 1, time)) { count.blocked++; break; }
+        if (!(connection->stream ? sendStream : sendUDP)(connection, 1, time)) { count.blocked++; break; }
     }
 }
 
@@ -398,17 +325,14 @@ static bool finished(const Connection *connections) {
     return true;
 }
 
-static void printThreads(const Thread *before, int beforeCount, const Thread *after, int afterCount) {
-    printf("\"threads\":[");
-    for (int i = 0; i < afterCount; i++) {
-        uint64_t runtime = after[i].runtime;
-        for (int j = 0; j < beforeCount; j++)
-            if (before[j].pid == after[i].pid && before[j].tid == after[i].tid) runtime -= before[j].runtime;
-        printf("%s[\"", i ? "," : "");
-        for (const char *c = after[i].name; *c; c++) putchar(*c == '"' || *c == '\\' || *c < ' ' ? '?' : *c);
-        printf("\",%llu]", (unsigned long long)runtime);
+// Waits until every outstanding query has a response or is lost.
+static void drain(Connection *connections) {
+    for (int i = 0; i < option.connections; i++) {
+        while (connections[i].outstanding) {
+            for (int j = i; j < option.connections; j++) receive(&connections[j]);
+            dropLost(connections, now(CLOCK_MONOTONIC));
+        }
     }
-    printf("],");
 }
 
 static void run(void) {
@@ -421,20 +345,22 @@ static void run(void) {
         if (!measuring && time >= from) {
             measuring = true;
             memset(&count, 0, sizeof count);
-            threadsBefore = threadTimes(before);
+            threadsBefore = threadTimes(option.pids, before);
             own = now(CLOCK_PROCESS_CPUTIME_ID);
-            server = serverTime();
+            server = serverTime(option.pids);
             begun = now(CLOCK_MONOTONIC);
         }
         turn(connections, start, &sent);
+        if (option.yields) sched_yield();
         if (time - scanned > 100000000) { scanned = time; dropLost(connections, time); }
     }
-    server = serverTime() - server;
+    if (option.drains) drain(connections);
+    server = serverTime(option.pids) - server;
     own = now(CLOCK_PROCESS_CPUTIME_ID) - own;
     double seconds = (double)(now(CLOCK_MONOTONIC) - begun) / 1e9;
-    int threadsAfter = threadTimes(after);
+    int threadsAfter = threadTimes(option.pids, after);
     // A wrong answer was an answer too: its cost is in the server's time.
-    uint64_t answered = count.ok + count.badRcode + count.badCount + count.badQuestion;
+    uint64_t answered = count.ok + count.badRcode + count.badCount + count.badQuestion + count.badAddress;
     printf("{\"answered\":%llu,\"seconds\":%.4f,\"cpu_ns\":%llu,", (unsigned long long)answered, seconds,
            (unsigned long long)server);
     printThreads(before, threadsBefore, after, threadsAfter);
@@ -444,12 +370,13 @@ static void run(void) {
     printf("\"truncated\":%llu,\"answer_records\":%llu,\"octets\":%llu,\"blocked\":%llu,\"complete\":%s,",
            (unsigned long long)count.truncated, (unsigned long long)count.answers, (unsigned long long)count.octets,
            (unsigned long long)count.blocked, finished(connections) ? "true" : "false");
+    printf("\"bad_address\":%llu,\"max_us\":%.1f,", (unsigned long long)count.badAddress, (double)latencyMax / 1000);
     printf("\"generator_cpu_ns\":%llu,\"p50_us\":%.1f,\"p99_us\":%.1f}\n", (unsigned long long)own, percentile(.5),
            percentile(.99));
 }
 
 int main(int argc, char **argv) {
-    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:w:r:d:W:P:e:f:toTa")) != -1;) switch (flag) {
+    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:w:r:d:W:P:e:f:tLHoTayD")) != -1;) switch (flag) {
         case 's': option.host = optarg; break;
         case 'p': option.port = atoi(optarg); break;
         case 'q': option.queries = optarg; break;
@@ -461,7 +388,11 @@ int main(int argc, char **argv) {
         case 'P': option.pids = optarg; break;
         case 'e': option.edns = atoi(optarg); break;
         case 'f': option.first = (uint32_t)strtoul(optarg, NULL, 10); break;
-        case 't': option.tcp = true; break;
+        case 't': option.transport = overTCP; break;
+        case 'L': option.transport = overTLS; break;
+        case 'H': option.transport = overHTTPS; break;
+        case 'y': option.yields = true; break;
+        case 'D': option.drains = true; break;
         case 'o': option.once = true; option.warmup = 0; break;
         case 'T': option.truncationAllowed = true; break;
         case 'a': option.anyAnswer = true; break;
@@ -470,11 +401,14 @@ int main(int argc, char **argv) {
     if (!option.queries || option.port < 1 || option.connections < 1 || optind != argc) {
         fprintf(stderr, "usage: dnsload -p PORT -q FILE [-s ADDRESS] [-P PID,...] [-d SECONDS] [-W WARMUP]\n"
                         "  [-e EDNS-SIZE] [-c SOCKETS] [-w OUTSTANDING] [-r RATE] [-f FIRST]\n"
-                        "  [-t (TCP)] [-o (each once)] [-T (truncated is fine)] [-a (any answer is)]\n");
+                        "  [-t (TCP) | -L (TLS) | -H (HTTPS)] [-o (each query once)] [-T (accept truncation)]\n"
+                        "  [-a (accept any response)] [-y (yield the CPU to an upstream)]\n"
+                        "  [-D (wait for outstanding queries at the end)]\n");
         return 2;
     }
     signal(SIGTERM, stop);
     signal(SIGINT, stop);
+    signal(SIGPIPE, SIG_IGN);
     readQueries();
     run();
     return 0;
