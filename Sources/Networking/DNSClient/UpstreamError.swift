@@ -1,3 +1,5 @@
+package import TLS
+
 /// The reason that a query over TCP, TLS or HTTPS got no response. `UpstreamConnections` in the `DNSConnections` module
 /// sends those queries.
 package struct UpstreamError: Error, Hashable, Sendable, CustomStringConvertible {
@@ -28,8 +30,11 @@ package struct UpstreamError: Error, Hashable, Sendable, CustomStringConvertible
     package let kind: Kind
     /// A phrase that completes a sentence starting with the server's name: `refused the connection`.
     package let description: String
+    /// Set if the TLS handshake failed for a common reason.
+    package let tlsCause: TLSFailureCause?
 
-    package init(_ kind: Kind, _ description: String) {
+    package init(_ kind: Kind, _ description: String, tlsCause: TLSFailureCause? = nil) {
+        self.tlsCause = tlsCause
         self.kind = kind
         self.description = description
     }

@@ -1,14 +1,33 @@
 package import DNSClient
 package import NIOCore
+import Synchronization
 
-/// A thread-safe pool of TCP, TLS and HTTPS connections to DNS servers.
+/// A thread-safe pool of TCP, TLS and HTTPS connections to DNS servers. All connections share one event loop.
 package final class UpstreamConnections: Sendable {
     package typealias Completion = @Sendable (Result<[UInt8], UpstreamError>) -> Void
 
     /// A query in flight.
     package struct Handle: Sendable {
+        fileprivate let connections: UpstreamConnections
+        fileprivate let number: Int
+
         /// Completes the query with the error `cancelled`, unless it has already completed.
-        package func cancel() {}
+        package func cancel() { connections.perform { $0.cancel(number) } }
+    }
+
+    package struct Limits: Sendable {
+        /// The maximum number of connections to one server.
+        package var maxConnections = 32
+        /// The maximum number of queries that wait for a connection to one server. Further queries are rejected.
+        package var maxWaitingQueries = 4096
+        /// The timeout for connecting, including the TLS handshake.
+        package var connectTimeout = TimeAmount.seconds(5)
+        /// How long an unused TCP connection stays open (RFC 7766 §6.2.3).
+        package var idleTimeout = TimeAmount.seconds(10)
+        /// How long an unused TLS or HTTPS connection stays open. These cost more to establish.
+        package var encryptedIdleTimeout = TimeAmount.seconds(60)
+
+        package init() {}
     }
 
     package struct Statistics: Hashable, Sendable {
@@ -22,9 +41,16 @@ package final class UpstreamConnections: Sendable {
         package var rejectedQueries = 0
     }
 
-    private let group: any EventLoopGroup
+    private let loop: any EventLoop
+    private let state: NIOLoopBoundBox<PoolState>
+    private let counters = PoolCounters()
+    private let lastNumber = Atomic(0)
 
-    package init(group: any EventLoopGroup, trust: UpstreamTrust = .system) { self.group = group }
+    package init(group: any EventLoopGroup, trust: UpstreamTrust = .system, limits: Limits = Limits()) {
+        loop = group.next()
+        state = .makeBoxSendingValue(
+            PoolState(loop: loop, trust: trust, limits: limits, counters: counters), eventLoop: loop)
+    }
 
     /// Sends `query`, over TCP if `upstream` is `.plain`. The response has the query's ID.
     ///
@@ -33,24 +59,48 @@ package final class UpstreamConnections: Sendable {
     package func send(
         _ query: [UInt8], to upstream: UpstreamAddress, deadline: NIODeadline, completion: @escaping Completion
     ) -> Handle {
-        group.next().execute { completion(.failure(UpstreamError(.rejected, "has no connection"))) }
-        return Handle()
+        let handle = makeHandle()
+        send(query, as: handle, to: upstream, deadline: deadline, completion: completion)
+        return handle
     }
 
     /// Sends `query` and returns the response. Cancelling the task cancels the query.
     package func send(
         _ query: [UInt8], to upstream: UpstreamAddress, deadline: NIODeadline
     ) async throws(UpstreamError) -> [UInt8] {
-        try await withCheckedContinuation { continuation in
-            send(query, to: upstream, deadline: deadline) { continuation.resume(returning: $0) }
-        }.get()
+        let handle = makeHandle()
+        let result: Result<[UInt8], UpstreamError> = await withTaskCancellationHandler {
+            await withCheckedContinuation { continuation in
+                send(query, as: handle, to: upstream, deadline: deadline) { continuation.resume(returning: $0) }
+                // An earlier cancellation found no query to cancel.
+                if Task.isCancelled { handle.cancel() }
+            }
+        } onCancel: {
+            handle.cancel()
+        }
+        return try result.get()
     }
 
     /// Verifies new connections against `trust`. If the CAs differ, existing connections get no further queries.
-    package func replaceTrust(_ trust: UpstreamTrust) {}
+    package func replaceTrust(_ trust: UpstreamTrust) { perform { $0.replaceTrust(trust) } }
 
     /// Closes all connections, and fails all current and future queries with `cancelled`.
-    package func shutDown() {}
+    package func shutDown() { perform { $0.shutDown() } }
 
-    package var statistics: Statistics { Statistics() }
+    package var statistics: Statistics { counters.statistics.withLock { $0 } }
+
+    private func makeHandle() -> Handle {
+        Handle(connections: self, number: lastNumber.wrappingAdd(1, ordering: .relaxed).newValue)
+    }
+
+    private func send(
+        _ query: [UInt8], as handle: Handle, to upstream: UpstreamAddress, deadline: NIODeadline,
+        completion: @escaping Completion
+    ) {
+        perform { $0.send(query, number: handle.number, to: upstream, deadline: deadline, completion: completion) }
+    }
+
+    private func perform(_ work: @escaping @Sendable (PoolState) -> Void) {
+        loop.execute { work(self.state.value) }
+    }
 }

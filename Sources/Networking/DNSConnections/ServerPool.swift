@@ -1,0 +1,136 @@
+import DNSClient
+import DequeModule
+import NIOCore
+
+/// The connections to one server, and the queries that wait for them.
+final class ServerPool {
+    /// How often a query is sent again, so that a query that makes the server close the connection eventually fails.
+    private static let maxRetries = 2
+    /// How long no further connection is attempted after the server has declined one while others are open.
+    private static let growthPause = TimeAmount.seconds(1)
+    /// How long a server that closed its connection after one response gets one query per connection.
+    private static let singleUsePeriod = TimeAmount.seconds(60)
+
+    let upstream: UpstreamAddress
+    let state: PoolState
+    /// Oldest first. Queries go to the first one that has room, so the others become idle and close.
+    private var connections: [UpstreamConnection] = []
+    private var waiting: Deque<PendingQuery> = []
+    /// The capacity of the latest connection. Until the first one is established, there is only one attempt at a time.
+    private var expectedCapacity: Int?
+    private var growthPausedUntil = NIODeadline.distantPast
+    private var singleUseUntil = NIODeadline.distantPast
+    private var isDispatchScheduled = false
+
+    init(_ upstream: UpstreamAddress, state: PoolState) {
+        self.upstream = upstream
+        self.state = state
+    }
+
+    /// The error for a query whose deadline passes before it is sent.
+    var waitingError: UpstreamError? { connections.first?.setupTimeoutError }
+
+    func enqueue(_ query: PendingQuery) {
+        dropCompletedQueries()
+        if waiting.count < state.limits.maxWaitingQueries {
+            waiting.append(query)
+        } else {
+            state.counters.update { $0.rejectedQueries += 1 }
+            query.finish(.failure(UpstreamError(.rejected, "was not queried, because \(waiting.count) queries wait")))
+        }
+        dispatchSoon()
+    }
+
+    /// Queues a query again after its connection has lost it, or fails it with `error`.
+    func retry(_ query: PendingQuery, after error: UpstreamError) {
+        guard !query.isComplete, query.retryCount < Self.maxRetries else { return query.finish(.failure(error)) }
+        query.retryCount += 1
+        state.counters.update { $0.retries += 1 }
+        waiting.prepend(query)
+        dispatchSoon()
+    }
+
+    /// Stops using the current connections. Queries that they have already sent can still complete.
+    func replaceConnections() {
+        for connection in connections { connection.drain() }
+    }
+
+    func closeConnections() {
+        for connection in connections { connection.close(.cancelled) }
+    }
+
+    // MARK: Connection events
+
+    func connectionEstablished(capacity: Int) {
+        expectedCapacity = capacity
+        dispatchSoon()
+    }
+
+    /// - Parameter setupError: The reason, if the connection could not be established.
+    func connectionClosed(_ connection: UpstreamConnection, setupError: UpstreamError?) {
+        connections.removeAll { $0 === connection }
+        state.counters.update { $0.openConnections -= 1 }
+        if let setupError {
+            if connections.contains(where: \.isUsable) {
+                growthPausedUntil = state.loop.now + Self.growthPause
+            } else if connections.allSatisfy(\.isEstablished) {
+                while let query = waiting.popFirst() { query.finish(.failure(setupError)) }
+            } else {
+                // Wait for the remaining attempts instead of replacing this one.
+                expectedCapacity = nil
+            }
+        }
+        dispatchSoon()
+    }
+
+    /// Called when the server turns out to close each connection after its first response.
+    func disablePipelining() { singleUseUntil = state.loop.now + Self.singleUsePeriod }
+
+    // MARK: Dispatching
+
+    /// Dispatches after the current event, so that connections are never reentered and queries share a flush.
+    func dispatchSoon() {
+        guard !isDispatchScheduled, !waiting.isEmpty || connections.isEmpty else { return }
+        isDispatchScheduled = true
+        state.loop.assumeIsolated().execute {
+            self.isDispatchScheduled = false
+            self.dispatch()
+        }
+    }
+
+    private func dispatch() {
+        let now = state.loop.now
+        let isSingleUse = now < singleUseUntil
+        for connection in connections where connection.hasRoom {
+            while connection.hasRoom, let query = waiting.popFirst() {
+                guard !query.isComplete else { continue }
+                connection.send(query)
+                if isSingleUse { connection.drain() }
+            }
+            connection.flush()
+        }
+        dropCompletedQueries()
+        guard !waiting.isEmpty else {
+            if connections.isEmpty { state.remove(self) }
+            return
+        }
+        guard now >= growthPausedUntil || !connections.contains(where: \.isUsable) else { return }
+        let capacity = expectedCapacity.map { isSingleUse ? 1 : $0 } ?? waiting.count
+        let needed = (waiting.count + capacity - 1) / capacity - connections.count { !$0.isEstablished }
+        for _ in 0..<max(0, min(needed, state.limits.maxConnections - connections.count)) { connect() }
+    }
+
+    private func connect() {
+        let connection = UpstreamConnection(server: self)
+        connections.append(connection)
+        state.counters.update {
+            $0.openConnections += 1
+            $0.connectionAttempts += 1
+        }
+        connection.connect()
+    }
+
+    private func dropCompletedQueries() {
+        while waiting.first?.isComplete == true { waiting.removeFirst() }
+    }
+}
