@@ -133,6 +133,9 @@ extension HealthCheck {
         var headers: [Header] = []
         for (name, values) in fields {
             guard name.isHTTPToken else { throw .invalid(input.location, .string(name), expected: "a header name") }
+            guard !Header.reservedNames.contains(name.lowercased()) else {
+                throw .invalid(input.location, .string(name), expected: "a header that the probe does not set itself")
+            }
             for value in values.arrayValue ?? [values] {
                 let text = try JSONField(location: "\(input.location).\(name)", value: value)
                     .string("a string without control characters") { text in

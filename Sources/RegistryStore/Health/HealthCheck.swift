@@ -8,6 +8,9 @@ package struct HealthCheck: Hashable, Sendable {
     }
 
     package struct Header: Hashable, Sendable {
+        /// The lowercase names of the connection and framing headers, which the probe sets itself.
+        package static let reservedNames: Set<String> = ["connection", "content-length", "transfer-encoding"]
+
         package var name: String
         package var value: String
 

@@ -61,10 +61,13 @@ package struct KeyedHash: Sendable {
     package mutating func append(_ text: String) { append(text.utf8Span.span) }
 
     /// Returns the hash of everything appended so far.
-    package func value() -> UInt64 {
+    package func value() -> UInt64 { value(tail: 0, tailByteCount: 0) }
+
+    /// Returns the hash of everything appended so far, followed by up to seven bytes as a little-endian number.
+    package func value(tail: UInt64, tailByteCount: UInt64) -> UInt64 {
         var last = self
         // The byte count modulo 256 in the top byte, as in the paper; words are eight bytes.
-        last.compress((words &* 8) << 56)
+        last.compress((words &* 8 &+ tailByteCount) << 56 | tail)
         last.v2 ^= 0xff
         for _ in 0..<4 { last.round() }
         return last.v0 ^ last.v1 ^ last.v2 ^ last.v3

@@ -35,6 +35,7 @@ struct HealthFormatTests {
             (#"[{"type":"http","path":"up"}]"#, "checks[0].path"),
             (#"[{"type":"http","method":"GET /"}]"#, "checks[0].method"),
             (#"[{"type":"http","headers":{"A":"1\r\nB: 2"}}]"#, "checks[0].headers.A"),
+            (#"[{"type":"http","headers":{"Content-Length":"5"}}]"#, "checks[0].headers"),
             (#"[{"type":"http","expected_status":"300-200"}]"#, "checks[0].expected_status"),
             (#"[{"type":"grpc","tls_skip_verify":true}]"#, "checks[0].tls"),
             (#"[{"type":"tcp"},{"type":"http","id":"tcp"}]"#, "checks[1].id"),

@@ -11,8 +11,6 @@ struct HTTPProbeRequest {
 
     static let maxRedirects = 10
     private static let redirectStatuses: Set<UInt> = [301, 302, 303, 307, 308]
-    /// Headers that describe the connection or the framing, which the probe decides.
-    private static let managedHeaders: Set<String> = ["connection", "content-length", "transfer-encoding"]
 
     private let host: ServiceHost
     private(set) var port: Int
@@ -23,7 +21,8 @@ struct HTTPProbeRequest {
     init(_ target: ProbeTarget) {
         let check = target.check
         (host, port, isSecure) = (target.host, target.port, check.kind == .https)
-        let given = check.headers.filter { !Self.managedHeaders.contains($0.name.lowercased()) }
+        // Only Consul checks can have these headers, because Consul accepts them.
+        let given = check.headers.filter { !HealthCheck.Header.reservedNames.contains($0.name.lowercased()) }
         var headers = HTTPHeaders(given.map { ($0.name, $0.value) })
         for (name, value) in [("User-Agent", "regdns-health-check"), ("Accept", "text/plain, text/*, */*")] {
             if !headers.contains(name: name) { headers.add(name: name, value: value) }
