@@ -16,6 +16,6 @@ package struct Setting<Value: Sendable>: Sendable {
             canBeOff: canBeOff || (defaultText == "off" && Value.self != Bool.self), createsPath: createsPath,
             availability: availability, variables: variables,
             noun: form.noun,
-            example: form.example, accepts: { form.read($0) != nil })
+            example: form.example, accepts: { form.read($0) != nil }, diagnose: form.diagnose)
     }
 }

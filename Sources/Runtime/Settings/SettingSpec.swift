@@ -27,6 +27,8 @@ package struct SettingSpec: Sendable {
     package let example: String
     /// Returns whether a single value is well formed.
     package let accepts: @Sendable (String) -> Bool
+    /// Returns a specific explanation for a value that `accepts` rejects, if there is one.
+    var diagnose: @Sendable (String) -> ValueDiagnosis? = { _ in nil }
 
     /// The name of the environment variable, such as `REGDNS_LEASE_DEFAULT`.
     package var environmentName: String {

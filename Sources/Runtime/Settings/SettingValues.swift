@@ -212,9 +212,12 @@ package struct SettingValues: Sendable {
             let shown = spec.isSecret ? "the value" : PlainText.quoted(text)
             let words = text.split { $0.isWhitespace || $0 == ";" }
             let lacksCommas = spec.isList && words.count > 1 && words.allSatisfy { spec.accepts(String($0)) }
+            let diagnosis =
+                lacksCommas
+                ? ValueDiagnosis(why: "is not \(spec.noun)", remedy: "separate values with commas")
+                : spec.diagnose(text) ?? ValueDiagnosis(why: "is not \(spec.noun)", remedy: "use \(spec.example)")
             throw UserError(
-                what: location(of: spec.name, entry.origin), why: "\(shown) is not \(spec.noun)",
-                remedy: lacksCommas ? "separate values with commas" : "use \(spec.example)")
+                what: location(of: spec.name, entry.origin), why: "\(shown) \(diagnosis.why)", remedy: diagnosis.remedy)
         }
         try OffSwitch.check(entry.text, for: spec, location: location(of: spec.name, entry.origin))
         if texts.count > 1, texts.contains("off") {

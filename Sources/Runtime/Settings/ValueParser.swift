@@ -9,10 +9,25 @@ package struct ValueParser<Value: Sendable>: Sendable {
     package let example: String
     package let read: @Sendable (String) -> Value?
 
+    /// Explains why `read` rejects a text, if there is something more specific to report than `noun` and `example`.
+    package var diagnose: @Sendable (String) -> ValueDiagnosis? = { _ in nil }
+
     package init(noun: String, example: String, read: @escaping @Sendable (String) -> Value?) {
         self.noun = noun
         self.example = example
         self.read = read
+    }
+}
+
+/// A specific explanation of an invalid value.
+package struct ValueDiagnosis: Sendable {
+    /// A phrase that completes a sentence starting with the value, such as "has an invalid port".
+    package let why: String
+    package let remedy: String
+
+    package init(why: String, remedy: String) {
+        self.why = why
+        self.remedy = remedy
     }
 }
 
