@@ -86,7 +86,7 @@ let dns: [Target] = [
         "DNS/DNSForwarder",
         [
             "Basics", "DNSClient", "DNSConnections", "DNSServer", "DNSWire", "Files", "Metrics", "RegistryStore",
-            "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(
         "DNS/DNSZones",

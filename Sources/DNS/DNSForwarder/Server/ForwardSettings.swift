@@ -1,4 +1,5 @@
-package import DNSWire
+package import DNSClient
+import Files
 package import Settings
 
 /// The settings for forwarding queries for external names.
@@ -6,8 +7,16 @@ package enum ForwardSettings {
     package static let forward = Setting(
         "forward", "IP:PORT", .forward, note: "/etc/resolv.conf", list: true,
         reloadable: true, canBeOff: true, variables: [DropInVariable("SKYDNS_NAMESERVERS")],
-        help: "Upstream DNS servers for external names, the absolute path of a resolv.conf file, or off to "
-            + "respond with REFUSED.")
+        help: "Upstream DNS servers for external names: IP[:PORT], tls://IP[:PORT]#NAME or https://IP/PATH#NAME, "
+            + "where NAME is in the certificate. Or the absolute path of a resolv.conf file, or off to respond with "
+            + "REFUSED.")
+    static let zone = Setting(
+        "forward-zone", "DOMAIN=ADDRESS", .forwardZone, list: true, reloadable: true,
+        help: "Forward a domain, or the reverse names of a CIDR network, to its own servers. The longest match wins. "
+            + "Separate several servers with commas.")
+    package static let caBundle = Setting(
+        "forward-ca", "FILE", .path, note: "the system CAs", reloadable: true,
+        help: "PEM CA bundle that verifies the certificates of tls:// and https:// upstreams.")
     package static let policy = Setting(
         "forward-policy", "random|rotate|sequential", .oneOf("random", "rotate", "sequential"),
         note: "random, or sequential for a resolv.conf file", reloadable: true,
@@ -31,8 +40,8 @@ package enum ForwardSettings {
         help: "How long to serve expired responses from the cache while no upstream responds (RFC 8767).")
 
     package static let all = [
-        forward.spec, policy.spec, allowRecursion.spec, cacheSize.spec, cacheMinTTL.spec, cacheMaxTTL.spec,
-        serveStale.spec,
+        forward.spec, zone.spec, caBundle.spec, policy.spec, allowRecursion.spec, cacheSize.spec, cacheMinTTL.spec,
+        cacheMaxTTL.spec, serveStale.spec,
     ]
 }
 
@@ -41,16 +50,42 @@ package enum ForwardTarget: Hashable, Sendable {
     case off
     /// A file in resolv.conf's format.
     case file(String)
-    case server(SocketEndpoint)
+    case server(UpstreamAddress)
 }
 
 extension ValueParser where Value == ForwardTarget {
-    static let forward = ValueParser(
-        noun: "a DNS server", example: "IP:PORT such as 9.9.9.9:53, an absolute path such as /etc/resolv.conf, or off"
-    ) { text in
-        if text == "off" { return .off }
-        if text.hasPrefix("/") { return .file(text) }
-        guard let server = SocketEndpoint.parse(text, defaultPort: 53), server.port != 0 else { return nil }
-        return .server(server)
+    static let forward: ValueParser = {
+        var parser = ValueParser(
+            noun: "a DNS server",
+            example: "IP:PORT such as 9.9.9.9:53, an absolute path such as /etc/resolv.conf, or off"
+        ) { text in
+            if text == "off" { return .off }
+            guard text.hasPrefix("/") else { return (try? UpstreamAddress(parsing: text)).map { .server($0) } }
+            // A missing file is allowed, so /lan/10.0.0.1 would otherwise be accepted as one.
+            return DnsmasqServer(text) == nil || FileStatus(text) != nil ? .file(text) : nil
+        }
+        parser.diagnose = { text in
+            if let dnsmasq = DnsmasqServer(text) { return dnsmasq.diagnosis }
+            if ValueParser<ForwardZoneEntry>.forwardZone.read(text) != nil {
+                return ValueDiagnosis(why: "is a forward zone", remedy: "use --forward-zone \(text)")
+            }
+            return text.contains("://") || text.contains("#") ? UpstreamAddress.diagnose(text) : nil
+        }
+        return parser
+    }()
+}
+
+extension UpstreamAddress {
+    /// Explains why `text` is not a valid upstream address. Returns nil if it is one.
+    static func diagnose(_ text: String) -> ValueDiagnosis? {
+        do {
+            _ = try UpstreamAddress(parsing: text)
+            return nil
+        } catch {
+            guard !text.contains("://"), let encrypted = try? UpstreamAddress(parsing: "tls://" + text) else {
+                return ValueDiagnosis(why: error.why, remedy: "use \(error.expected)")
+            }
+            return ValueDiagnosis(why: "has a server name but no scheme", remedy: "use \(encrypted)")
+        }
     }
 }

@@ -1,8 +1,13 @@
 import Basics
+import DNSClient
+import DNSConnections
 import DNSServer
 import DNSWire
+import Files
 package import NIOCore
+import ServerRuntime
 package import Settings
+import TLS
 
 /// The values of `ForwardSettings`, parsed and validated.
 package struct ForwardingConfiguration: Sendable {
@@ -10,7 +15,7 @@ package struct ForwardingConfiguration: Sendable {
     enum Target: Hashable, Sendable {
         case off
         /// The upstream servers, in the configured order.
-        case servers([SocketEndpoint])
+        case servers([UpstreamAddress])
         /// The path of a resolv.conf file that lists the upstream servers.
         case file(String)
     }
@@ -19,6 +24,10 @@ package struct ForwardingConfiguration: Sendable {
     static let resolverFile = ProcessEnvironment.resolverFile()
 
     let target: Target
+    /// The servers of each forward zone.
+    let zones: [OwnerName: [UpstreamAddress]]
+    /// The CAs for TLS and HTTPS upstreams, read from `--forward-ca` when the settings were loaded.
+    let trust: UpstreamTrust
     /// The order in which upstreams are tried. If nil, the resolv.conf file decides, or else it is random.
     let policy: ForwardPolicy?
     /// The client networks whose queries are forwarded.
@@ -32,9 +41,13 @@ package struct ForwardingConfiguration: Sendable {
     let listeners: [SocketEndpoint]
     /// Whether `--forward` is set.
     private let isExplicit: Bool
+    private let caBundle: CertificateFiles.File?
 
     package init(_ values: SettingValues) throws(UserError) {
         target = try Self.target(values)
+        zones = try ForwardZones.table(values)
+        caBundle = CertificateFiles.File(ForwardSettings.caBundle, values)
+        trust = try Self.readTrust(caBundle)
         policy = values.value(ForwardSettings.policy).flatMap(ForwardPolicy.init)
         let networks = values.list(ForwardSettings.allowRecursion)
         allowRecursion = networks.isEmpty ? IPNetwork.privateUse : networks
@@ -54,10 +67,28 @@ package struct ForwardingConfiguration: Sendable {
         }
     }
 
-    var recursion: RecursionPolicy { RecursionPolicy(isAvailable: target != .off, clients: allowRecursion) }
+    var recursion: RecursionPolicy {
+        RecursionPolicy(isAvailable: target != .off, clients: allowRecursion, zones: zones.keys.sorted())
+    }
 
-    /// Reads the DNS servers that resolve the names of cluster members: the upstreams, or the host's resolvers if
-    /// forwarding is off.
+    /// Warnings about settings that have no effect or that can stop forwarding from working.
+    package var warnings: [String] {
+        var servers = zones.sorted { $0.key < $1.key }.flatMap(\.value)
+        if case .servers(let defaults) = target { servers = defaults + servers }
+        var warnings: [String] = []
+        if let caBundle, !servers.contains(where: \.isEncrypted) {
+            warnings.append("\(caBundle.location) has no effect: no upstream uses tls:// or https://")
+        }
+        if let server = servers.first(where: { $0.socketAddress == nil }) {
+            warnings.append(
+                "the host name in \(server) is resolved by the system, which fails if the system uses this server; "
+                    + "use https://ADDRESS/PATH#NAME")
+        }
+        return warnings
+    }
+
+    /// Reads the DNS servers that resolve the names of cluster members: the unencrypted upstreams, or the host's
+    /// resolvers if there are none.
     package func resolvers() -> [SocketAddress] { UpstreamProvider.resolvers(self) }
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it for `check-config`.
@@ -67,9 +98,23 @@ package struct ForwardingConfiguration: Sendable {
         return isExplicit ? warnings : []
     }
 
+    /// Reads `--forward-ca` again.
+    func readTrust() throws(UserError) -> UpstreamTrust { try Self.readTrust(caBundle) }
+
+    private static func readTrust(_ file: CertificateFiles.File?) throws(UserError) -> UpstreamTrust {
+        let files = try CertificateFiles(authorities: file, certificate: nil, key: nil, flags: ("", ""))
+        var watched = WatchedFiles()
+        guard let bundle = try files.read(&watched).authorities else { return .system }
+        do {
+            return try UpstreamTrust(caBundle: bundle)
+        } catch {
+            throw files.error(error)
+        }
+    }
+
     private static func target(_ values: SettingValues) throws(UserError) -> Target {
         let targets = values.list(ForwardSettings.forward)
-        var servers: [SocketEndpoint] = []
+        var servers: [UpstreamAddress] = []
         for target in targets {
             switch target {
             case .off: return .off

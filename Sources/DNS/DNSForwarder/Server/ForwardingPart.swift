@@ -1,5 +1,7 @@
 import DNSClient
 package import DNSServer
+package import DNSWire
+import Logging
 package import Metrics
 import NIOPosix
 package import ServerRuntime
@@ -14,6 +16,7 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     private let provider: UpstreamProvider
     /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
     private let usesSystemResolvers: Bool
+    private let logger: Logger
 
     /// The maximum number of forwarded queries in flight. Each uses its own socket.
     package static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(limit: 512) }
@@ -25,7 +28,8 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
-        provider = UpstreamProvider(settings, forwarder: forwarder, logger: context.logs.logger("forward"))
+        logger = context.logs.logger("forward")
+        provider = UpstreamProvider(settings, forwarder: forwarder, logger: logger)
         initialRecursion = settings.recursion
         usesSystemResolvers = settings.target == .file(ForwardingConfiguration.resolverFile)
     }
@@ -46,7 +50,8 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     package func recursion(
         after change: SettingChange
     ) throws(UserError) -> (policy: RecursionPolicy, hasChanged: Bool) {
-        let hasChanged = change.concerns(ForwardSettings.forward.spec, ForwardSettings.allowRecursion.spec)
+        let hasChanged = change.concerns(
+            ForwardSettings.forward.spec, ForwardSettings.zone.spec, ForwardSettings.allowRecursion.spec)
         return (try ForwardingConfiguration(change.values).recursion, hasChanged)
     }
 
@@ -59,7 +64,10 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
         {
             steps.append { [forwarder] in forwarder.use(Self.configuration(next)) }
         }
-        if change.concerns(ForwardSettings.forward.spec, ForwardSettings.policy.spec) {
+        if change.concerns(
+            ForwardSettings.forward.spec, ForwardSettings.zone.spec, ForwardSettings.caBundle.spec,
+            ForwardSettings.policy.spec)
+        {
             steps.append(try provider.prepare(next))
         }
         return { [steps] in for step in steps { step() } }
@@ -73,14 +81,32 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     }
 
     package var service: (any Service)? { provider }
-    package func reload() async { provider.reload(acceptsEmptyFile: true) }
 
-    package var degradations: [Degradation] {
-        let unresponsive = forwarder.unresponsiveUpstreams.map {
-            "upstream \($0) is not responding"
-        }
-        return ([provider.degradation].compactMap { $0 } + unresponsive).map { .init(what: "forwarding", why: $0) }
+    package func reload() async {
+        provider.reloadTrust()
+        provider.reload(acceptsEmptyFile: true)
     }
 
-    package func metrics() -> [MetricFamily] { forwarder.counters.metrics }
+    package var degradations: [Degradation] {
+        let failures = upstreams.compactMap { upstream -> String? in
+            switch upstream.health {
+            case .unresponsive: "upstream \(upstream.address) is not responding"
+            case .refusing: "upstream \(upstream.address) responds with REFUSED"
+            case .healthy, .looping: nil
+            }
+        }
+        return ([provider.degradation].compactMap { $0 } + failures).map { .init(what: "forwarding", why: $0) }
+    }
+
+    package func metrics() -> [MetricFamily] { forwarder.counters.metrics + upstreams.metrics }
+
+    /// The health, latency and errors of every upstream, including those of the forward zones.
+    package var upstreams: [UpstreamStatistics] { forwarder.upstreamStatistics }
+
+    /// Removes the cached responses for `name` and all names below it, and returns their number.
+    package func flushCache(_ name: OwnerName) -> Int {
+        let count = forwarder.flush(name: name)
+        logger.info("flushed the forwarding cache", metadata: ["name": "\(name)", "count": "\(count)"])
+        return count
+    }
 }

@@ -1,4 +1,6 @@
 import DNSClient
+import DNSConnections
+import DNSWire
 import Files
 import Logging
 import NIOCore
@@ -7,8 +9,8 @@ import ServiceLifecycle
 import Settings
 import Synchronization
 
-/// Supplies the forwarder's upstream servers, from `--forward` or from a resolv.conf file, excluding this server
-/// itself.
+/// Supplies the forwarder's upstream servers, from `--forward` or from a resolv.conf file and from `--forward-zone`,
+/// excluding this server itself.
 ///
 /// The file is checked every two seconds and on reload, because networks change. As with other resolvers, a missing
 /// file means no servers. While the file exists but is unreadable, the previous servers stay in use.
@@ -34,6 +36,7 @@ final class UpstreamProvider: Service {
         state = Mutex(State(configuration: configuration))
         self.forwarder = forwarder
         self.logger = logger
+        forwarder.connections.replaceTrust(configuration.trust)
     }
 
     func run() async throws {
@@ -47,7 +50,17 @@ final class UpstreamProvider: Service {
         _ = try Self.readUpstreams(configuration)
         return {
             self.state.withLock { $0.configuration = configuration }
+            self.forwarder.connections.replaceTrust(configuration.trust)
             self.reload(acceptsEmptyFile: true)
+        }
+    }
+
+    /// Reads the CA bundle again. An invalid one is logged and changes nothing.
+    func reloadTrust() {
+        do {
+            forwarder.connections.replaceTrust(try state.withLock { $0.configuration }.readTrust())
+        } catch {
+            logger.error("\(error.summary); keeping the current CAs")
         }
     }
 
@@ -55,8 +68,13 @@ final class UpstreamProvider: Service {
     var degradation: String? {
         state.withLock { state in
             if let problem = state.problem { return "\(problem.what): \(problem.why)" }
-            guard let upstreams = state.upstreams, upstreams.servers.isEmpty else { return nil }
-            return "no upstream servers; queries for external names get SERVFAIL"
+            guard let upstreams = state.upstreams else { return nil }
+            if upstreams.servers.isEmpty, state.configuration.target != .off {
+                return "no upstream servers; queries for external names get SERVFAIL"
+            }
+            return upstreams.zones.filter(\.value.isEmpty).keys.min().map {
+                "the forward zone \($0.textWithoutFinalDot) has no server other than this one; its names get SERVFAIL"
+            }
         }
     }
 
@@ -83,13 +101,15 @@ final class UpstreamProvider: Service {
     /// Reads the configured upstream servers and passes them to the forwarder if they have changed.
     func load(acceptsEmptyFile: Bool = true) throws(UserError) {
         let configuration = state.withLock { $0.configuration }
-        guard let (configured, file) = try Self.readUpstreams(configuration) else { return }
-        var upstreams = configured
+        let (configured, file) = try Self.readUpstreams(configuration)
         // A listener on port 0 needs no special handling, because no configured upstream has its ephemeral port.
-        upstreams.servers = Forwarder.excluding(
-            configured.servers.compactMap(\.socketAddress),
-            listeners: configuration.listeners.compactMap(\.socketAddress)
-        ).map { .plain($0) }
+        let listeners = configuration.listeners.compactMap(\.socketAddress)
+        let addresses = Set(Self.plainAddresses(configured.servers + configuration.zones.values.joined()))
+        let own = addresses.subtracting(Forwarder.excluding(Array(addresses), listeners: listeners))
+            .map(UpstreamAddress.plain)
+        var upstreams = configured
+        upstreams.servers.removeAll(where: own.contains)
+        upstreams.zones = configuration.zones.mapValues { $0.filter { !own.contains($0) } }
         let isEmpty = file?.nameservers.isEmpty ?? false
         let isNew = state.withLock { state in
             defer { state.wasEmpty = isEmpty }
@@ -98,14 +118,18 @@ final class UpstreamProvider: Service {
             forwarder.use(upstreams)
             return true
         }
-        if isNew {
-            logUpstreams(upstreams, skipped: configured.servers.filter { !upstreams.servers.contains($0) }, file)
-        }
+        guard isNew else { return }
+        logIgnored(own, file)
+        logUpstreams(upstreams, isOff: configuration.target == .off)
+    }
+
+    private static func plainAddresses(_ servers: [UpstreamAddress]) -> [SocketAddress] {
+        servers.filter { !$0.isEncrypted }.compactMap(\.socketAddress)
     }
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it.
     static func check(_ configuration: ForwardingConfiguration) throws(UserError) -> [String] {
-        guard case .file(let path) = configuration.target, let file = try readUpstreams(configuration)?.1 else {
+        guard case .file(let path) = configuration.target, let file = try readUpstreams(configuration).file else {
             return []
         }
         var warnings = file.ignored.map { "\(path):\($0.line): line is ignored: \($0.reason)" }
@@ -116,18 +140,14 @@ final class UpstreamProvider: Service {
         return warnings
     }
 
-    /// Returns the configured upstreams and the file that they came from, if any. Returns nil if forwarding is off.
-    private static func readUpstreams(_ configuration: ForwardingConfiguration) throws(UserError) -> (
-        Upstreams, ResolvConf?
-    )? {
+    /// Returns the default upstreams and the file that they came from, if any.
+    private static func readUpstreams(
+        _ configuration: ForwardingConfiguration
+    ) throws(UserError) -> (upstreams: Upstreams, file: ResolvConf?) {
         let policy = configuration.policy
         switch configuration.target {
-        case .off: return nil
-        case .servers(let servers):
-            return (
-                Upstreams(servers: servers.compactMap(\.socketAddress).map { .plain($0) }, policy: policy ?? .random),
-                nil
-            )
+        case .off: return (Upstreams(servers: [], policy: policy ?? .random), nil)
+        case .servers(let servers): return (Upstreams(servers: servers, policy: policy ?? .random), nil)
         case .file(let path):
             let file = ResolvConf.parse(try text(of: path))
             return (file.upstreams(policy: policy), file)
@@ -145,7 +165,7 @@ final class UpstreamProvider: Service {
         }
     }
 
-    private func logUpstreams(_ upstreams: Upstreams, skipped: [UpstreamAddress], _ file: ResolvConf?) {
+    private func logIgnored(_ skipped: [UpstreamAddress], _ file: ResolvConf?) {
         for line in file?.ignored ?? [] {
             logger.warning(
                 "ignoring invalid line in the resolver configuration",
@@ -156,6 +176,15 @@ final class UpstreamProvider: Service {
                 "ignoring an upstream server that is this server itself",
                 metadata: ["server": "\(server)"])
         }
+    }
+
+    private func logUpstreams(_ upstreams: Upstreams, isOff: Bool) {
+        for (zone, servers) in upstreams.zones.sorted(by: { $0.key < $1.key }) {
+            logger.info(
+                "forwarding a zone to its own servers",
+                metadata: ["zone": "\(zone)", "servers": "\(servers.map(\.description).joined(separator: " "))"])
+        }
+        guard !isOff else { return }
         guard !upstreams.servers.isEmpty else {
             return logger.warning("no upstream servers; queries for external names get SERVFAIL")
         }
@@ -164,14 +193,16 @@ final class UpstreamProvider: Service {
             metadata: ["servers": "\(upstreams.servers.map(\.description).joined(separator: " "))"])
     }
 
-    /// Returns the DNS servers used to resolve the names of cluster members: the upstreams, or the host's resolvers if
-    /// forwarding is off.
+    /// Returns the DNS servers used to resolve the names of cluster members: the unencrypted upstreams, or the host's
+    /// resolvers if there are none.
     static func resolvers(_ configuration: ForwardingConfiguration) -> [SocketAddress] {
+        var path = ForwardingConfiguration.resolverFile
         switch configuration.target {
-        case .servers(let servers): return servers.compactMap(\.socketAddress)
-        // If the file is unreadable, the system resolver can still look up hosts.
-        case .file(let path): return ResolvConf.parse((try? text(of: path)) ?? "").nameservers
-        case .off: return ResolvConf.parse((try? text(of: ForwardingConfiguration.resolverFile)) ?? "").nameservers
+        case .servers(let servers) where !servers.allSatisfy(\.isEncrypted): return plainAddresses(servers)
+        case .file(let configured): path = configured
+        case .servers, .off: break
         }
+        // If the file is unreadable, the system resolver can still look up hosts.
+        return ResolvConf.parse((try? text(of: path)) ?? "").nameservers
     }
 }
