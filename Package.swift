@@ -251,11 +251,11 @@ let executable = Target.executableTarget(
     name: "regdns",
     dependencies: dependencies(
         [
-            "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSForwarder",
-            "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC",
-            "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI", "Persistence",
-            "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer", "ArgumentParser",
-            "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSClient",
+            "DNSForwarder", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI",
+            "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI",
+            "Persistence", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer",
+            "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: CompilerSettings.sizeOptimized)
 

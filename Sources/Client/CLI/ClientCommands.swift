@@ -22,7 +22,9 @@ package enum ClientCommands {
                 name: "Monitoring", subcommands: [StatusCommand.self, ready, TopCommand.self, MembersCommand.self]),
             CommandGroup(
                 name: "Data",
-                subcommands: [BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self]),
+                subcommands: [
+                    BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self, CacheCommand.self,
+                ]),
             CommandGroup(name: "Security", subcommands: [KeygenCommand.self, token, KeysCommand.self]),
         ]
     }

@@ -425,32 +425,32 @@ extension DescriptionText {
         sOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":\#
         {"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref"\#
         :"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/compon\#
-        ents/responses/Unavailable"}}}},"/api/v1/sources":{"get":{"operationId":"Sources","tags":["sources"],"summary"\#
-        :"List discovery sources","security":[{},{"operators":[]}],"responses":{"200":{"description":"The state of eac\#
-        h source","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["s\#
-        ources"],"properties":{"sources":{"type":"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"\#
-        $ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/c\#
-        omponents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/comp\#
-        onents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/respons\#
-        es/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooM\#
-        any"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}\#
-        }},"/api/v1/sources/ssdp/urns":{"description":"Available only with --catalog-ssdp.","get":{"operationId":"SSDP\#
-        URNs","tags":["sources"],"summary":"List the URNs of the SSDP devices to register","security":[{},{"operators"\#
-        :[]}],"responses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/c\#
-        omponents/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/resp\#
-        onses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/O\#
-        peratorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"\#
-        },"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"\#
-        $ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/co\#
-        mponents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"put":{"operationId":"S\#
-        etSSDPURNs","tags":["sources"],"summary":"Replace the URN list","security":[{},{"operators":[]}],"requestBody"\#
-        :{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":\#
-        {"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/\#
-        URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},\#
-        "401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"40\#
-        4":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#\#
-        /components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/r\#
-        esponses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/response\#
-        s/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavaila
+        ents/responses/Unavailable"}}}},"/api/v1/cache":{"delete":{"operationId":"FlushCache","tags":["operations"],"s\#
+        ummary":"Flush the forwarding cache","description":"Removes cached upstream responses and failures from this n\#
+        ode. Other nodes have their own caches.","security":[{},{"operators":[]}],"parameters":[{"name":"name","in":"q\#
+        uery","description":"Flush only this name and the names below it. An IP address stands for its reverse name","\#
+        schema":{"type":"string","maxLength":253,"pattern":"^(\\.|([^.\\\\]|\\\\[^0-9]|\\\\[01][0-9]{2}|\\\\2[0-4][0-9\#
+        ]|\\\\25[0-5]){1,63}(\\.([^.\\\\]|\\\\[^0-9]|\\\\[01][0-9]{2}|\\\\2[0-4][0-9]|\\\\25[0-5]){1,63})*\\.?)$"},"ex\#
+        ample":"example.com"}],"responses":{"200":{"description":"The responses were removed","content":{"application/\#
+        json":{"schema":{"type":"object","additionalProperties":false,"required":["node","name","flushed"],"properties\#
+        ":{"node":{"type":"string"},"name":{"type":"string","description":"The flushed name, or . for all names"},"flu\#
+        shed":{"type":"integer","description":"Number of cached responses that were removed"}}}}}},"301":{"$ref":"#/co\#
+        mponents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/r\#
+        esponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/resp\#
+        onses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentT\#
+        ype"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431"\#
+        :{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1\#
+        /sources":{"get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","security":[{}\#
+        ,{"operators":[]}],"responses":{"200":{"description":"The state of each source","content":{"application/json":\#
+        {"schema":{"type":"object","additionalProperties":false,"required":["sources"],"properties":{"sources":{"type"\#
+        :"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"\#
+        },"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403"\#
+        :{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref"\#
+        :"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/compon\#
+        ents/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/respon\#
+        ses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns":{"descrip\#
+        tion":"Available only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"summary":"List\#
+         the URNs of the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"description":\#
+        "The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref
         """#
 }

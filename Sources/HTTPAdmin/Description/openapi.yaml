@@ -428,7 +428,7 @@ paths:
           in: query
           required: true
           description: A domain name, or an IP address for a reverse lookup
-          schema:
+          schema: &domain-name
             type: string
             maxLength: 253
             pattern: '^(\.|([^.\\]|\\[^0-9]|\\[01][0-9]{2}|\\2[0-4][0-9]|\\25[0-5]){1,63}(\.([^.\\]|\\[^0-9]|\\[01][0-9]{2}|\\2[0-4][0-9]|\\25[0-5]){1,63})*\.?)$'
@@ -693,6 +693,33 @@ paths:
         '200':
           description: Counts, configuration, problems and warnings
           content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+  /api/v1/cache:
+    delete:
+      operationId: FlushCache
+      tags: [operations]
+      summary: Flush the forwarding cache
+      description: Removes cached upstream responses and failures from this node. Other nodes have their own caches.
+      security: *for-operators
+      parameters:
+        - name: name
+          in: query
+          description: Flush only this name and the names below it. An IP address stands for its reverse name
+          schema: *domain-name
+          example: example.com
+      responses:
+        <<: *operators
+        '200':
+          description: The responses were removed
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [node, name, flushed]
+                properties:
+                  node: {type: string}
+                  name: {type: string, description: 'The flushed name, or . for all names'}
+                  flushed: {type: integer, description: 'Number of cached responses that were removed'}
   /api/v1/sources:
     get:
       operationId: Sources
@@ -1306,7 +1333,7 @@ components:
     Status:
       type: object
       additionalProperties: false
-      required: [node, version, ready, not_ready, uptime_seconds, revision, facts, counts, figures, degraded, warnings]
+      required: [node, version, ready, not_ready, uptime_seconds, revision, facts, counts, figures, degraded, warnings, upstreams]
       properties:
         node: {type: string}
         version: {type: string}
@@ -1321,6 +1348,20 @@ components:
           type: array
           items: {type: object, additionalProperties: false, required: [what, why], properties: {what: {type: string}, why: {type: string}}}
         warnings: {type: array, items: {type: string}, description: 'Settings that are risky or have no effect'}
+        upstreams: {type: array, items: {$ref: '#/components/schemas/Upstream'}}
+    Upstream:
+      type: object
+      description: A DNS server that this node forwards queries to
+      additionalProperties: false
+      required: [address, zones, state, queries, errors]
+      properties:
+        address: {type: string}
+        zones: {type: array, items: {type: string}, description: 'The domains that are forwarded to it; . stands for all other external names'}
+        state: {enum: [healthy, unresponsive, refusing, looping], description: 'looping if it forwards queries back to this node'}
+        latency_ms: {type: number, description: 'Smoothed response time; absent before the first response'}
+        queries: {type: integer}
+        errors: {type: object, additionalProperties: {type: integer}, description: 'Failed queries by kind'}
+        last_error: {type: string}
     Source:
       type: object
       description: A source that regdns discovers services from

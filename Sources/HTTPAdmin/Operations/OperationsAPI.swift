@@ -41,6 +41,10 @@ package struct OperationsAPI: Sendable {
         package var loadAverages: @Sendable () -> [Double] = { LoadAverage.read() }
         /// Returns the status of the discovery sources, for `/api/v1/sources`.
         package var catalogs: @Sendable () -> [Catalog] = { [] }
+        /// Returns the status of the upstream DNS servers, for `/api/v1/status`.
+        package var upstreams: @Sendable () -> [Upstream] = { [] }
+        /// Flushes the forwarding cache, for `/api/v1/cache`.
+        package var flushCache: FlushCache = { ($0, 0) }
         package var metrics: [MetricProvider] = []
         package init() {}
     }
@@ -79,6 +83,10 @@ package struct OperationsAPI: Sendable {
         let sourcesPage = Operation("Sources", access: .tenant) { _ in catalogs() }
         routes.add(.get, "/api/v1/status", statusPage.forOperators.operational)
         routes.add(.get, "/api/v1/sources", sourcesPage.forOperators.operational)
+        let flush = Operation("FlushCache", access: .tenant) { invocation async throws(APIError) in
+            try flushCache(invocation.call)
+        }
+        routes.add(.delete, "/api/v1/cache", flush.forOperators.operational)
     }
 
     /// Returns an empty 200 as Amalgam8 does, but redirects browsers to the dashboard.
@@ -197,8 +205,13 @@ package struct OperationsAPI: Sendable {
             }
             json.endArray()
             json.member("warnings", providers.warnings())
+            json.name("upstreams")
+            json.beginArray()
+            for upstream in providers.upstreams() { upstream.write(into: &json) }
+            json.endArray()
         }
     }
 
+    var nodeName: String { registry.node }
     private var uptimeMilliseconds: Int64 { clock.monotonicMilliseconds() - startedAt }
 }

@@ -43,6 +43,7 @@ struct ClusterPage {
                 }
             }
         }
+        UpstreamTable(upstreams: status.elements("upstreams")).write(into: &html)
         let warnings = status.strings("warnings")
         guard !warnings.isEmpty else { return }
         html.add(.h2, text: "Configuration warnings")

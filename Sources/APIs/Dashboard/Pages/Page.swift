@@ -133,7 +133,7 @@ extension HTMLWriter {
     mutating func status(_ text: String) {
         let kind =
             switch text.uppercased() {
-            case "UP", "PASSING", "ALIVE", "CONNECTED": "good"
+            case "UP", "PASSING", "ALIVE", "CONNECTED", "HEALTHY": "good"
             case "STARTING", "WARNING", "SUSPECT", "CONNECTING": "fair"
             case "OUT_OF_SERVICE", "LEFT", "UNKNOWN": "idle"
             default: "bad"

@@ -18,6 +18,9 @@ enum StatusReport {
         return fields.flatMap { name, value -> [[String]] in
             let path = prefix.isEmpty ? name : "\(prefix).\(name)"
             if case .object = value { return rows(value, prefix: path, depth: depth - 1) }
+            if path == "upstreams", case .array(let upstreams) = value {
+                return upstreams.enumerated().flatMap { rows($1, prefix: "\(path).\($0)", depth: depth - 1) }
+            }
             return [[path, text(value)]]
         }
     }
@@ -49,6 +52,9 @@ enum StatusReport {
                 let label = TextWidth.padded(row.label, to: width)
                 lines.append(fit("  " + PlainText.oneLine(label + "  " + row.value), screen))
             }
+        }
+        if let upstreams = status.member("upstreams")?.arrayValue, !upstreams.isEmpty {
+            lines += ["", UpstreamReport.table(upstreams).text(on: screen)]
         }
         return lines
     }
