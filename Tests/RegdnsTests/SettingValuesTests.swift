@@ -40,6 +40,7 @@ struct SettingValuesTests {
             gossip-key-file passphrase-file domain zones data-dir store store-address store-ca store-cert store-key
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
+            forward-zone forward-ca cache-prefetch
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients
             namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file jwt-audience jwt-issuer
             operator-token-file users-file

@@ -4,6 +4,7 @@ import Basics
 import Catalogs
 import ClusterNode
 import ConsulAPI
+import DNSForwarder
 import DNSServer
 import Dashboard
 import EtcdAPI
@@ -24,11 +25,13 @@ extension Composition {
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
         _ gossip: GossipService?, _ access: AccessControl, _ health: HealthService, _ consul: ConsulPart,
         _ discovery: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionSampler, _ guards: ListenerGuards,
+        forwarding: ForwardingPart,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) -> HTTPPart {
         let (counters, activeSettings) = (httpCounters, activeSettings)
         var providers = parts.providers { activeSettings.warnings }
         providers.catalogs = { discovery?.sourceStatuses ?? [] }
+        forwarding.connect(to: &providers)
         let operations = OperationsAPI(
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),
             providers: providers, clock: clock)

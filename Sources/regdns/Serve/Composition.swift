@@ -122,7 +122,7 @@ struct Composition: Sendable {
         let revisions = RevisionSampler(registry: registry)
         let http = makeHTTP(
             registry, writer: writer, dns.server, etcd.tenants, gossip, access, health, consul, discovery, rate,
-            revisions, guards
+            revisions, guards, forwarding: forwarding
         ) {
             gossip?.listening($0)
             announcement.listening()

@@ -71,7 +71,7 @@ struct ServeSettings: Sendable {
         warnings += values.notes + values.ineffectiveSettingWarnings
         warnings += TelemetryConfiguration.warnings(values)
         warnings += AccessConfiguration.warnings(values)
-        warnings += store.warnings(values)
+        warnings += store.warnings(values) + forwarding.warnings
         warnings += DataConfiguration.warnings(values, externalStore: store.externalName)
         warnings += ClusterConfiguration.warnings(values, externalStore: store.externalName)
         warnings += discovery.warnings

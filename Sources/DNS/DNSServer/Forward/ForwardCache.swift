@@ -20,6 +20,8 @@ package final class ForwardCache: Sendable {
     let epochs = Epochs()
     /// Address queries for names with fewer labels than this are not forwarded.
     package let ndots: Atomic<Int>
+    /// The names that must not be forwarded because this server sent them upstream to detect a loop.
+    package let loopProbes = LoopProbes()
     private let state = Mutex(State())
     private let clientChanges = Atomic<UInt64>(0)
     private let answered = Atomic<Int>(0)

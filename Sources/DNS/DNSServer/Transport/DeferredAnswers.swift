@@ -98,6 +98,9 @@ final class DeferredAnswers: Sendable {
         var query = query
         query.protection = protection
         if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
+        if forwarder.sharedCache.loopProbes.intercept(query.bytes, from: query.client) {
+            return query.reply(failure(.nxDomain, nil, query))
+        }
         guard inFlight.add(1, ordering: .relaxed).newValue <= Self.maxInFlight else {
             inFlight.subtract(1, ordering: .relaxed)
             refusedAtLimit.add(1, ordering: .relaxed)
