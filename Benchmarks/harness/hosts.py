@@ -66,7 +66,8 @@ def hosts(context: Context) -> None:
     rounds = min(context.rounds, MAX_ROUNDS)
     for index in range(rounds):
         context.say(f"hosts: round {index + 1} of {rounds}")
-        for name in reversed(SERVERS) if index % 2 else SERVERS:
+        # dnsmasq needs many seconds for each load and reload, so it takes part in the first round only.
+        for name in SERVERS[:1] if index else SERVERS:
             base: dict[str, float] = {}
             # dnsmasq's load time grows with the square of the number of distinct addresses.
             for file in (baseline, small, large, distinct) if name == "regdns" else (baseline, small, large):
@@ -158,7 +159,7 @@ def write_loads(context: Context, loads: dict[tuple[str, HostsFile], Samples], s
     for (name, file), samples in loads.items():
         peer = loads.get(("dnsmasq", file)) if name == "regdns" else None
         rows.append([file, name, Spread.of(samples["cpu_us"]),
-                     Spread.ratio(samples["cpu_us"], peer["cpu_us"]) if peer else "",
+                     Spread.ratio(samples["cpu_us"][:1], peer["cpu_us"]) if peer else "",
                      Spread.of(samples["bytes"]), Spread.of(samples["peak_bytes"])])
         if name == "regdns" and file != small:
             context.report.bar(f"hosts, {file}: memory per name", Spread.of(samples["bytes"]), MAX_BYTES_PER_NAME,

@@ -189,13 +189,14 @@ static void check(void *context, const uint8_t *answer, size_t length, uint64_t 
     Slot *slot = &connection->slots[id & (slotCount - 1)];
     if (!slot->live || slot->id != id) { count.unknown++; return; }
     const Query *query = &queries[slot->query];
+    bool hasQuestion =
+        length >= 12u + query->questionLength && !memcmp(answer + 12, wire + query->offset + 12, query->questionLength);
+    // After a long stall, the late response to a lost query can have the ID of a new one.
+    if (!hasQuestion && count.unknown < count.lost) { count.unknown++; return; }
     uint64_t sent = slot->sent;
     release(connection, slot);
     if (measuring) record(time > sent ? time - sent : 0);
-    if (length < 12u + query->questionLength || memcmp(answer + 12, wire + query->offset + 12, query->questionLength)) {
-        count.badQuestion++;
-        return;
-    }
+    if (!hasQuestion) { count.badQuestion++; return; }
     bool truncated = answer[2] & 2;
     int answers = answer[6] << 8 | answer[7];
     count.truncated += truncated;
