@@ -10,6 +10,8 @@ final class ViewHarness: @unchecked Sendable {
     let registry: Registry
     let view: DNSView
     let engine: EngineBox
+    /// Starts without limits, because tests send many queries from a public address while the clock stands still.
+    let protection: ResponseProtection
     private let udpSizes: UDPSizes
 
     /// - Parameters:
@@ -23,6 +25,9 @@ final class ViewHarness: @unchecked Sendable {
     ) throws {
         self.udpSizes = udpSizes
         let time = Time()
+        protection = ResponseProtection(
+            ProtectionConfiguration(amplificationLimit: 0), server: .init(nodeName: "test", udpSizes: udpSizes),
+            clock: time.clock)
         let name = try OwnerName(domain)
         var configuration = ViewConfiguration(Tenant(.default, domain: name))
         configuration.forwards = false
@@ -38,7 +43,8 @@ final class ViewHarness: @unchecked Sendable {
         registry.addObserver(view)
         guard
             let engine = AnswerEngine(
-                view: view, deadlines: registry.deadlines, stubs: nil, udpSizes: udpSizes, version: "test")
+                view: view, deadlines: registry.deadlines, stubs: nil, udpSizes: udpSizes, version: "test",
+                protection: protection)
         else { throw HarnessError.noReader }
         self.engine = EngineBox(engine)
         self.time = time
@@ -49,9 +55,11 @@ final class ViewHarness: @unchecked Sendable {
         registry = other.registry
         view = other.view
         time = other.time
+        protection = other.protection
         guard
             let engine = AnswerEngine(
-                view: view, deadlines: registry.deadlines, stubs: nil, udpSizes: udpSizes, version: "test")
+                view: view, deadlines: registry.deadlines, stubs: nil, udpSizes: udpSizes, version: "test",
+                protection: protection)
         else { throw HarnessError.noReader }
         self.engine = EngineBox(engine)
     }

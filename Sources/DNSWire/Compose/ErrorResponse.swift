@@ -69,4 +69,24 @@ public enum OPTRecord {
         out.store(uint16: UInt16(truncatingIfNeeded: optionsLength), at: at &+ 9)
         return at &+ fixedLength
     }
+
+    /// Returns the offset of the OPT record that ends a response, or nil if its last record is of another type.
+    ///
+    /// - Parameter recordsOffset: The offset after the question section.
+    package static func trailingOffset(in message: RawSpan, recordsOffset: Int, length: Int) -> Int? {
+        guard recordsOffset >= QueryParser.nameOffset, recordsOffset &+ fixedLength <= length,
+            length <= message.byteCount, message.uint16(at: 10) > 0
+        else { return nil }
+        // Nearly every response ends with an OPT record without options, which saves reading the other records.
+        let last = length &- fixedLength
+        if message.uint32(at: last) >> 8 == UInt32(RRType.opt.rawValue), message.uint16(at: length &- 2) == 0 {
+            return last
+        }
+        var at = recordsOffset
+        while let record = RecordHeader(message, at: at, length: length) {
+            if record.end == length { return record.type == .opt && record.typeOffset == at &+ 1 ? at : nil }
+            at = record.end
+        }
+        return nil
+    }
 }

@@ -56,6 +56,10 @@ public struct ParsedQuery: Sendable, BitwiseCopyable {
         @inlinable static var nsid: UInt32 { 4 }
         @inlinable static var keepalive: UInt32 { 8 }
         @inlinable static var stubLoop: UInt32 { 16 }
+        @inlinable static var padding: UInt32 { 32 }
+        @inlinable static var cookieOnly: UInt32 { 64 }
+        /// The bits that hold the cookie length.
+        @inlinable static var cookieLength: UInt32 { 0xff00_0000 }
     }
 
     init() {}
@@ -103,6 +107,15 @@ extension ParsedQuery {
     @inlinable public var wantsNSID: Bool { extras & Extra.nsid != 0 }
     /// Whether the client requests the idle timeout (RFC 7828). The option is only honoured over TCP.
     @inlinable public var wantsKeepalive: Bool { extras & Extra.keepalive != 0 }
+    /// Whether the query has a Padding option (RFC 7830).
+    @inlinable public var isPadded: Bool { extras & Extra.padding != 0 }
+    /// Whether the query has a cookie, NSID, keepalive or padding option, each of which asks for one in the response.
+    @inlinable public var wantsResponseOptions: Bool {
+        extras & (Extra.cookieLength | Extra.nsid | Extra.keepalive | Extra.padding) != 0
+    }
+    /// Whether the query has no question and only requests a server cookie (RFC 7873 §5.4). Its disposition is
+    /// `formErr`, which is the response of a server without cookies.
+    @inlinable public var isCookieOnly: Bool { extras & Extra.cookieOnly != 0 }
     /// Whether the query was already forwarded to a stub zone, and so must not be forwarded to one again.
     @inlinable public var stubLoop: Bool { extras & Extra.stubLoop != 0 }
 }

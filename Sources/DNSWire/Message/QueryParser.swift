@@ -94,15 +94,14 @@ public enum QueryParser {
             at &+= 4
             guard at &+ octets <= end else { return false }
             switch code {
-            case .cookie:
+            // All cookie options but the first are ignored (RFC 7873 §5.2).
+            case .cookie where query.cookieLength == 0:
                 guard octets == 8 || (16...40).contains(octets) else { return false }
-                // Only the first cookie option is used (RFC 7873 §5.2).
-                if query.cookieLength == 0 {
-                    query.packedOffsets |= UInt64(truncatingIfNeeded: at) << 32
-                    query.extras |= UInt32(truncatingIfNeeded: octets) << 24
-                }
+                query.packedOffsets |= UInt64(truncatingIfNeeded: at) << 32
+                query.extras |= UInt32(truncatingIfNeeded: octets) << 24
             case .nsid: query.extras |= ParsedQuery.Extra.nsid
             case .tcpKeepalive: query.extras |= ParsedQuery.Extra.keepalive
+            case .padding: query.extras |= ParsedQuery.Extra.padding
             case .stubLoop: query.extras |= ParsedQuery.Extra.stubLoop
             default: break
             }
@@ -143,6 +142,7 @@ public enum QueryParser {
         if sound { sound = walkRecords(message, length: length, query: &query, signed: &signed) }
         switch query.opcode {
         case .query:
+            if questions == 0 { readCookieOnlyQuery(message, length: length, into: &query) }
             guard sound else { return query.disposition = .formErr }
             query.disposition = signed ? .notAuth : disposition(of: query)
         case .notify, .update:
@@ -151,6 +151,17 @@ public enum QueryParser {
         default:
             query.disposition = .notImp
         }
+    }
+
+    /// Reads a query without a question. Leaves `query` unchanged unless it is well formed and has a cookie.
+    private static func readCookieOnlyQuery(_ message: RawSpan, length: Int, into query: inout ParsedQuery) {
+        var candidate = query
+        var signed = false
+        guard walkRecords(message, length: length, query: &candidate, signed: &signed), !signed,
+            candidate.cookieLength > 0
+        else { return }
+        query = candidate
+        query.extras |= ParsedQuery.Extra.cookieOnly
     }
 
     /// The maximum number of records after the question. Messages with more are rejected as abusive.

@@ -100,7 +100,10 @@ extension AnswerEngine {
             return .drop
         case .notImp, .notAuth, .refused:
             if let handler = handlers.first(where: { $0.accepts(parsed) }) { return postpone(.handler(handler)) }
-        case .answer, .formErr, .badVers: break
+        case .formErr:
+            // The finishing step adds the cookie that such a query requests (RFC 7873 §5.4).
+            if parsed.isCookieOnly { return unsafe writeError(.noError, for: request, recursionAvailable: forwards) }
+        case .answer, .badVers: break
         }
         return unsafe writeError(parsed.disposition.rcode, for: request)
     }
@@ -110,8 +113,8 @@ extension AnswerEngine {
         _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer] = [:]
     ) -> AnswerResult {
         var request = unsafe request
-        if request.transport == .udp { unsafe request.output.limit = UDPSizes.maxAnyResponse }
         let parsed = request.parsed
+        if request.transport == .udp { unsafe request.output.limit = UDPSizes.maxAnyResponse - parsed.cookieOptionSize }
         let hash = unsafe foldName(of: request)
         let isAllowed = allows(request.client, parsed)
         if isAllowed, let result = deferToStubZone(parsed) { return result }

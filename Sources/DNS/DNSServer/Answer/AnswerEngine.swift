@@ -65,6 +65,7 @@ struct AnswerEngine: ~Copyable {
     let udpSizes: UDPSizes
     /// The EDNS option settings and rate limits that all engines share.
     let protection: ResponseProtection
+    private(set) var finisher: ResponseFinisher
     /// Whether external names are forwarded.
     private(set) var forwards: Bool
     /// Whether forwarded addresses are rotated (round robin). Local responses have their own flag for this.
@@ -116,6 +117,7 @@ struct AnswerEngine: ~Copyable {
         self.reader = reader
         self.stubs = stubs
         self.protection = protection
+        finisher = protection.makeFinisher()
         self.forwardReader = cacheReader
         forwardedAnswers = forwardCache
         forwardedTable = forwardCache.table
@@ -146,6 +148,7 @@ struct AnswerEngine: ~Copyable {
         hasStubs = stubs?.isActive == true
         isSimple = !hasClientRestrictions && isRegistryCurrent && !hasPreservedLeases && !hasStubs && !hasDNSSECVariant
         if view.configurationCount != configurationCount { reloadConfiguration() }
+        if protection.version != finisher.version { finisher = protection.makeFinisher() }
         view.epochs.enter(reader)
         zones = view.zones
     }
@@ -182,6 +185,18 @@ struct AnswerEngine: ~Copyable {
         _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
         transport: Transport, client: @autoclosure () -> ClientAddress
     ) -> AnswerResult {
+        let result = unsafe answerUnfinished(
+            slot, query, length: length, out: out, capacity: capacity, transport: transport, client: client())
+        return unsafe finish(
+            result, query: query, length: length, out: out, capacity: capacity, transport: transport, client: client())
+    }
+
+    /// Like `answerPrepared`, but without the EDNS options and the rate limits.
+    @inline(__always)
+    mutating func answerUnfinished(
+        _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
+        transport: Transport, client: @autoclosure () -> ClientAddress
+    ) -> AnswerResult {
         nameOffset = slot &* Self.slotStride
         let parsed = unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self)
         counters.queries &+= 1
@@ -197,7 +212,7 @@ struct AnswerEngine: ~Copyable {
             client: client())
     }
 
-    /// Returns the size in bytes of the largest response that the client accepts.
+    /// Returns the size in bytes of the largest response that the client accepts, less the room for its cookie.
     @inline(__always)
     func sizeLimit(for parsed: ParsedQuery, transport: Transport, client: @autoclosure () -> ClientAddress) -> Int {
         transport.isStream ? WireFormat.maxTCPSize : udpSizes.limit(parsed, client: client())

@@ -7,6 +7,8 @@ enum WireFormat {
     static var questionFieldsSize: Int { 4 }
     /// The size of an OPT record without options.
     static var optSize: Int { 11 }
+    /// The size of the code and the length that start an EDNS option.
+    static var optionHeaderSize: Int { 4 }
     /// The size of an Extended DNS Error option without text (RFC 8914 §2).
     static var extendedErrorSize: Int { 6 }
     /// The size limit for UDP responses to clients without EDNS.

@@ -65,7 +65,12 @@ final class EngineBox: @unchecked Sendable {
     /// Answers a query that was deferred as slow. Pass the response to `ResponseProtection.finish` before sending it.
     /// Call this inside an epoch.
     func answerUnfinished(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Outcome {
-        answer(query, transport: transport, client: client)
+        unsafe withRequest(query, transport: transport, client: client) { request in
+            unsafe value.prepare(0, request.query, length: request.length)
+            return unsafe value.answerUnfinished(
+                0, request.query, length: request.length, out: request.output.bytes, capacity: request.output.capacity,
+                transport: transport, client: client)
+        }
     }
 
     /// Retries a deferred query with its upstream responses. Pass the response to `ResponseProtection.finish` before
