@@ -17,6 +17,8 @@ struct EngineCounters {
     var composed: UInt64 = 0
     /// Responses that contain only expired, preserved registrations.
     var preserved: UInt64 = 0
+    /// Responses from hosts files.
+    var hosts: UInt64 = 0
     /// Responses that the kernel refused to send.
     var unsent: UInt64 = 0
 
@@ -45,6 +47,7 @@ package final class EngineTotals: Sendable {
     private let dropped = Atomic<UInt64>(0)
     private let composed = Atomic<UInt64>(0)
     private let preserved = Atomic<UInt64>(0)
+    private let hosts = Atomic<UInt64>(0)
     private let unsent = Atomic<UInt64>(0)
 
     package init() {}
@@ -62,6 +65,7 @@ package final class EngineTotals: Sendable {
         if counters.dropped > 0 { dropped.add(counters.dropped, ordering: .relaxed) }
         if counters.composed > 0 { composed.add(counters.composed, ordering: .relaxed) }
         if counters.preserved > 0 { preserved.add(counters.preserved, ordering: .relaxed) }
+        if counters.hosts > 0 { hosts.add(counters.hosts, ordering: .relaxed) }
         if counters.unsent > 0 { unsent.add(counters.unsent, ordering: .relaxed) }
     }
 
@@ -74,7 +78,7 @@ package final class EngineTotals: Sendable {
             ("servfail", servFail.load(ordering: .relaxed)), ("other", otherRcode.load(ordering: .relaxed)),
             ("truncated", truncated.load(ordering: .relaxed)), ("dropped", dropped.load(ordering: .relaxed)),
             ("composed", composed.load(ordering: .relaxed)), ("preserved", preserved.load(ordering: .relaxed)),
-            ("unsent", unsent.load(ordering: .relaxed)),
+            ("hosts", hosts.load(ordering: .relaxed)), ("unsent", unsent.load(ordering: .relaxed)),
         ]
     }
 }
