@@ -234,10 +234,10 @@ let client: [Target] = [
     module(
         "Client/CLI",
         [
-            "AccessControl", "Backup", "Basics", "ClusterNode", "Cryptography", "DNSClient", "DNSWire", "DockerSource",
-            "Files", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "Memberlist", "Persistence", "RegistryClient",
-            "RegistryStore", "Replication", "ServerRuntime", "Settings", "TLS", "Transfer", "ArgumentParser", "NIOCore",
-            "NIOHTTP1", "Subprocess", "UnixSignals",
+            "AccessControl", "Backup", "Basics", "ClusterNode", "Cryptography", "DNSClient", "DNSConnections",
+            "DNSWire", "DockerSource", "Files", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "Memberlist",
+            "Persistence", "RegistryClient", "RegistryStore", "Replication", "ServerRuntime", "Settings", "TLS",
+            "Transfer", "ArgumentParser", "NIOCore", "NIOHTTP1", "NIOPosix", "Subprocess", "UnixSignals",
         ]),
     module(
         "Client/LegacyCLI",

@@ -21,7 +21,7 @@ import Testing
         try await ScriptedUpstream.run {
             [[1, 2, 3], Self.foreign($0), $0.message.address()]
         } _: { server in
-            let reply = try await NameServer(server.address).ask(Self.question())
+            let reply = try await NameServer(server.address).query(Self.question())
             #expect(reply.message.answers.map(\.rdata) == [[192, 0, 2, 1]] && reply.transport == .udp)
         }
     }
@@ -30,7 +30,7 @@ import Testing
         try await ScriptedUpstream.run {
             [$0.transport == .udp ? Self.cut($0) : $0.message.address()]
         } _: { server in
-            let reply = try await NameServer(server.address).ask(Self.question())
+            let reply = try await NameServer(server.address).query(Self.question())
             #expect(reply.message.answers.map(\.rdata) == [[192, 0, 2, 1]] && reply.transport == .tcp)
             #expect(server.seen.map(\.transport) == [.udp, .tcp])
         }
@@ -43,7 +43,7 @@ import Testing
             var client = NameServer(server.address)
             client.attemptTimeout = .milliseconds(100)
             client.attempts = 20
-            _ = try await client.ask(Self.question())
+            _ = try await client.query(Self.question())
             #expect(server.count >= 3)
         }
     }
@@ -61,14 +61,14 @@ import Testing
         } _: { server in
             var client = NameServer(server.address)
             client.attemptTimeout = .milliseconds(500)
-            let error = await #expect(throws: NameServer.Failure.self) { try await client.ask(Self.question()) }
+            let error = await #expect(throws: NameServer.Failure.self) { try await client.query(Self.question()) }
             #expect(error?.description.hasPrefix(why) == true && error?.transport == .tcp)
         }
     }
 
     @Test func closedPortsAreReportedImmediately() async throws {
         let client = NameServer(try await closedPort())
-        let error = await #expect(throws: NameServer.Failure.self) { try await client.ask(Self.question()) }
+        let error = await #expect(throws: NameServer.Failure.self) { try await client.query(Self.question()) }
         #expect(error?.description == "cannot be reached over UDP")
     }
 }

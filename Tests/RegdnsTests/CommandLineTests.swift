@@ -72,7 +72,7 @@ struct CommandLineTests {
             ),
             (["lookup", "a..b"], "regdns: NAME: 'a..b' is not a domain name"),
             (["lookup", "a", "NOTYPE"], "regdns: TYPE: 'NOTYPE' is not a valid record type"),
-            (["lookup", "a", "--tls"], "regdns: --tls: is not available in this version"),
+            (["lookup", "a", "--tls", "--https"], "regdns: --tls: cannot be combined with --https"),
             (["add", "web"], "regdns: command line: Missing expected argument '<ENDPOINT>'"),
             (
                 ["add", "web", "10.0.0.1", "--lease", "soon"],

@@ -195,7 +195,7 @@ struct ServiceManagerTests {
         var server = NameServer(try SocketAddress(ipAddress: "127.0.0.1", port: port))
         server.attempts = 1
         server.attemptTimeout = .seconds(10)
-        return try await server.ask(
+        return try await server.query(
             Question(name: try DomainName("skydns.local"), type: .soa, rrClass: .in), over: transport)
     }
 }

@@ -15,6 +15,11 @@ package struct NameServer: Sendable {
     package struct Reply: Sendable {
         package let message: Message
         package let transport: DNSTransport
+
+        package init(message: Message, transport: DNSTransport) {
+            self.message = message
+            self.transport = transport
+        }
     }
 
     /// The reason a query failed, and the transport of the last attempt.
@@ -41,20 +46,20 @@ package struct NameServer: Sendable {
     }
 
     /// Sends a query over UDP and retries over TCP if the response is truncated.
-    package func ask(_ question: Question) async throws(Failure) -> Reply {
-        let reply = try await ask(question, over: .udp)
-        return reply.message.flags.contains(.truncated) ? try await ask(question, over: .tcp) : reply
+    package func query(_ question: Question) async throws(Failure) -> Reply {
+        let reply = try await query(question, over: .udp)
+        return reply.message.flags.contains(.truncated) ? try await query(question, over: .tcp) : reply
     }
 
     /// Sends a query over one transport. A UDP response may be truncated.
-    package func ask(_ question: Question, over transport: DNSTransport) async throws(Failure) -> Reply {
-        switch try await verdict(on: question, over: transport) {
+    package func query(_ question: Question, over transport: DNSTransport) async throws(Failure) -> Reply {
+        switch try await exchange(question, over: transport) {
         case .response(let message): return Reply(message: message, transport: transport)
         case .invalid(let why): throw Failure(overTCP: why)
         }
     }
 
-    private func verdict(on question: Question, over transport: DNSTransport) async throws(Failure) -> Verdict {
+    private func exchange(_ question: Question, over transport: DNSTransport) async throws(Failure) -> Validation {
         let id = UInt16.random(in: .min ... .max)
         let query = ResponseWriter(limit: 512, id: id, flags: .recursionDesired, question: question, edns: EDNS())
             .finish()
@@ -64,11 +69,11 @@ package struct NameServer: Sendable {
                 return try await DNSExchange.ask(
                     query, at: address, over: transport, group: MultiThreadedEventLoopGroup.singleton,
                     until: .now() + TimeAmount(attemptTimeout)
-                ) { octets, _ in
-                    let verdict = Verdict(octets, id: id, question)
+                ) { bytes, _ in
+                    let validation = Validation(bytes, id: id, question)
                     // A mismatched datagram may be spoofed, so keep waiting. A TCP message does come from the server.
-                    if transport == .udp, case .invalid = verdict { return Verdict?.none }
-                    return verdict
+                    if transport == .udp, case .invalid = validation { return Validation?.none }
+                    return validation
                 }
             } catch {
                 guard error == .timedOut, transport == .udp, attempt < attempts else { throw Failure(error, transport) }
@@ -78,13 +83,13 @@ package struct NameServer: Sendable {
     }
 
     /// Whether a received message is the response to our query.
-    private enum Verdict: Sendable {
+    private enum Validation: Sendable {
         case response(Message)
         case invalid(why: String)
 
-        init(_ octets: [UInt8], id: UInt16, _ question: Question) {
+        init(_ bytes: [UInt8], id: UInt16, _ question: Question) {
             do {
-                let message = try Message(reading: octets)
+                let message = try Message(reading: bytes)
                 self =
                     Self.isResponse(message, id: id, to: question)
                     ? .response(message) : .invalid(why: "sent a response that does not match the query")

@@ -57,10 +57,10 @@ struct SeedResolver: Sendable {
     ) async throws(NameServer.Failure) -> Message {
         var server = server
         server.attempts = 1
-        let answer = try await server.ask(question, over: .udp).message
+        let answer = try await server.query(question, over: .udp).message
         guard answer.flags.contains(.truncated) else { return answer }
         do {
-            return try await server.ask(question, over: .tcp).message
+            return try await server.query(question, over: .tcp).message
         } catch {
             // Use the truncated response: a few seeds are enough to find the rest of the cluster.
             return answer

@@ -54,8 +54,8 @@ package struct ClientOptions: ParsableArguments {
 
     package var format: OutputFormat { output ?? .automatic }
 
-    /// Returns a client for the servers selected by the flags or the environment.
-    func api() throws(UserError) -> APIClient {
+    /// The servers selected by the flags or the environment.
+    func serverURLs() throws(UserError) -> [ServerURL] {
         let environment = ProcessEnvironment.environment
         let variable = environment[ClientVariables.server].flatMap { $0.isEmpty ? nil : $0 }
         let named = servers.isEmpty ? variable ?? ServerURL.defaultText : servers.joined(separator: ",")
@@ -63,6 +63,12 @@ package struct ClientOptions: ParsableArguments {
         for text in named.split(separator: ",", omittingEmptySubsequences: false) {
             urls.append(try ServerURL(PlainText.trimmed(text) { $0.isWhitespace && !$0.isNewline }))
         }
+        return urls
+    }
+
+    /// Returns a client for the servers selected by the flags or the environment.
+    func api() throws(UserError) -> APIClient {
+        let urls = try serverURLs()
         if let namespace, !ServerLink.isNamespace(namespace) {
             throw UserError(
                 what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace name",

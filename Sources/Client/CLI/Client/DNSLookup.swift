@@ -10,7 +10,7 @@ struct DNSLookup: Sendable {
     func send(_ question: Question) async throws(UserError) -> NameServer.Reply {
         guard let address = server.socketAddress else { throw failure("is not a usable address") }
         do {
-            return try await NameServer(address).ask(question)
+            return try await NameServer(address).query(question)
         } catch {
             throw failure(error.description)
         }

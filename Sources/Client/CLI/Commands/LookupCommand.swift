@@ -16,11 +16,16 @@ struct LookupCommand: AsyncParsableCommand {
             Prints the data of each answer record on its own line, like 'dig +short'. If NAME is an IP address, \
             sends a reverse query. Exits with status 1 if there is no answer.
 
+            With --tls or --https, the query is encrypted and the server's certificate is verified against --cacert \
+            or the system's CAs. --dns also accepts the tls:// and https:// addresses of 'regdns serve --forward'.
+
             With --explain, the query goes through the HTTP API, and the output shows which instances are in the \
             answer, which were omitted and why, and which upstream was queried.
             """,
             examples: "regdns lookup web.skydns.local SRV", "regdns lookup web.skydns.local --dns 10.0.0.2:53",
-            "regdns lookup web.skydns.local --explain"))
+            "regdns lookup web.skydns.local --explain",
+            "regdns lookup example.com --tls --dns 9.9.9.9 --server-name dns.quad9.net",
+            "regdns lookup example.com --https --dns https://dns.quad9.net/dns-query"))
 
     @Argument(help: ArgumentHelp("A domain name, or an IP address for a reverse query.", valueName: "NAME"))
     var name: String
@@ -28,34 +33,36 @@ struct LookupCommand: AsyncParsableCommand {
     @Argument(help: ArgumentHelp("Record type (default: A, or PTR for an IP address).", valueName: "TYPE"))
     var type: String?
 
-    @Option(help: ArgumentHelp("DNS server to query (default: 127.0.0.1:5354).", valueName: "IP[:PORT]"))
+    @Option(
+        help: ArgumentHelp(
+            "DNS server to query: IP[:PORT], or a tls:// or https:// URL (default: 127.0.0.1:5354).",
+            valueName: "ADDRESS"))
     var dns: String?
 
     @Flag(help: "Explain how the server in --server built the answer.") var explain = false
 
-    @Flag(help: "Use DNS over TLS (not available in this version).") var tls = false
-    @Flag(help: "Use DNS over HTTPS (not available in this version).") var https = false
+    @Flag(help: "Use DNS over TLS (default server: 127.0.0.1:853).") var tls = false
+    @Flag(help: "Use DNS over HTTPS (default server: /dns-query at --server).") var https = false
+
+    @Option(
+        help: ArgumentHelp(
+            "Name that the DNS server's certificate must have (default: its address or host).", valueName: "NAME"))
+    var serverName: String?
+
     @Flag(name: .customLong("trace-forward"), help: "Show the forwarding path (not available in this version).")
     var traceForward = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        for (flag, given) in [("--tls", tls), ("--https", https), ("--trace-forward", traceForward)] where given {
-            throw UserError.notInThisVersion(flag, remedy: "remove the option")
-        }
+        if traceForward { throw UserError.notInThisVersion("--trace-forward", remedy: "use --explain") }
         let question = try question()
         if explain { return try await explain(question) }
         if client.namespace != nil {
             StandardStreams.printError(
                 "regdns: --namespace: has no effect on a DNS query; query a name in the namespace's domain instead")
         }
-        guard let server = SocketEndpoint.parse(dns ?? "127.0.0.1:5354", defaultPort: 53), server.port != 0 else {
-            throw UserError(
-                what: "--dns", why: "\(PlainText.quoted(dns ?? "")) is not the address of a DNS server",
-                remedy: "use IP:PORT, such as 127.0.0.1:5354")
-        }
-        let reply = try await DNSLookup(server: server).send(question)
+        let reply = try await send(question)
         switch client.output ?? .table {
         case .table:
             for record in reply.message.answers {
@@ -67,10 +74,25 @@ struct LookupCommand: AsyncParsableCommand {
         try requireAnswer(reply.message.rcode.name, hasAnswers: !reply.message.answers.isEmpty, question)
     }
 
-    private func explain(_ question: Question) async throws(UserError) {
-        if dns != nil {
+    private func send(_ question: Question) async throws(UserError) -> NameServer.Reply {
+        if let server = try encryptedServer() {
+            let certificates = try CertificateFiles.ofClient(
+                authorities: client.cacert, certificate: client.cert, key: client.key)
+            return try await EncryptedLookup(server: server, certificates: certificates).send(question)
+        }
+        guard let server = SocketEndpoint.parse(dns ?? "127.0.0.1:5354", defaultPort: 53), server.port != 0 else {
             throw UserError(
-                what: "--dns", why: "cannot be combined with --explain, which uses the HTTP API",
+                what: "--dns", why: "\(PlainText.quoted(dns ?? "")) is not the address of a DNS server",
+                remedy: "use IP:PORT, such as 127.0.0.1:5354")
+        }
+        return try await DNSLookup(server: server).send(question)
+    }
+
+    private func explain(_ question: Question) async throws(UserError) {
+        let options = [("--dns", dns != nil), ("--tls", tls), ("--https", https), ("--server-name", serverName != nil)]
+        for (flag, isGiven) in options where isGiven {
+            throw UserError(
+                what: flag, why: "cannot be combined with --explain, which uses the HTTP API",
                 remedy: "select the server with --server")
         }
         let response = try await client.api().lookup(question)

@@ -1,0 +1,67 @@
+import Basics
+import DNSClient
+import HTTPClient
+import ServerRuntime
+import Settings
+
+extension LookupCommand {
+    /// The server that `--dns`, `--tls`, `--https` and `--server-name` select, or nil for plain DNS.
+    func encryptedServer() throws(UserError) -> UpstreamAddress? {
+        if tls, https {
+            throw UserError(what: "--tls", why: "cannot be combined with --https", remedy: "use only one of them")
+        }
+        guard let text = try encryptedServerText() else {
+            let options = [("--server-name", serverName), ("--cacert", client.cacert)]
+            for (flag, value) in options where value != nil {
+                StandardStreams.printError("regdns: \(flag): has no effect on a plain DNS query; add --tls or --https")
+            }
+            return nil
+        }
+        do {
+            return try UpstreamAddress(parsing: text)
+        } catch {
+            throw UserError(
+                what: dns == nil ? "--server" : "--dns", why: "\(PlainText.quoted(dns ?? text)) \(error.why)",
+                remedy: "use \(error.expected)")
+        }
+    }
+
+    /// The options, rewritten as a `tls://` or `https://` address.
+    private func encryptedServerText() throws(UserError) -> String? {
+        let scheme = tls ? "tls" : https ? "https" : nil
+        let url: String
+        if let dns, let separator = dns.firstRange(of: "://") {
+            if let scheme, dns[..<separator.lowerBound].lowercased() != scheme {
+                throw UserError(
+                    what: "--dns", why: "\(PlainText.quoted(dns)) does not match --\(scheme)",
+                    remedy: "use an address that starts with \(scheme)://")
+            }
+            url = dns
+        } else if let scheme {
+            url = https && dns == nil ? try queryURLOfAPIServer() : "\(scheme)://\(dns ?? "127.0.0.1")"
+        } else {
+            return nil
+        }
+        guard let serverName else { return url }
+        guard UpstreamAddress.isServerName(serverName) else {
+            throw UserError(
+                what: "--server-name", why: "\(PlainText.quoted(serverName)) is not a host name or an IP address",
+                remedy: "use a name from the server's certificate")
+        }
+        guard !url.contains("#") else {
+            throw UserError(
+                what: "--server-name", why: "cannot be combined with '#NAME' in --dns", remedy: "use only one of them")
+        }
+        return "\(url)#\(serverName)"
+    }
+
+    /// The `/dns-query` route on the HTTP port of the first server in `--server`.
+    private func queryURLOfAPIServer() throws(UserError) -> String {
+        guard let url = try client.serverURLs().first, url.origin.isSecure else {
+            throw UserError(
+                what: "--https", why: "needs an https:// URL",
+                remedy: "add --dns https://HOST:PORT/dns-query, or select a server that uses TLS with --server")
+        }
+        return "\(url)/dns-query"
+    }
+}
