@@ -50,22 +50,25 @@ extension Resolver {
     /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
     /// merged, except in PTR queries.
     ///
-    /// - Parameter choose: Maps each registration, returning nil to omit it.
+    /// - Parameters:
+    ///   - ownOnly: Whether to omit the registrations that belong to the names below it (`--subtree-answers false`).
+    ///   - choose: Maps each registration, returning nil to omit it.
     func members(
-        below node: NameNode, _ lookup: inout Lookup, choosing choose: (Member) -> Member? = { $0 }
+        below node: NameNode, ownOnly: Bool = false, _ lookup: inout Lookup,
+        choosing choose: (Member) -> Member? = { $0 }
     ) -> [Member] {
         guard lookup.hasStepsLeft else {
             lookup.markSampled()
             return []
         }
         guard canWalk(below: node, &lookup) else { return [] }
-        guard let part = readTree(&lookup, { $0.members(below: node) }) else {
+        guard let part = readTree(&lookup, { $0.members(below: node, ownOnly: ownOnly) }) else {
             lookup.hasLostName = true
             return []
         }
         if part.dependsOnOthers { lookup.dependsOnOthers = true }
         if !part.isWhole, Self.failoverTypes.contains(lookup.type),
-            let preferred = scanForBestPriority(below: node, first: part, &lookup, choosing: choose)
+            let preferred = scanForBestPriority(below: node, first: part, ownOnly: ownOnly, &lookup, choosing: choose)
         {
             lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
             return Self.collapse(preferred)
@@ -78,6 +81,10 @@ extension Resolver {
             notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
             let (others, hidden) = readTree(&lookup) { $0.hiddenMembers(below: node) }
             notes.hide(Self.members(of: others), hidden, at: node, keeping: members)
+            if ownOnly, part.isWhole, total > members.count {
+                let name = notes.text(node.name)
+                notes.note(.name, "Registrations of the names below \(name) are omitted (--subtree-answers false).")
+            }
         }
         let wanted = members.compactMap(choose)
         return lookup.type == .ptr ? wanted : Self.collapse(wanted)

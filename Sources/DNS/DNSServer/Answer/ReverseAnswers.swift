@@ -60,10 +60,53 @@ extension Resolver {
         let (entries, isWhole) = view.entries(at: address)
         guard lookup.canAfford(steps: entries.count, priority: .low) else { return [] }
         if !isWhole { lookup.markSampled() }
+        var serviceTargets: [[UInt8]: [UInt8]?] = [:]
         return entries.compactMap { entry in
-            let target = view.entryNames.possibleNames(of: entry).first.flatMap(names.hostName)
-            return target.flatMap { pointer(of: entry, at: lookup.question, to: $0, lookup) }
+            guard let own = view.entryNames.possibleNames(of: entry).first else { return nil }
+            var target: [UInt8]?
+            if configuration.ptrNames == .service, isVisible(entry, lookup), let service = TreeName.parent(of: own) {
+                target = serviceTargets[service] ?? serviceTarget(service, resolvingTo: address, &lookup)
+                serviceTargets[service] = .some(target)
+            }
+            return (target ?? names.hostName(of: own)).flatMap {
+                pointer(of: entry, at: lookup.question, to: $0, lookup)
+            }
         }
+    }
+
+    /// The size of the largest service whose name is used in PTR records. Its addresses fit into one UDP response, and
+    /// resolving them for every PTR query is cheap.
+    private static let maxPointerServiceSize = 16
+
+    /// Returns the host name of a service if every address query for it returns `address`. Clients that confirm a PTR
+    /// record with a forward lookup depend on that. A routing policy, a group or a hosts file can prevent it.
+    private func serviceTarget(_ service: [UInt8], resolvingTo address: ServiceHost, _ lookup: inout Lookup) -> [UInt8]?
+    {
+        guard let target = names.hostName(of: service), case let name = TreeName.folded(target),
+            TreeName.labels(of: name).first.map({ WildcardPattern.isWildcard(Array($0)) }) == false,
+            let node = node(of: name), readTree(&lookup, { $0.memberCount(of: node) }) <= Self.maxPointerServiceSize
+        else { return nil }
+        let wanted: (type: RRType, data: PlainRecord.Data)
+        switch address {
+        case .ipv4(let number): wanted = (.a, .ipv4(number))
+        case .ipv6(let high, let low): wanted = (.aaaa, .ipv6(high, low))
+        case .name, .none: return nil
+        }
+        if let listed = zones.hosts?.answer(for: name, types: [wanted.type]) {
+            return listed.records.contains { $0.data == wanted.data } ? target : nil
+        }
+        var forward = Lookup(
+            question: name, type: wanted.type, client: lookup.client, tenant: domains.tenant(ofQuestion: name),
+            deadlines: lookup.deadlines, now: lookup.now, unixSeconds: lookup.unixSeconds)
+        (forward.node, forward.steps, forward.stepBudget) = (node, lookup.steps, lookup.stepBudget)
+        let result = find(&forward)
+        lookup.steps = forward.steps
+        if forward.slowPriority != nil { lookup.slowPriority = .low }
+        guard case .sections(let sections, _) = result,
+            sections.policy?.maxAnswers == nil || sections.answers.count == 1,
+            sections.answers.allSatisfy({ !$0.isAlias }), sections.answers.contains(where: { $0.data == wanted.data })
+        else { return nil }
+        return target
     }
 
     private func keyPointers(_ lookup: inout Lookup) -> [PlainRecord] {

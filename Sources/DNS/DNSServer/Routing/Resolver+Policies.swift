@@ -49,7 +49,7 @@ extension Resolver {
     ///
     /// - Parameter first: The first sample. The scan continues after it, one tree read at a time.
     func scanForBestPriority(
-        below node: NameNode, first: ViewTree.Part<ViewTree.Found>, _ lookup: inout Lookup,
+        below node: NameNode, first: ViewTree.Part<ViewTree.Found>, ownOnly: Bool, _ lookup: inout Lookup,
         choosing choose: (Member) -> Member?
     ) -> [Member]? {
         guard hasPolicies else { return nil }
@@ -72,7 +72,7 @@ extension Resolver {
             }
             remaining -= part.elements.count
             guard remaining > 0, lookup.hasStepsLeft, let start = part.next,
-                let next = readTree(&lookup, { $0.members(below: node, startingAt: start) })
+                let next = readTree(&lookup, { $0.members(below: node, startingAt: start, ownOnly: ownOnly) })
             else { break }
             part = next
         }

@@ -35,10 +35,12 @@ extension Resolver {
         at location: NameLocation, _ node: NameNode, _ lookup: inout Lookup
     ) -> (members: [PlainMember], names: [NameNode])? {
         let needsNames = lookup.type == .srv
+        let ownOnly = !configuration.subtreeAnswers && !location.isWildcard
         return readTree(&lookup) { tree in
             // The read holds the lock, so the change count matches the tree.
             tree.plainMembers(below: node, isWildcard: location.isWildcard, changes: view.changeCount).flatMap {
-                tree.mayRoute($0) ? nil : ($0, needsNames ? tree.names(of: $0) : [])
+                guard !tree.mayRoute($0), !ownOnly || tree.areOwn($0, of: node) else { return nil }
+                return ($0, needsNames ? tree.names(of: $0) : [])
             }
         }
     }

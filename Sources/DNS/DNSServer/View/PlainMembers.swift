@@ -151,6 +151,14 @@ extension ViewTree {
     /// Returns a member's name. Call this without releasing the lock after `plainMembers`.
     func name(of member: PlainMember) -> [UInt8] { name(of: member.treeIndex) }
 
+    /// Whether all members belong to `node` itself. Call this without releasing the lock after `plainMembers`.
+    func areOwn(_ members: [PlainMember], of node: NameNode) -> Bool {
+        members.allSatisfy { member in
+            guard case .one(let entry) = self[member.treeIndex].leaf else { return false }
+            return isOwn(entry, at: member.treeIndex, of: node.number)
+        }
+    }
+
     // MARK: Incremental updates
 
     private enum IncrementalResult {

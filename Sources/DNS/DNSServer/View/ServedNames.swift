@@ -14,7 +14,10 @@ package struct ServedNames: Sendable {
 
     /// Returns the names that currently resolve to an entry, without trailing dots. For each path to the entry, the
     /// shared name precedes its own. Empty if the entry is not served.
-    package func of(_ entry: Entry) -> [String] { text(view.read { $0.servedNames(of: entry) }) }
+    package func of(_ entry: Entry) -> [String] {
+        let ownOnly = !view.configuration.subtreeAnswers
+        return text(view.read { $0.servedNames(of: entry, ownOnly: ownOnly) })
+    }
 
     /// Returns the names that resolve to all instances of a service. Empty if its namespace has no domain.
     package func of(service: String, in namespace: Namespace = .default) -> [String] {
@@ -27,11 +30,13 @@ package struct ServedNames: Sendable {
 }
 
 extension ViewState {
-    fileprivate func servedNames(of entry: Entry) -> [[UInt8]] {
+    fileprivate func servedNames(of entry: Entry, ownOnly: Bool) -> [[UInt8]] {
         var found: [[UInt8]] = []
         for name in serves(entry) ? names.possibleNames(of: entry) : [] {
             guard let index = tree.exactNode(of: name), tree[index].leaf.contains(entry) else { continue }
-            if let above = TreeName.parent(of: name), !names.domains.isDomain(above) {
+            if let above = TreeName.parent(of: name), !names.domains.isDomain(above),
+                !ownOnly || tree.isOwn(entry, at: index, of: tree.parent(of: index))
+            {
                 add(above, for: names.role(of: entry, at: name), to: &found)
             }
             // Clients that wrote a key query it by its literal name.

@@ -58,16 +58,19 @@ extension ViewTree {
     /// The registrations in the scope of a name, each with the name where it is. Nil if the name has been removed.
     ///
     /// For a large set, or one that is spread over very many names, this is a sample; the next one continues after it.
-    mutating func members(below node: NameNode) -> Part<Found>? {
+    ///
+    /// - Parameter ownOnly: Whether to omit the registrations that belong to the names below it.
+    mutating func members(below node: NameNode, ownOnly: Bool = false) -> Part<Found>? {
         // The name may belong to another node by now.
-        guard let scope = scope(of: node) ?? table.find(node.name).flatMap({ self.scope(of: $0) }) else { return nil }
+        guard var scope = scope(of: node) ?? table.find(node.name).flatMap({ self.scope(of: $0) }) else { return nil }
+        scope.isOwnOnly = ownOnly
         return members(in: scope)
     }
 
     /// Like `members(below:)`, but continues an earlier sample at its `Part.next`, regardless of other readers.
-    mutating func members(below node: NameNode, startingAt start: NameNode) -> Part<Found>? {
+    mutating func members(below node: NameNode, startingAt start: NameNode, ownOnly: Bool) -> Part<Found>? {
         continueSamples(below: node, at: start)
-        return members(below: node)
+        return members(below: node, ownOnly: ownOnly)
     }
 
     /// Lets the next sample of a name begin at `start`, unless that has been removed.
@@ -92,28 +95,41 @@ extension ViewTree {
         guard total > 0 else { return part }
         var start = cursor(of: top) == Self.none ? top : cursor(of: top)
         // The walk ends when it is back at the start, so it must not start in a subtree that it skips.
-        while start != top, hidesAll(below: parent(of: start), hidden) { start = parent(of: start) }
+        var above = start
+        while above != top {
+            above = parent(of: above)
+            if skipsChildren(of: above, in: scope) { start = above }
+        }
         var at = start
         // Even a complete set may not fit in a message, so start a quarter further on next time.
         var next = start
         // Names without members cost steps too. Hidden ones must not crowd out a service's own instances.
-        let last = steps + (hidden == .nothing ? Self.maxNamesPerRead : Self.maxNamesPerReadWithHidden)
+        let last =
+            steps + (hidden == .nothing && !scope.isOwnOnly ? Self.maxNamesPerRead : Self.maxNamesPerReadWithHidden)
         repeat {
-            append(at, hiding: hidden, to: &part.elements)
-            at = successor(of: at, below: top, skippingChildren: hidesAll(below: at, hidden)) ?? top
+            append(at, in: scope, to: &part.elements)
+            at = successor(of: at, below: top, skippingChildren: skipsChildren(of: at, in: scope)) ?? top
             if next == start, part.elements.count > total / 4 { next = at }
         } while part.elements.count < Self.sampleMembers && at != start && steps < last
         part.isWhole = at == start
+        // `total` includes the entries of the names below.
+        if scope.isOwnOnly, part.isWhole { part.isLarge = part.elements.count > Self.maxUnsampledMembers }
         if !part.isWhole { part.next = self[at].published }
         if part.isLarge || !part.isWhole { setCursor(of: top, to: part.isWhole ? next : at) }
         return part
     }
 
-    private mutating func append(_ index: Index, hiding hidden: Hidden, to found: inout [Found]) {
+    private func skipsChildren(of index: Index, in scope: Scope) -> Bool {
+        hidesAll(below: index, scope.hidden) || (scope.isOwnOnly && !mayHaveOwn(of: scope.top, below: index))
+    }
+
+    private mutating func append(_ index: Index, in scope: Scope, to found: inout [Found]) {
         steps += 1
+        let hidden = scope.hidden
         guard let name = self[index].published else { return }
         for entry in self[index].leaf.entries
         where hidden == .nothing || !hidden.includes(entryNames.role(of: entry, at: name.name)) {
+            if scope.isOwnOnly, !isOwn(entry, at: index, of: scope.top) { continue }
             found.append(Found(entry: entry, name: name))
         }
     }

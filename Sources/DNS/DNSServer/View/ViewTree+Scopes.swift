@@ -12,6 +12,8 @@ extension ViewTree {
         var hidden = Hidden.nothing
         /// Whether changes outside the name's own subtree can change the result.
         var dependsOnOthers = false
+        /// Whether the scope is limited to the entries that belong to `top` itself. See `isOwn(_:at:of:)`.
+        var isOwnOnly = false
     }
 
     /// The entries of a subtree that a name does not return.
