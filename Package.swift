@@ -77,6 +77,12 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/DNSHosts",
+        [
+            "Basics", "DNSServer", "DNSWire", "Files", "Metrics", "ServerRuntime", "Settings", "Logging",
+            "ServiceLifecycle",
+        ]),
+    module(
         "DNS/DNSServer",
         [
             "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "Metrics", "RegistryStore", "ServerRuntime",

@@ -31,6 +31,16 @@ package enum TextFile {
 
     /// The undecoded bytes of a regular file of at most `maxBytes`. Follows symbolic links and never blocks on a pipe.
     package static func read(_ path: String, maxBytes: Int) throws(ReadError) -> [UInt8] {
+        var content: [UInt8] = []
+        content.reserveCapacity(min(FileStatus(path)?.size ?? 0, maxBytes))
+        try readChunks(path, maxBytes: maxBytes) { content += $0 }
+        return content
+    }
+
+    /// Like `read`, but passes the bytes to `body` in chunks instead of collecting them.
+    package static func readChunks(
+        _ path: String, maxBytes: Int, _ body: (ArraySlice<UInt8>) throws(ReadError) -> Void
+    ) throws(ReadError) {
         let size = try sizeOfRegularFile(path)
         guard size <= maxBytes else {
             throw ReadError(why: "is too large (\(size) bytes; the limit is \(maxBytes))")
@@ -40,21 +50,19 @@ package enum TextFile {
         defer { close(descriptor) }
 
         // Files in /proc report a size of 0, and any file can grow, so read until the end.
-        var content: [UInt8] = []
-        content.reserveCapacity(size)
+        var total = 0
         var buffer = [UInt8](repeating: 0, count: 65_536)
         while true {
             let count = unsafe buffer.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
-            if count == 0 { return content }
+            if count == 0 { return }
             if count < 0 {
                 let code = errno
                 if code == EINTR { continue }
                 throw failure(code)
             }
-            content += buffer[..<count]
-            guard content.count <= maxBytes else {
-                throw ReadError(why: "is too large (the limit is \(maxBytes) bytes)")
-            }
+            total += count
+            guard total <= maxBytes else { throw ReadError(why: "is too large (the limit is \(maxBytes) bytes)") }
+            try body(buffer[..<count])
         }
     }
 

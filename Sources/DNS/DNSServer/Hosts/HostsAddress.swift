@@ -1,5 +1,7 @@
+import DNSWire
+
 /// An IPv4 or IPv6 address from a hosts file.
-package struct HostsAddress: Hashable, Comparable, Sendable, BitwiseCopyable {
+package struct HostsAddress: Hashable, Comparable, Sendable, BitwiseCopyable, CustomStringConvertible {
     /// The first 64 bits of an IPv6 address, or 0 for IPv4.
     let high: UInt64
     let low: UInt64
@@ -20,6 +22,10 @@ package struct HostsAddress: Hashable, Comparable, Sendable, BitwiseCopyable {
     var isSinkhole: Bool { high == 0 && (low == 0 || low == (isIPv4 ? 0x7F00_0001 : 1)) }
 
     var recordData: PlainRecord.Data { isIPv4 ? .ipv4(UInt32(truncatingIfNeeded: low)) : .ipv6(high, low) }
+
+    package var description: String {
+        isIPv4 ? IPAddressText.format(ipv4: UInt32(truncatingIfNeeded: low)) : IPAddressText.format(ipv6: (high, low))
+    }
 
     /// Orders addresses numerically, with IPv4 first.
     package static func < (a: HostsAddress, b: HostsAddress) -> Bool {

@@ -1,3 +1,4 @@
+import CDatagram
 import DNSWire
 
 /// The contents of all hosts files. It is immutable, and `DNSView.setHosts` publishes it with the zone table.
@@ -24,6 +25,9 @@ package final class HostsTable: Sendable {
         self.files = files
         self.ttl = ttl
     }
+
+    /// Returns the memory of replaced tables and of loading to the system. The allocator would otherwise retain it.
+    package static func releaseFreedMemory() { _ = malloc_trim(0) }
 
     /// Looks up a lowercased wire-format name.
     func listing(of name: Span<UInt8>) -> Listing? {

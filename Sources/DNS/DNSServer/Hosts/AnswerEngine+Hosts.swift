@@ -1,0 +1,149 @@
+import DNSWire
+
+/// Answers names from hosts files on the worker threads, without locks or allocation.
+///
+/// SAFETY: the invariants documented on `AnswerEngine` apply. The zone table retains the `HostsTable`, so it stays alive
+/// while the engine is inside its epoch. The lowercased query name is in the scratch buffer.
+extension AnswerEngine {
+    /// Returns nil if the name is not listed, or if the client may not see it. Call this after `allows`.
+    ///
+    /// A name in our zones is visible to all clients of its zone. Any other name is visible to the clients that are
+    /// allowed recursion, so that a server with a public zone does not reveal private names.
+    @inline(never)
+    mutating func answerFromHosts(
+        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: ClientAddress
+    ) -> AnswerResult? {
+        guard let hosts = unsafe zones.hosts?.takeUnretainedValue() else { return nil }
+        let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
+        let name = unsafe Span(_unsafeStart: bytes, count: parsed.nameLength)
+        guard let listing = hosts.listing(of: name) else { return nil }
+        let zone = enclosingZone(parsed)
+        if let zone {
+            if zone.isApex, HostsTable.isReservedAtApex(parsed.qtype) { return nil }
+        } else {
+            if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
+            guard forwardReader.allows(client) else { return nil }
+        }
+        let isAny = parsed.qtype == .any
+        if listing.isReverse {
+            guard mayShowTarget(of: listing, in: hosts, to: client) else { return nil }
+            if parsed.qtype == .ptr || isAny {
+                return unsafe writePointer(listing, in: hosts, for: parsed, query: query, to: output)
+            }
+        }
+        var addresses = HostsAddressSet()
+        if parsed.qtype == .a || isAny { hosts.collectAddresses(of: name, isIPv4: true, into: &addresses) }
+        if parsed.qtype == .aaaa || (isAny && addresses.count == 0) {
+            hosts.collectAddresses(of: name, isIPv4: false, into: &addresses)
+        }
+        if addresses.count == 0, let zone {
+            counters.hosts &+= 1
+            return unsafe writeNegative(.noError, zone: zone.number, for: parsed, query: query, to: output)
+        }
+        // Outside our zones, NODATA has no SOA record (RFC 2308 §2.2, type 3).
+        return unsafe write(addresses, ttl: hosts.ttl, for: parsed, query: query, to: output)
+    }
+
+    /// Whether the query name exists because a hosts file lists a name below it (RFC 8020).
+    @inline(never)
+    func isAboveHostsName(_ parsed: ParsedQuery) -> Bool {
+        guard let hosts = unsafe zones.hosts?.takeUnretainedValue() else { return false }
+        let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
+        return unsafe hosts.hasNames(atOrBelow: Span(_unsafeStart: bytes, count: parsed.nameLength))
+    }
+
+    /// Returns the closest of our zones that contains the query name.
+    private func enclosingZone(_ parsed: ParsedQuery) -> (number: Int, isApex: Bool)? {
+        var offset = 0
+        while offset < parsed.nameLength {
+            let (rest, left) = unsafe (foldedBytes + offset, parsed.nameLength &- offset)
+            if zones.mayHaveApex(ofLength: left),
+                let apex = unsafe NameTable.find(rest, left, table.hash(rest, left), in: zones.apexes)
+            {
+                return (Int(apex.number), offset == 0)
+            }
+            unsafe offset &+= 1 &+ Int(rest.load(as: UInt8.self))
+        }
+        return nil
+    }
+
+    /// Whether `--namespace-clients` lets the client query the target of a PTR record. This allocates, but only if that
+    /// setting is in use.
+    private func mayShowTarget(of listing: HostsTable.Listing, in hosts: HostsTable, to client: ClientAddress) -> Bool {
+        guard !view.domains.isOpenToAll, let owner = view.domains.owner(of: hosts.name(of: listing)) else {
+            return true
+        }
+        return view.domains.clients.allow(client, owner)
+    }
+
+    // MARK: Writing
+
+    /// The size of a record without its data, if the owner is a compression pointer.
+    private static var recordHeaderSize: Int { 12 }
+
+    private mutating func write(
+        _ addresses: borrowing HostsAddressSet, ttl: UInt32, for parsed: ParsedQuery, query: UnsafeRawPointer,
+        to output: ResponseBuffer
+    ) -> AnswerResult {
+        let (out, total) = unsafe (output.bytes, addresses.count)
+        let first = rotatesAddresses && total > 1 ? Int(nextRandom() % UInt64(total)) : 0
+        var (end, written) = (parsed.bodyOffset, 0)
+        while written < total {
+            let address = addresses[(first &+ written) % total]
+            let (data, size) = (end &+ Self.recordHeaderSize, address.isIPv4 ? 4 : 16)
+            guard data &+ size &+ parsed.optSize <= output.maxLength else { break }
+            unsafe writeRecordHeader(address.isIPv4 ? .a : .aaaa, ttl: ttl, dataSize: size, to: out + end)
+            if address.isIPv4 {
+                unsafe store(UInt32(truncatingIfNeeded: address.low), in: out, at: data)
+            } else {
+                unsafe store(address.high, in: out, at: data)
+                unsafe store(address.low, in: out, at: data &+ 8)
+            }
+            (end, written) = (data &+ size, written &+ 1)
+        }
+        return unsafe finishHostsResponse(answers: written, of: total, end: end, for: parsed, query: query, to: out)
+    }
+
+    private mutating func writePointer(
+        _ listing: HostsTable.Listing, in hosts: HostsTable, for parsed: ParsedQuery, query: UnsafeRawPointer,
+        to output: ResponseBuffer
+    ) -> AnswerResult {
+        let (out, base) = unsafe (output.bytes, parsed.bodyOffset)
+        let target = hosts.files[listing.file].nameRange(of: listing.entry)
+        var end = base &+ Self.recordHeaderSize
+        guard end &+ target.count &+ parsed.optSize <= output.maxLength else {
+            return unsafe finishHostsResponse(answers: 0, of: 1, end: base, for: parsed, query: query, to: out)
+        }
+        unsafe writeRecordHeader(.ptr, ttl: hosts.ttl, dataSize: target.count, to: out + base)
+        for offset in target {
+            unsafe store(hosts.files[listing.file].names[offset], in: out, at: end)
+            end &+= 1
+        }
+        return unsafe finishHostsResponse(answers: 1, of: 1, end: end, for: parsed, query: query, to: out)
+    }
+
+    private func writeRecordHeader(_ type: RRType, ttl: UInt32, dataSize: Int, to record: UnsafeMutableRawPointer) {
+        unsafe store(WireFormat.queryNamePointer, in: record, at: 0)
+        unsafe store(type.rawValue, in: record, at: 2)
+        unsafe store(WireFormat.classIN, in: record, at: 4)
+        unsafe store(ttl, in: record, at: 6)
+        unsafe store(UInt16(truncatingIfNeeded: dataSize), in: record, at: 10)
+    }
+
+    /// Writes the header, the question section and the OPT record around the answers, which end at `end`.
+    private mutating func finishHostsResponse(
+        answers: Int, of total: Int, end: Int, for parsed: ParsedQuery, query: UnsafeRawPointer,
+        to out: UnsafeMutableRawPointer
+    ) -> AnswerResult {
+        typealias Header = WireFormat.Header
+        unsafe out.copyMemory(from: query, byteCount: parsed.bodyOffset)
+        unsafe writeHeader(
+            to: out, query: query, rcode: Header.noError,
+            flags: Header.authoritative | (answers < total ? Header.truncated : 0), answers: answers, authorities: 0,
+            additionals: parsed.optCount)
+        counters.hosts &+= 1
+        if answers < total { counters.truncated &+= 1 }
+        if total == 0 { counters.nodata &+= 1 } else { counters.answered &+= 1 }
+        return unsafe .response(length: appendOPT(for: parsed, to: out, at: end))
+    }
+}
