@@ -126,9 +126,9 @@ let cluster: [Target] = [
     module(
         "Cluster/ClusterNode",
         [
-            "Basics", "Catalogs", "DNSServer", "Files", "HTTPAdmin", "HTTPServer", "HealthChecks", "Memberlist",
-            "Metrics", "Persistence", "RegistryStore", "Replication", "ServerRuntime", "Settings", "Logging", "NIOCore",
-            "ServiceLifecycle",
+            "Basics", "Catalogs", "Cryptography", "DNSServer", "Files", "HTTPAdmin", "HTTPServer", "HealthChecks",
+            "Memberlist", "Metrics", "Persistence", "RegistryStore", "Replication", "ServerRuntime", "Settings",
+            "Logging", "NIOCore", "ServiceLifecycle",
         ])
 ]
 

@@ -46,14 +46,6 @@ suite() {
     passed=$((passed + ${line%% *}))
     line=${line#*, }
     failed=$((failed + ${line%% *}))
-    # Checks of level "may" are features a server can do without; rfc_check.py counts them as failed all the same.
-    local may
-    may=$(grep -oE '\bmay [0-9]+/[0-9]+' "$work/suite.log" | tail -n 1)
-    if [ -n "$may" ]; then
-        may=${may#may }
-        echo "$name: $((${may#*/} - ${may%/*})) optional features are not there (level may)"
-        failed=$((failed - (${may#*/} - ${may%/*})))
-    fi
 }
 
 # check NAME COMMAND…: one check of ours.

@@ -12,7 +12,8 @@ extension GossipService {
     /// - Parameter resolvers: The DNS servers that resolve the names of seeds.
     package static func start(
         _ configuration: ClusterConfiguration?, context: ServerContext, registry: Registry, view: DNSView,
-        dataDirectory: String?, resolvers: @escaping @Sendable () -> [SocketAddress], clock: RegistryClock
+        protection: ResponseProtection, dataDirectory: String?,
+        resolvers: @escaping @Sendable () -> [SocketAddress], clock: RegistryClock
     ) async throws(UserError) -> GossipService? {
         guard let configuration else { return nil }
         let logs = context.logs
@@ -31,7 +32,7 @@ extension GossipService {
         let gossip = try await GossipService.start(
             GossipService.Dependencies(
                 configuration: configuration, sockets: context.sockets, registry: registry, replication: replication,
-                view: view,
+                view: view, protection: protection,
                 dataDirectory: dataDirectory,
                 lookup: .system(servers: resolvers()), readiness: context.parts.readiness,
                 clock: clock,

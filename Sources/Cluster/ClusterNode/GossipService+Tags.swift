@@ -1,4 +1,5 @@
 package import Catalogs
+import DNSServer
 import Logging
 import Memberlist
 import RegistryStore
@@ -63,6 +64,8 @@ extension GossipService: SourceCluster {
     /// Refreshes this node's tags and gossips them if they have changed.
     func advertiseTags() async throws(GossipNodeError) {
         let chain = try await node.keys()
+        // Accept the cookies of a new key before peers learn that it is installed and start to use it.
+        protection.use(clusterSecrets: chain.cookieSecrets)
         localTags.change { tags in
             tags.take(chain)
             tags.isReady = isReady

@@ -22,6 +22,8 @@ package final class GossipService: Service {
         package let replication: ReplicationService
         /// The DNS view, which starts serving once the node has synchronised with its peers.
         package let view: DNSView
+        /// Receives the DNS cookie secrets that are derived from the gossip keys.
+        package let protection: ResponseProtection
         /// Nil if nothing is persisted across restarts.
         package let dataDirectory: String?
         package let lookup: NameLookup
@@ -46,6 +48,7 @@ package final class GossipService: Service {
     let keyManager: GossipKeyManager
     package let readiness: Readiness
     package let dns: DNSView
+    let protection: ResponseProtection
     package let files: GossipFiles?
     /// Discovers peers and joins them.
     let joiner: GossipJoiner
@@ -72,6 +75,7 @@ package final class GossipService: Service {
         if chain.hasPassphrase, let epoch = try files?.epoch() { chain.advance(to: epoch) }
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
         tags.take(chain)
+        dependencies.protection.use(clusterSecrets: chain.cookieSecrets)
         var environment = GossipEnvironment()
         environment.clock = dependencies.clock.monotonicMilliseconds
         environment.logger = dependencies.logger
@@ -96,6 +100,7 @@ package final class GossipService: Service {
         keyManager = GossipKeyManager(dependencies.configuration.keys)
         replication = dependencies.replication
         dns = dependencies.view
+        protection = dependencies.protection
         readiness = dependencies.readiness
         logger = dependencies.logger
         lookup = dependencies.lookup

@@ -16,6 +16,9 @@ package struct DNSServerConfiguration: Sendable {
     package var allowRecursion: [IPNetwork]
     package var udpSizes = UDPSizes()
     package var tcp = TCPLimits()
+    var protection = ProtectionConfiguration()
+    /// The default name server identifier (NSID).
+    var nodeName = ""
     /// The taps that receive queries for the query log and dnstap.
     package var taps: [QueryTap] = []
     /// The handlers for messages that the engine does not serve. The first one that accepts a message serves it.
@@ -76,12 +79,13 @@ package struct UDPSizes: Sendable {
     /// The larger of the two limits.
     var longest: Int { max(remote, near) }
 
-    /// Returns the maximum size in bytes of the response to a query.
+    /// Returns the maximum size in bytes of the response to a query, before its cookie is added.
     @inline(__always)
     func limit(_ parsed: ParsedQuery, client: @autoclosure () -> ClientAddress) -> Int {
-        guard parsed.hasEDNS, parsed.udpPayloadSize > 512 else { return 512 }
-        if parsed.udpPayloadSize <= min(remote, near) { return parsed.udpPayloadSize }
-        return min(parsed.udpPayloadSize, isNear(client()) ? near : remote)
+        guard parsed.hasEDNS else { return 512 }
+        var size = max(parsed.udpPayloadSize, 512)
+        if size > min(remote, near) { size = min(size, isNear(client()) ? near : remote) }
+        return size &- parsed.cookieOptionSize
     }
 
     private func isNear(_ client: ClientAddress) -> Bool { nearNetworks.contains { $0.contains(client) } }

@@ -13,6 +13,7 @@ import Synchronization
 package final class DNSServerService: Service {
     package let view: DNSView
     package let totals = EngineTotals()
+    package let protection: ResponseProtection
     private let configuration: DNSServerConfiguration
     private let registry: Registry
     private let clock: RegistryClock
@@ -44,6 +45,12 @@ package final class DNSServerService: Service {
         self.forwarder = forwarder
         self.stubs = stubs
         self.logger = logger
+        protection = ResponseProtection(
+            configuration.protection,
+            server: ResponseProtection.Server(
+                nodeName: configuration.nodeName, udpSizes: configuration.udpSizes,
+                idleTimeout: .nanoseconds(configuration.tcp.idle.nanoseconds)),
+            clock: clock, logger: logger)
         view = DNSView(configuration: configuration.view, layout: registry.layout, clock: clock)
         view.restoreReservations(from: registry)
         registry.addObserver(view)
@@ -209,7 +216,7 @@ package final class DNSServerService: Service {
         guard
             let engine = AnswerEngine(
                 view: view, deadlines: registry.deadlines, stubs: stubs, forwardCache: forwarder.sharedCache,
-                udpSizes: sizes ?? configuration.udpSizes, version: configuration.version)
+                udpSizes: sizes ?? configuration.udpSizes, version: configuration.version, protection: protection)
         else {
             throw DNSServerError(
                 flag: "--dns-threads", value: "\(configuration.threads)",

@@ -94,7 +94,7 @@ struct Composition: Sendable {
             unreadSettings: settings.unreadSettings)
         dns.delayServing { await store?.waitBrieflyUntilReady() }
         let gossip = try await GossipService.start(
-            settings.gossip, context: context, registry: registry, view: dns.view,
+            settings.gossip, context: context, registry: registry, view: dns.view, protection: dns.server.protection,
             dataDirectory: settings.data?.directory, resolvers: { [settings] in settings.forwarding.resolvers() },
             clock: clock)
         let access = try AccessControl(settings.access, clock: clock, logger: logs.logger("access"))
@@ -167,6 +167,7 @@ struct Composition: Sendable {
         parts.add(metrics)
         parts.add(announcement)
         parts.add(http)
+        parts.add(dns.server.protection)
         parts.add(dns)
         parts.add(LameDuck(duration: settings.runtime.lameDuck, readiness: parts.readiness, logger: log))
 

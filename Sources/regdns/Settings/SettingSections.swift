@@ -35,7 +35,8 @@ enum ListenerSection: SettingSection {
 
 enum DNSSection: SettingSection {
     static let title = "DNS"
-    static let settings: [SettingSpec] = [DNSSettings.domain.spec] + ZoneSettings.all + DNSSettings.responses
+    static let settings: [SettingSpec] =
+        [DNSSettings.domain.spec] + ZoneSettings.all + DNSSettings.responses + ProtectionSettings.all
 }
 
 enum ForwardingSection: SettingSection {

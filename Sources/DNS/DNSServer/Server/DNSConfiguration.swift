@@ -30,6 +30,7 @@ package struct DNSConfiguration: Sendable {
     let udpSize: Int
     let udpSizeLocal: Int
     let stubZones: Bool
+    let protection: ProtectionConfiguration
 
     package init(_ values: SettingValues) throws(UserError) {
         listen = values.endpoints(DNSSettings.listen)
@@ -49,6 +50,7 @@ package struct DNSConfiguration: Sendable {
         udpSize = values.value(DNSSettings.udpSize) ?? 1_232
         udpSizeLocal = max(udpSize, values.value(DNSSettings.udpSizeLocal) ?? 8_192)
         stubZones = values.value(DNSSettings.stubZones) ?? false
+        protection = ProtectionConfiguration(values)
         try validate(values)
     }
 

@@ -68,6 +68,30 @@ enum DNSMetrics {
             let kind: MetricFamily.Kind = name.hasSuffix("_total") ? .counter : .gauge
             families.append(MetricFamily("regdns_dns_\(name)", kind, help: help, value: Int(clamping: value)))
         }
-        return families
+        return families + self.families(of: dns.protection.limits.counts)
+    }
+
+    private static func families(of limits: ResponseLimits.Counts) -> [MetricFamily] {
+        [
+            MetricFamily(
+                "regdns_dns_rate_limited_total", .counter,
+                help: "DNS UDP responses over --rate-limit, by action: dropped, or slipped (truncated).",
+                samples: [
+                    MetricSample(Int(clamping: limits.dropped), labels: [("action", "dropped")]),
+                    MetricSample(Int(clamping: limits.slipped), labels: [("action", "slipped")]),
+                ]),
+            .counter(
+                "regdns_dns_amplification_limited_total",
+                "Large DNS UDP responses to public clients that were truncated because of --amplification-limit.",
+                Int(clamping: limits.truncated)),
+            .counter(
+                "regdns_dns_rate_limit_evictions_total",
+                "Client networks whose response rate was forgotten early because the table was full.",
+                Int(clamping: limits.evictions)),
+            .counter(
+                "regdns_dns_invalid_cookies_total",
+                "DNS queries whose server cookie had expired, or was issued with another secret or to another address.",
+                Int(clamping: limits.invalidCookies)),
+        ]
     }
 }

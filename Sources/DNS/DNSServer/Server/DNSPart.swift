@@ -43,6 +43,8 @@ package final class DNSPart: Service, ServerPart {
         options.udpSizes = UDPSizes(
             remote: configuration.udpSize, near: configuration.udpSizeLocal, nearNetworks: IPNetwork.privateUse)
         options.taps = taps
+        options.protection = configuration.protection
+        options.nodeName = context.node
         server = DNSServerService(
             configuration: options, registry: registry, clock: clock, forwarder: forwarding.queryForwarder,
             stubs: configuration.stubZones ? StubMatcher(view, layout: registry.layout) : nil,

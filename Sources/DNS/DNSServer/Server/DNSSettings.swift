@@ -59,9 +59,6 @@ package enum DNSSettings {
     package static let stubZones = Setting(
         "stubzones", "BOOL", .boolean, default: "false",
         help: "Forward queries for the stub zones stored under stub.dns.<domain>.")
-    package static let rateLimit = Setting(
-        "rate-limit", "N", .integer(0...1_000_000), default: "0", .later(harmless: []),
-        help: "Maximum responses per second for each client network; 0 means no limit.")
     package static let dnssecKey = Setting(
         "dnssec-key", "BASENAME", .path, list: true,
         .withoutEffect(warning: "this version does not sign DNS responses"),
@@ -80,7 +77,7 @@ package enum DNSSettings {
     /// The settings other than `domain` that shape responses, in help order.
     package static let responses = [
         ttl.spec, minTTL.spec, priority.spec, hostmaster.spec, local.spec, ndots.spec, pathPrefix.spec,
-        roundRobin.spec, udpSize.spec, udpSizeLocal.spec, stubZones.spec, rateLimit.spec, dnssecKey.spec,
+        roundRobin.spec, udpSize.spec, udpSizeLocal.spec, stubZones.spec, dnssecKey.spec,
         dnssecDenial.spec, consulDomain.spec, consulDatacenter.spec,
     ]
 
