@@ -349,6 +349,12 @@ let testTargets: [Target] = [
             "Basics", "DNSWire", "GRPC", "HealthChecks", "Metrics", "RegdnsTestKit", "RegistryStore", "TLS", "NIOCore",
             "NIOPosix",
         ]),
+    tests(
+        "DNSConnectionsTests",
+        [
+            "DNSClient", "DNSConnections", "DNSWire", "RegdnsTestKit", "TLS", "NIOCore", "NIOHTTP1", "NIOHTTP2",
+            "NIOPosix",
+        ]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
