@@ -258,8 +258,8 @@ let executable = Target.executableTarget(
     dependencies: dependencies(
         [
             "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSClient",
-            "DNSForwarder", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI",
-            "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI",
+            "DNSForwarder", "DNSHosts", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore",
+            "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI",
             "Persistence", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer",
             "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),

@@ -10,6 +10,7 @@ struct UnsafeCodeTests {
         "AnswerBlock+Sole.swift",
         "AnswerBlock.swift",
         "AnswerEngine+Finishing.swift",
+        "AnswerEngine+Hosts.swift",
         "AnswerEngine+Prefetching.swift",
         "AnswerEngine+Routing.swift",
         "AnswerEngine+SlowPath.swift",

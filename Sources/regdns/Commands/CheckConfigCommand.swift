@@ -4,6 +4,7 @@ import CLI
 import Catalogs
 import ClusterNode
 import DNSForwarder
+import DNSHosts
 import DNSZones
 import ServerRuntime
 import Settings
@@ -58,6 +59,7 @@ struct CheckConfigCommand: AsyncParsableCommand {
     /// Secrets, certificates, users and kubeconfig files have already been read as part of the settings.
     private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
+        warnings += try settings.hosts.checkFiles()
         warnings += try settings.discovery.check()
         warnings += try settings.forwarding.checkFiles()
         return warnings + settings.telemetry.checkFiles(values)

@@ -3,6 +3,7 @@ import AccessControl
 import Catalogs
 import ClusterNode
 import DNSForwarder
+import DNSHosts
 import DNSServer
 import DNSZones
 import Dashboard
@@ -88,6 +89,7 @@ struct Composition: Sendable {
         let dns = makeDNS(registry, forwarding, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
         let zones = try ZoneFiles(settings.zones, context: context, view: dns.view)
         try forwarding.loadUpstreams()
+        let hosts = HostsPart(settings.hosts, context: context, server: dns.server)
         try await dns.bind()
         let store = ExternalStoreService(
             settings.store, context: context, registry: registry, view: dns.view, clock: clock,
@@ -158,6 +160,7 @@ struct Composition: Sendable {
         parts.add(dnstap)
         parts.add(traces)
         parts.add(zones)
+        parts.add(hosts)
         parts.add(store)
         parts.add(store?.etcdAccess?.fullKeyspace.map(FullKeyspacePart.init))
         // Stops before the external store and the cluster, which its writes need.

@@ -5,6 +5,7 @@ import Catalogs
 import ClusterNode
 import ConsulAPI
 import DNSForwarder
+import DNSHosts
 import DNSServer
 import DNSZones
 import EtcdAPI
@@ -22,6 +23,7 @@ struct ServeSettings: Sendable {
     let etcd: EtcdAPIConfiguration
     let dns: DNSConfiguration
     let zones: ZoneLocations
+    let hosts: HostsConfiguration
     let forwarding: ForwardingConfiguration
     let registry: RegistryConfiguration
     let health: HealthConfiguration
@@ -51,6 +53,7 @@ struct ServeSettings: Sendable {
         etcd = EtcdAPIConfiguration(values)
         dns = try DNSConfiguration(values)
         zones = try ZoneLocations(values)
+        hosts = HostsConfiguration(values)
         forwarding = try ForwardingConfiguration(values)
         registry = try RegistryConfiguration(values)
         health = HealthConfiguration(values)

@@ -2,6 +2,7 @@ import APISupport
 import AccessControl
 import ClusterNode
 import DNSForwarder
+import DNSHosts
 import DNSServer
 import DNSZones
 import EtcdAPI
@@ -36,7 +37,8 @@ enum ListenerSection: SettingSection {
 enum DNSSection: SettingSection {
     static let title = "DNS"
     static let settings: [SettingSpec] =
-        [DNSSettings.domain.spec] + ZoneSettings.all + DNSSettings.responses + ProtectionSettings.all
+        [DNSSettings.domain.spec] + ZoneSettings.all + HostsSettings.all + DNSSettings.responses
+        + ProtectionSettings.all
 }
 
 enum ForwardingSection: SettingSection {

@@ -117,6 +117,13 @@ extension AnswerEngine {
         if request.transport == .udp { unsafe request.output.limit = UDPSizes.maxAnyResponse - parsed.cookieOptionSize }
         let hash = unsafe foldName(of: request)
         let isAllowed = allows(request.client, parsed)
+        if isAllowed, zones.hasHosts,
+            let result = unsafe answerFromHosts(
+                parsed, query: request.query, to: request.output, client: request.client)
+        {
+            unsafe clearRecursionFlags(in: request.output)
+            return result
+        }
         if isAllowed, let result = deferToStubZone(parsed) { return result }
         let result: AnswerResult
         if !isAllowed {

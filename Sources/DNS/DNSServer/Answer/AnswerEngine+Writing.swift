@@ -330,6 +330,7 @@ extension AnswerEngine {
         let out = unsafe output.bytes
         let base = parsed.bodyOffset
         guard let template = zones.template(zone), template.apexLength <= parsed.nameLength else { return .drop }
+        let rcode = zones.hasHosts && rcode == .nxDomain && isAboveHostsName(parsed) ? .noError : rcode
         let bytes = template.bodyLength
         let fits = base &+ bytes &+ parsed.optSize <= output.maxLength
         unsafe out.copyMemory(from: query, byteCount: base)

@@ -272,6 +272,9 @@ struct AnswerEngine: ~Copyable {
             return unsafe answerOtherClass(request(from: client()))
         }
         if hasClientRestrictions, !allows(client(), parsed) { return unsafe refuse(request(from: client())) }
+        if zones.hasHosts, let result = unsafe answerFromHosts(parsed, query: query, to: output, client: client()) {
+            return result
+        }
         if let result = deferToStubZone(parsed) { return result }
         if let result = unsafe answerFromCache(parsed, hash: hash(slot), query: query, to: output, client: client()) {
             return result

@@ -174,7 +174,7 @@ extension Resolver {
         let isReverse = ReverseName.isReverse(node.name)
         if isReverse, types == [.ptr] { return Sections(answers: keyPointers(at: node, owner: owner, &lookup)) }
         let mayAlias = location.file?.hasRecords != true && !isReverse
-        let members = members(below: node, &lookup)
+        let members = members(below: node, ownOnly: !configuration.subtreeAnswers, &lookup)
         if types == [.cname] {
             guard mayAlias else { return Sections() }
             return cnameSections(of: members, owner: owner, depth: TreeName.labelCount(node.name), &lookup)

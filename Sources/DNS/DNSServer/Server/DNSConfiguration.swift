@@ -22,6 +22,8 @@ package struct DNSConfiguration: Sendable {
     package let ndots: Int
     package let pathPrefix: String
     let roundRobin: Bool
+    let subtreeAnswers: Bool
+    let ptrNames: PTRNames
     /// The domain of Consul-style names, or nil if they are not served.
     package let consulDomain: OwnerName?
     /// The datacenter name reported to Consul clients.
@@ -45,6 +47,8 @@ package struct DNSConfiguration: Sendable {
         ndots = values.value(DNSSettings.ndots) ?? 2
         pathPrefix = values.value(DNSSettings.pathPrefix) ?? "skydns"
         roundRobin = values.value(DNSSettings.roundRobin) ?? true
+        subtreeAnswers = values.value(DNSSettings.subtreeAnswers) ?? true
+        ptrNames = values.value(DNSSettings.ptrNames).flatMap(PTRNames.init) ?? .instance
         consulDomain = try tenants.consulDomain(values)
         consulDatacenter = values.value(DNSSettings.consulDatacenter) ?? "dc1"
         udpSize = values.value(DNSSettings.udpSize) ?? 1_232
@@ -72,6 +76,8 @@ package struct DNSConfiguration: Sendable {
         view.local = local
         view.ndots = ndots
         view.roundRobin = roundRobin
+        view.subtreeAnswers = subtreeAnswers
+        view.ptrNames = ptrNames
         view.forwards = forwards
         return view
     }

@@ -100,7 +100,8 @@ package final class DNSPart: Service, ServerPart {
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         let changesResponses = change.concerns(
             DNSSettings.ttl.spec, DNSSettings.minTTL.spec, DNSSettings.priority.spec, DNSSettings.hostmaster.spec,
-            DNSSettings.ndots.spec, DNSSettings.roundRobin.spec, DNSSettings.namespaceClients.spec)
+            DNSSettings.ndots.spec, DNSSettings.roundRobin.spec, DNSSettings.subtreeAnswers.spec,
+            DNSSettings.ptrNames.spec, DNSSettings.namespaceClients.spec)
         let (recursion, changesRecursion) = try forwarding.recursion(after: change)
         guard changesResponses || changesRecursion else { return nil }
         let view = try DNSConfiguration(change.values).viewConfiguration(forwards: recursion.isAvailable)

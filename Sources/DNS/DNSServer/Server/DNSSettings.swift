@@ -50,6 +50,13 @@ package enum DNSSettings {
         "round-robin", "BOOL", .boolean, default: "true",
         reloadable: true,
         help: "Rotate the order of records in each response.")
+    package static let subtreeAnswers = Setting(
+        "subtree-answers", "BOOL", .boolean, default: "true", reloadable: true,
+        help: "Return the etcd keys of all names below the queried name, as SkyDNS does. If false, return only its own."
+    )
+    package static let ptrNames = Setting(
+        "ptr-names", "instance|service", .oneOf("instance", "service"), default: "instance", reloadable: true,
+        help: "Target of an instance's PTR record: ID.SERVICE.<domain>, or the more readable SERVICE.<domain>.")
     package static let udpSize = Setting(
         "udp-size", "BYTES", .integer(512...UDPSizes.maxPayload), default: "1232",
         help: "Maximum size of a UDP response. Larger values risk IP fragmentation.")
@@ -77,7 +84,8 @@ package enum DNSSettings {
     /// The settings other than `domain` that shape responses, in help order.
     package static let responses = [
         ttl.spec, minTTL.spec, priority.spec, hostmaster.spec, local.spec, ndots.spec, pathPrefix.spec,
-        roundRobin.spec, udpSize.spec, udpSizeLocal.spec, stubZones.spec, dnssecKey.spec,
+        roundRobin.spec, subtreeAnswers.spec, ptrNames.spec, udpSize.spec, udpSizeLocal.spec, stubZones.spec,
+        dnssecKey.spec,
         dnssecDenial.spec, consulDomain.spec, consulDatacenter.spec,
     ]
 
