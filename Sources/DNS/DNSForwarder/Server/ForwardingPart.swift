@@ -1,21 +1,24 @@
 import DNSClient
+import DNSConnections
 package import DNSServer
 package import DNSWire
 import Logging
 package import Metrics
+import NIOCore
 import NIOPosix
 package import ServerRuntime
-package import ServiceLifecycle
+import ServiceLifecycle
 package import Settings
 
 /// The server part that forwards queries for external names to upstream servers.
-package struct ForwardingPart: ServerPart, ForwardingProvider {
+package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     package let initialRecursion: RecursionPolicy
     private let forwarder: Forwarder
     /// Supplies the forwarder's upstream servers.
     private let provider: UpstreamProvider
     /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
     private let usesSystemResolvers: Bool
+    private let loopDetector: LoopDetector
     private let logger: Logger
 
     /// The maximum number of forwarded queries in flight. Each uses its own socket.
@@ -30,6 +33,9 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
         logger = context.logs.logger("forward")
         provider = UpstreamProvider(settings, forwarder: forwarder, logger: logger)
+        loopDetector = LoopDetector(probes: forwarder.sharedCache.loopProbes, logger: logger) { [forwarder] in
+            await Self.sendProbe($0, to: $1, over: forwarder.connections)
+        }
         initialRecursion = settings.recursion
         usesSystemResolvers = settings.target == .file(ForwardingConfiguration.resolverFile)
     }
@@ -80,9 +86,41 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
         if usesSystemResolvers { provider.reload(acceptsEmptyFile: true) } else { try provider.load() }
     }
 
-    package var service: (any Service)? { provider }
+    package func run() async throws {
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { group in
+                group.addTask { await provider.watchFile() }
+                group.addTask { await detectLoops() }
+            }
+        }
+    }
+
+    private func detectLoops() async {
+        var excluded: Set<UpstreamAddress> = []
+        while (try? await Task.sleep(for: LoopDetector.interval)) != nil {
+            let looping = await loopDetector.check(upstreams, coalesced: forwarder.counters.coalesced)
+            if looping != excluded { forwarder.exclude(looping) }
+            excluded = looping
+        }
+    }
+
+    /// Sends a loop probe. Its response is irrelevant, and it counts in no upstream's statistics.
+    private static func sendProbe(
+        _ question: Question, to upstream: UpstreamAddress, over connections: UpstreamConnections
+    ) async {
+        if case .plain(let address) = upstream {
+            var server = NameServer(address)
+            (server.attempts, server.attemptTimeout) = (2, LoopDetector.probeTimeout / 2)
+            _ = try? await server.query(question, over: .udp)
+            return
+        }
+        let query = ResponseWriter(limit: 512, id: 0, flags: .recursionDesired, question: question, edns: EDNS())
+        let deadline = NIODeadline.now() + TimeAmount(LoopDetector.probeTimeout)
+        _ = try? await connections.send(query.finish(), to: upstream, deadline: deadline)
+    }
 
     package func reload() async {
+        loopDetector.probeSoon()
         provider.reloadTrust()
         provider.reload(acceptsEmptyFile: true)
     }
@@ -95,10 +133,20 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
             case .healthy, .looping: nil
             }
         }
-        return ([provider.degradation].compactMap { $0 } + failures).map { .init(what: "forwarding", why: $0) }
+        let loops = loopDetector.loops.map(\.description)
+        return ([provider.degradation].compactMap { $0 } + loops + failures).map { .init(what: "forwarding", why: $0) }
     }
 
-    package func metrics() -> [MetricFamily] { forwarder.counters.metrics + upstreams.metrics }
+    package func metrics() -> [MetricFamily] {
+        forwarder.counters.metrics + upstreams.metrics + [
+            .gauge(
+                "regdns_forward_loops", "Forwarding loops that currently exist, counted per upstream and zone.",
+                loopDetector.loops.count),
+            .counter(
+                "regdns_forward_loop_probes_total", "Queries sent to find out whether an upstream leads back here.",
+                loopDetector.probeCount),
+        ]
+    }
 
     /// The health, latency and errors of every upstream, including those of the forward zones.
     package var upstreams: [UpstreamStatistics] { forwarder.upstreamStatistics }

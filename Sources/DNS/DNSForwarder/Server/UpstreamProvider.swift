@@ -5,7 +5,6 @@ import Files
 import Logging
 import NIOCore
 import ServerRuntime
-import ServiceLifecycle
 import Settings
 import Synchronization
 
@@ -14,7 +13,7 @@ import Synchronization
 ///
 /// The file is checked every two seconds and on reload, because networks change. As with other resolvers, a missing
 /// file means no servers. While the file exists but is unreadable, the previous servers stay in use.
-final class UpstreamProvider: Service {
+final class UpstreamProvider: Sendable {
     private struct State {
         var upstreams: Upstreams?
         /// Whether the file listed no servers at the last check.
@@ -39,10 +38,9 @@ final class UpstreamProvider: Service {
         forwarder.connections.replaceTrust(configuration.trust)
     }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: Self.pollInterval)) != nil { self.reload(acceptsEmptyFile: false) }
-        }
+    /// Reloads the file periodically until the task is cancelled.
+    func watchFile() async {
+        while (try? await Task.sleep(for: Self.pollInterval)) != nil { reload(acceptsEmptyFile: false) }
     }
 
     /// Validates new settings and returns a step that switches to their upstream servers.
