@@ -107,6 +107,15 @@ groups:
           description: More than half of the upstream queries fail. External names resolve slowly or not at all.
           runbook: docs/guides/monitoring.md#regdnsforwardersfail
 
+      - alert: RegdnsForwardingLoop
+        expr: regdns_forward_loops > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: An upstream DNS server of {{ $labels.instance }} forwards queries back to it
+          description: "`regdns status` and the log name the upstream. Remove it, or stop it from forwarding to regdns."
+          runbook: docs/guides/monitoring.md#regdnsforwardingloop
+
       - alert: RegdnsSourceLost
         expr: regdns_catalog_connected == 0
         for: 10m

@@ -151,6 +151,16 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsForwardersFail", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
 
+  - name: an upstream forwards queries back
+    interval: 1m
+    input_series:
+      - {series: 'regdns_forward_loops{job="regdns", instance="a"}', values: 1x20}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsForwardingLoop", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+
   - name: a source is lost
     interval: 1m
     input_series:
