@@ -53,8 +53,9 @@ package final class DNSServerService: Service {
             clock: clock, logger: logger)
         view = DNSView(configuration: configuration.view, layout: registry.layout, clock: clock)
         view.restoreReservations(from: registry)
-        registry.addObserver(view)
+        // The stub zones come first, so that a response that is cached after the view has changed has seen them.
         if let stubs { registry.addObserver(stubs) }
+        registry.addObserver(view)
         // Return the memory used for loading the registry and filling the view to the system.
         _ = malloc_trim(0)
     }
@@ -63,8 +64,8 @@ package final class DNSServerService: Service {
     ///
     /// - Parameter allowRecursion: The client networks whose queries for external names are forwarded.
     package func use(_ configuration: ViewConfiguration, allowRecursion: [IPNetwork]) {
-        view.use(configuration)
         stubs?.use(configuration)
+        view.use(configuration)
         resources.withLock { $0?.deferred }?.allow(allowRecursion)
     }
 

@@ -367,6 +367,9 @@ struct AnswerEngine: ~Copyable {
         let zones = zones
         let found = unsafe closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }
         guard let (apex, apexOffset) = found else { return .outside }
+        if apex.number >= ZoneTable.aboveForwardZone {
+            return apex.number == ZoneTable.forwardZone ? .outside : .undetermined
+        }
         guard view.isComplete else { return .undetermined }
         let zone = Int(apex.number)
         if apexOffset == 0 || zones.hasNames(zone) {

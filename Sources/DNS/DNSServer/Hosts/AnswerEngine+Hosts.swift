@@ -58,9 +58,10 @@ extension AnswerEngine {
         while offset < parsed.nameLength {
             let (rest, left) = unsafe (foldedBytes + offset, parsed.nameLength &- offset)
             if zones.mayHaveApex(ofLength: left),
-                let apex = unsafe NameTable.find(rest, left, table.hash(rest, left), in: zones.apexes)
+                let apex = unsafe NameTable.find(rest, left, table.hash(rest, left), in: zones.apexes),
+                apex.number != ZoneTable.aboveForwardZone
             {
-                return (Int(apex.number), offset == 0)
+                return apex.number == ZoneTable.forwardZone ? nil : (Int(apex.number), offset == 0)
             }
             unsafe offset &+= 1 &+ Int(rest.load(as: UInt8.self))
         }

@@ -67,7 +67,7 @@ package struct DNSConfiguration: Sendable {
     }
 
     /// Returns the configuration of the view, without any additional name scheme.
-    func viewConfiguration(forwards: Bool) -> ViewConfiguration {
+    func viewConfiguration(recursion: RecursionPolicy) -> ViewConfiguration {
         var view = ViewConfiguration(tenants.defaultTenant, others: tenants.additional)
         view.hostmaster = hostmaster
         view.ttl = ttl
@@ -78,7 +78,7 @@ package struct DNSConfiguration: Sendable {
         view.roundRobin = roundRobin
         view.subtreeAnswers = subtreeAnswers
         view.ptrNames = ptrNames
-        view.forwards = forwards
+        view.use(recursion)
         return view
     }
 

@@ -32,7 +32,7 @@ package final class DNSPart: Service, ServerPart {
         forwarding: any ForwardingProvider, taps: [QueryTap], configureView: (inout ViewConfiguration) -> Void
     ) {
         let recursion = forwarding.initialRecursion
-        var view = configuration.viewConfiguration(forwards: recursion.isAvailable)
+        var view = configuration.viewConfiguration(recursion: recursion)
         configureView(&view)
         var options = DNSServerConfiguration(
             listen: configuration.listen.compactMap(\.socketAddress),
@@ -104,7 +104,7 @@ package final class DNSPart: Service, ServerPart {
             DNSSettings.ptrNames.spec, DNSSettings.namespaceClients.spec)
         let (recursion, changesRecursion) = try forwarding.recursion(after: change)
         guard changesResponses || changesRecursion else { return nil }
-        let view = try DNSConfiguration(change.values).viewConfiguration(forwards: recursion.isAvailable)
+        let view = try DNSConfiguration(change.values).viewConfiguration(recursion: recursion)
         return { [server] in server.use(view, allowRecursion: recursion.clients) }
     }
 

@@ -16,6 +16,8 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The aliases for the name configured with `--local`.
     let localAliases: Set<[UInt8]>
     let entryNames: EntryNames
+    /// Notified after the zones, the hosts files or the configuration have changed.
+    let routeObservers = ChangeObservers()
     /// Lock-free access to the registered names.
     let names: RegisteredNames
     /// Maps each domain to its tenant number. Nil if there are no client restrictions.
@@ -75,7 +77,7 @@ package final class DNSView: RegistryObserver, Sendable {
         unsafe guarded = guardedNames?.slots
         let own = Self.ownZones(configuration, domains, others: others, table)
         parts = Mutex(Parts(own: own))
-        let zones = ZoneTable(own, after: nil, names: table)
+        let zones = ZoneTable(own, forwarding: configuration.forwarding, after: nil, names: table)
         zonesAddress = unsafe Atomic(zones.reader.block.address)
         state = Mutex(
             ViewState(
@@ -183,6 +185,7 @@ package final class DNSView: RegistryObserver, Sendable {
             parts.files = zones
             serve(&parts)
         }
+        routeObservers.notify()
         releaseZones()
     }
 
@@ -192,6 +195,7 @@ package final class DNSView: RegistryObserver, Sendable {
             parts.hosts = hosts
             serve(&parts, rebuilding: true)
         }
+        routeObservers.notify()
         releaseZones()
     }
 
@@ -209,6 +213,7 @@ package final class DNSView: RegistryObserver, Sendable {
             serve(&parts, rebuilding: true)
             configurations.add(1, ordering: .releasing)
         }
+        routeObservers.notify()
         releaseZones()
     }
 
@@ -221,7 +226,8 @@ package final class DNSView: RegistryObserver, Sendable {
         served.insert(contentsOf: parts.own.filter { !apexes.contains($0.authority.apex) }, at: 0)
         // The table cannot change meanwhile, because replacing it requires the `parts` lock.
         let next = ZoneTable(
-            served, hosts: parts.hosts, after: state.withLock { $0.zones }, names: table, rebuilding: isNew)
+            served, hosts: parts.hosts, forwarding: configuration.forwarding, after: state.withLock { $0.zones },
+            names: table, rebuilding: isNew)
         let defaults = configuration.defaults
         let previous = state.withLock { state in
             let previous = state.zones

@@ -29,8 +29,10 @@ package struct ViewConfiguration: Sendable {
     private(set) var nameSchemes: [any NameScheme] = []
     /// Whether responses to queries with the DO bit are composed and cached separately. See `ResponseVariant`.
     package var hasDNSSECVariant = false
-    /// Whether external names are forwarded, which sets RA in responses.
+    /// Whether any external names are forwarded, which sets RA in responses.
     package var forwards = true
+    /// Which names are forwarded, and for which clients.
+    var forwarding = ForwardingRules()
 
     package init(_ tenant: Tenant, others: [Tenant] = []) {
         self.tenant = tenant
@@ -78,6 +80,14 @@ extension ViewConfiguration {
         subtreeAnswers = other.subtreeAnswers
         ptrNames = other.ptrNames
         forwards = other.forwards
+        forwarding = other.forwarding
+    }
+
+    /// Sets which names are forwarded, and for which clients.
+    mutating func use(_ policy: RecursionPolicy) {
+        forwards = policy.isAvailable || !policy.zones.isEmpty
+        forwarding = ForwardingRules(
+            zones: Set(policy.zones.map(\.wire)), isLimitedToZones: !policy.isAvailable, clients: policy.clients)
     }
 
     /// Serves a scheme's names, and adds its domain to the default namespace.

@@ -38,11 +38,13 @@ struct ZoneReader {
         unsafe reader.block.store(UInt64(zones.count), at: Offset.zoneCount)
         unsafe reader.block.store(apexes.slots.address, at: Offset.apexes)
         if let hosts { unsafe reader.block.store(UInt(bitPattern: ObjectIdentifier(hosts)), at: Offset.hosts) }
-        for (number, zone) in zones.enumerated() {
-            guard let zone else { continue }
-            let length = zone.authority.apex.count & 255
+        apexes.forEach { apex in
+            let length = apex.nameLength & 255
             let lengths = unsafe reader.block.load(Offset.apexLengths + length / 8, as: UInt8.self)
             unsafe reader.block.store(lengths | 1 << (length % 8), at: Offset.apexLengths + length / 8)
+        }
+        for (number, zone) in zones.enumerated() {
+            guard let zone else { continue }
             let position = headerSize + number * entrySize
             unsafe reader.block.store(zone.template.block.address, at: position + EntryOffset.template)
             unsafe reader.block.store(zone.names.slots.address, at: position + EntryOffset.names)
@@ -96,7 +98,7 @@ struct ZoneReader {
     @inline(__always)
     var hasHosts: Bool { unsafe block.load(Offset.hosts, as: UInt.self) != 0 }
 
-    /// The hash slots of all apexes.
+    /// The hash slots of all apexes. Some are not zones: see `ZoneTable.forwardZone` and `aboveForwardZone`.
     @inline(__always)
     var apexes: RawBlock { unsafe RawBlock(allocatedAt: block.load(Offset.apexes, as: UInt.self)) }
 

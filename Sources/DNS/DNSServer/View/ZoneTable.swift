@@ -3,7 +3,14 @@
 /// A zone keeps its number while it is served, after which the number is reused. A cached response records its zone's
 /// number and stamp, and is valid while they match. A zone gets a fresh stamp when its file changes or a child zone is
 /// added or removed.
+///
+/// A forward zone inside one of our zones takes its names away from that zone, just as a child zone does.
 final class ZoneTable: Sendable {
+    /// The number that marks the apex of such a forward zone in `ZoneReader.apexes`.
+    static var forwardZone: UInt32 { .max }
+    /// The number that marks the names between our apex and that of a forward zone. Real zones have lower numbers.
+    static var aboveForwardZone: UInt32 { .max - 1 }
+
     /// The zones by number.
     let zones: [ServedZone?]
     /// The names from hosts files, which override those of the zones. Nil without `--hosts`.
@@ -11,8 +18,10 @@ final class ZoneTable: Sendable {
     let reader: ZoneReader
     private let stamps: [UInt32]
     private let apexes: FixedNames
+    /// The apexes, and the names that mark forward zones.
+    private let boundaries: FixedNames
     private let lastStamp: UInt32
-    /// The ancestors of all apexes.
+    /// The ancestors of all apexes, including those of forward zones.
     private let enclosers: Set<[UInt8]>
 
     /// Creates the successor of `previous`. The apexes in `served` must be distinct. In the first table, the first zone
@@ -20,8 +29,8 @@ final class ZoneTable: Sendable {
     ///
     /// - Parameter isNew: Whether to invalidate the responses of all zones.
     init(
-        _ served: [ServedZone], hosts: HostsTable? = nil, after previous: ZoneTable?, names: NameTable,
-        rebuilding isNew: Bool = false
+        _ served: [ServedZone], hosts: HostsTable? = nil, forwarding: ForwardingRules = ForwardingRules(),
+        after previous: ZoneTable?, names: NameTable, rebuilding isNew: Bool = false
     ) {
         var lastStamp = previous?.lastStamp ?? 0
         func nextStamp() -> UInt32 {
@@ -70,17 +79,36 @@ final class ZoneTable: Sendable {
         self.stamps = stamps
         self.apexes = apexes
         self.lastStamp = lastStamp
-        enclosers = Self.enclosers(of: served)
-        reader = ZoneReader.make(zones, stamps, apexes, hosts: hosts)
+        enclosers = Self.enclosers(of: served.map(\.authority.apex) + forwarding.zones)
+        boundaries = Self.boundaries(apexes, forwarding, names)
+        reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts)
     }
 
     // SAFETY: the epochs keep a table alive while any reader can see it.
     deinit { unsafe reader.block.free() }
 
-    private static func enclosers(of zones: [ServedZone]) -> Set<[UInt8]> {
+    /// Adds the marks of the forward zones that lie inside our zones. If both have the same apex, ours wins.
+    private static func boundaries(
+        _ apexes: FixedNames, _ forwarding: ForwardingRules, _ names: NameTable
+    ) -> FixedNames {
+        let inner = forwarding.zones.filter { apexes.closest(to: $0, names) != nil }
+        guard !inner.isEmpty else { return apexes }
+        // The builder ignores a name that it already has.
+        var builder = FixedNames.Builder(table: names, expected: apexes.count + 2 * inner.count)
+        apexes.forEach { _ = builder.add($0.name[...], number: $0.number) }
+        for apex in inner { _ = builder.add(apex[...], number: forwardZone) }
+        for name in enclosers(of: Array(inner)) {
+            guard let own = apexes.closest(to: name, names),
+                own.nameLength >= forwarding.zone(containing: name)?.count ?? 0
+            else { continue }
+            _ = builder.add(name[...], number: aboveForwardZone)
+        }
+        return builder.finish()
+    }
+
+    private static func enclosers(of apexes: [[UInt8]]) -> Set<[UInt8]> {
         var names: Set<[UInt8]> = []
-        for zone in zones {
-            var name = zone.authority.apex
+        for var name in apexes {
             while let up = TreeName.parent(of: name), names.insert(up).inserted { name = up }
         }
         return names
@@ -89,12 +117,19 @@ final class ZoneTable: Sendable {
     /// Whether a zone lies below a lowercased name, which means that the name exists.
     func isAboveZone(_ name: [UInt8]) -> Bool { enclosers.contains(name) }
 
-    /// Returns the number of the closest zone that contains a lowercased name.
+    /// Whether a lowercased name is in one of our zones and has a forward zone below it.
+    func isAboveForwardZone(_ name: [UInt8], _ names: NameTable) -> Bool {
+        boundaries !== apexes && boundaries.find(name, names)?.number == Self.aboveForwardZone
+    }
+
+    /// Returns the number of the closest zone that contains a lowercased name, unless a forward zone is closer.
     func number(of name: [UInt8], _ names: NameTable) -> Int? {
         var start = 0
         while start < name.count {
-            if reader.mayHaveApex(ofLength: name.count - start), let apex = apexes.find(Array(name[start...]), names) {
-                return Int(apex.number)
+            if reader.mayHaveApex(ofLength: name.count - start),
+                let apex = boundaries.find(Array(name[start...]), names), apex.number != Self.aboveForwardZone
+            {
+                return apex.number == Self.forwardZone ? nil : Int(apex.number)
             }
             start += 1 + Int(name[start])
         }
