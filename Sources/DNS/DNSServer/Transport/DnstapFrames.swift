@@ -45,6 +45,16 @@ package struct DnstapFrames: Sendable {
         if !tapped.answer.isEmpty { append(tapped, type: isForwarded ? 8 : 6, to: &frames) }
     }
 
+    /// Returns the dnstap `SocketProtocol`.
+    private static func socketProtocol(_ transport: AnswerEngine.Transport) -> UInt64 {
+        switch transport {
+        case .udp: 1
+        case .tcp: 2
+        case .tls: 3
+        case .https: 4
+        }
+    }
+
     /// - Parameter type: A dnstap `Message.Type`. Odd values are queries and even values are responses.
     private func append(_ tapped: TappedQuery, type: UInt64, to frames: inout [UInt8]) {
         let metadata = tapped.metadata
@@ -55,7 +65,7 @@ package struct DnstapFrames: Sendable {
         message.add(1, type)
         let peer = metadata.endpoints.client.bits == 0 ? metadata.endpoints.server : metadata.endpoints.client
         message.add(2, peer.isIPv4 ? 1 : 2)
-        message.add(3, metadata.isTCP ? 2 : 1)
+        message.add(3, Self.socketProtocol(metadata.transport))
         if metadata.endpoints.client.bits != 0 { message.add(4, metadata.endpoints.client.octets) }
         if metadata.endpoints.server.bits != 0 { message.add(5, metadata.endpoints.server.octets) }
         if metadata.endpoints.clientPort != 0 { message.add(6, UInt64(metadata.endpoints.clientPort)) }

@@ -1,5 +1,6 @@
 import Basics
 import DNSWire
+import NIOCore
 import RegistryStore
 
 /// The result of processing the buffered bytes of a TCP stream.
@@ -11,6 +12,8 @@ struct StreamAnswers {
     var byteCount = 0
     /// Whether an invalid frame made the rest of the stream unreadable.
     var isBroken = false
+    /// When processing started, if this batch is timed.
+    var start: ContinuousClock.Instant?
 }
 
 /// Answers all complete messages of a TCP stream into one buffer.
@@ -20,6 +23,42 @@ extension EngineBox {
     /// The number of response bytes after which the buffer must be flushed.
     static let maxStreamBytes = 1 << 18
 
+    /// Answers the complete messages of `stream` in an epoch of their own, without consuming them.
+    ///
+    /// - Parameter wait: Takes a deferred query. Returns false to stop processing.
+    func answer(
+        stream: inout ByteBuffer, endpoints: MessageEndpoints, clock: RegistryClock,
+        wait: ([UInt8], AnswerEngine.Deferral) -> Bool
+    ) -> StreamAnswers {
+        let now = clock.monotonicMilliseconds()
+        let start = startMeasuring(now: now)
+        stream.reserveCapacity(minimumWritableBytes: 64)
+        let readable = stream.readerIndex..<stream.writerIndex
+        value.enter(now: now, unixSeconds: clock.unixMilliseconds() / 1000)
+        // SAFETY: 64 bytes were reserved after the readable range.
+        var done = unsafe stream.withVeryUnsafeBytes { bytes in
+            unsafe answer(stream: UnsafeRawBufferPointer(rebasing: bytes[readable]), endpoints: endpoints, wait: wait)
+        }
+        value.leave()
+        done.start = start
+        return done
+    }
+
+    /// Appends the responses of the last call to `answer(stream:)` to `buffer`.
+    ///
+    /// - Parameter skipping: The number of leading bytes to omit.
+    func copyResponses(_ done: StreamAnswers, skipping: Int = 0, to buffer: inout ByteBuffer) {
+        // SAFETY: the scratch buffer holds the responses until the engine is called again.
+        unsafe withAnswer(done.byteCount) { bytes in
+            _ = unsafe buffer.writeBytes(UnsafeRawBufferPointer(rebasing: bytes.dropFirst(skipping)))
+        }
+    }
+
+    /// Records the latency of a batch whose responses have been written, if the batch was timed.
+    func recordLatency(_ done: StreamAnswers) {
+        if let start = done.start { latency.add(start.duration(to: .now), answers: done.queryCount) }
+    }
+
     /// Answers complete messages until none are left or `maxStreamBytes` is reached. Call this inside an epoch.
     ///
     /// - Parameter wait: Takes a deferred query. Returns false to stop processing.
@@ -27,6 +66,7 @@ extension EngineBox {
         stream: UnsafeRawBufferPointer, endpoints: MessageEndpoints, wait: ([UInt8], AnswerEngine.Deferral) -> Bool
     ) -> StreamAnswers {
         var done = StreamAnswers()
+        let transport = endpoints.streamTransport
         let isWanted = isWanted(now: value.now)
         while done.byteCount < Self.maxStreamBytes {
             let count = unsafe prepare(stream, &done)
@@ -38,7 +78,7 @@ extension EngineBox {
                 let queryTime = isWanted ? SystemTime.unixNanoseconds() : 0
                 let out = unsafe scratch.pointer(at: done.byteCount, count: 2 + Self.answerSize)
                 let result = unsafe value.answerPrepared(
-                    slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: .tcp,
+                    slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: transport,
                     client: endpoints.client)
                 done.consumed += 2 + query.count
                 done.queryCount += 1

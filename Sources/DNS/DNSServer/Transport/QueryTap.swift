@@ -94,11 +94,24 @@ final class QuerySampler: Sendable {
 }
 
 /// The client and server endpoints of a message. Unknown values are 0.
-struct MessageEndpoints: Sendable, BitwiseCopyable {
-    var client = ClientAddress(octets: [])
-    var clientPort: UInt16 = 0
+package struct MessageEndpoints: Sendable, BitwiseCopyable {
+    enum Encryption: Sendable, BitwiseCopyable { case tls, https }
+
+    package var client = ClientAddress(octets: [])
+    package var clientPort: UInt16 = 0
     var server = ClientAddress(octets: [])
     var serverPort: UInt16 = 0
+    /// The protocol that encrypts the connection between them, if any.
+    var encryption: Encryption?
+
+    /// The transport of a message that arrived over a connection.
+    var streamTransport: AnswerEngine.Transport {
+        switch encryption {
+        case nil: .tcp
+        case .tls: .tls
+        case .https: .https
+        }
+    }
 }
 
 /// The metadata of a tapped query.
@@ -112,6 +125,8 @@ struct QueryMetadata: Sendable, BitwiseCopyable {
     var answeredAt: Int64
     /// The response size in bytes, or 0 if there was no response.
     var answerLength = 0
+
+    var transport: AnswerEngine.Transport { isTCP ? endpoints.streamTransport : .udp }
 }
 
 /// A query and its response, as collected by a `QueryTap`.
@@ -125,6 +140,15 @@ package struct TappedQuery: Sendable {
     package var time: Int64 { metadata.answeredAt / 1_000_000 }
     package var client: ClientAddress { metadata.endpoints.client }
     package var isTCP: Bool { metadata.isTCP }
+    /// `udp`, `tcp`, `tls` or `https`.
+    package var transportName: String {
+        switch metadata.transport {
+        case .udp: "udp"
+        case .tcp: "tcp"
+        case .tls: "tls"
+        case .https: "https"
+        }
+    }
     /// The response size in bytes.
     package var octets: Int { metadata.answerLength }
 

@@ -2,8 +2,8 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// Handles one TCP client: splits the stream into messages and answers each read with one write. Confined to its event
-/// loop.
+/// Handles one TCP or TLS client: splits the stream into messages and answers each read with one write. Confined to its
+/// event loop.
 ///
 /// A client receives all its responses before the connection closes, even if it half-closes or reads slowly. The
 /// connection is dropped only if no query is answered and no byte is sent for `TCPLimits.idle`.
@@ -103,20 +103,16 @@ final class TCPConnection: ChannelInboundHandler {
     /// Answers the buffered complete messages, subject to backpressure.
     private func process(_ context: ChannelHandlerContext) {
         if pending.readableBytes > 0, context.channel.isWritable, deferredCount < limits.deferred {
-            let now = clock.monotonicMilliseconds()
-            let start = engine.startMeasuring(now: now)
-            engine.value.enter(now: now, unixSeconds: clock.unixMilliseconds() / 1000)
             let done = answerPending(context)
-            engine.value.leave()
             engine.flush(to: totals)
             if done.byteCount > 0 {
                 var answers = context.channel.allocator.buffer(capacity: done.byteCount)
-                // SAFETY: the scratch buffer holds the responses until the engine is called again.
-                unsafe engine.withAnswer(done.byteCount) { bytes in _ = unsafe answers.writeBytes(bytes) }
+                engine.copyResponses(done, to: &answers)
                 context.writeAndFlush(wrapOutboundOut(answers), promise: nil)
-                if let start { engine.latency.add(start.duration(to: .now), answers: done.queryCount) }
+                engine.recordLatency(done)
             }
             if done.queryCount > 0 {
+                counters.countQueries(done.queryCount, over: endpoints)
                 lastProgress = context.eventLoop.now
                 clearSilent()
             }
@@ -129,19 +125,12 @@ final class TCPConnection: ChannelInboundHandler {
     private func answerPending(_ context: ChannelHandlerContext) -> StreamAnswers {
         var stream = ByteBuffer()
         swap(&stream, &pending)
-        stream.reserveCapacity(minimumWritableBytes: 64)
-        let readable = stream.readerIndex..<stream.writerIndex
-        // SAFETY: 64 bytes were reserved after the readable range.
-        let done = unsafe stream.withVeryUnsafeBytes { bytes in
-            unsafe engine.answer(stream: UnsafeRawBufferPointer(rebasing: bytes[readable]), endpoints: endpoints) {
-                self.wait($0, for: $1, context)
-            }
-        }
+        let done = engine.answer(stream: &stream, endpoints: endpoints, clock: clock) { wait($0, for: $1, context) }
         if done.isBroken {
             input = .broken
         } else if done.consumed == 0 {
             pending = stream
-        } else if done.consumed < readable.count {
+        } else if done.consumed < stream.readableBytes {
             stream.moveReaderIndex(forwardBy: done.consumed)
             pending.writeBuffer(&stream)
         }
@@ -159,7 +148,8 @@ final class TCPConnection: ChannelInboundHandler {
         let deliver: @Sendable ([UInt8]) -> Void = { bytes in
             loop.execute { connection.value.deliver(bytes, boundContext.value) }
         }
-        var query = DeferredQuery(bytes: query, deferral: deferral, transport: .tcp, path: .tcp(endpoints, deliver))
+        var query = DeferredQuery(
+            bytes: query, deferral: deferral, transport: endpoints.streamTransport, path: .tcp(endpoints, deliver))
         if case .handler = deferral {
             query.streamWriter = { bytes in
                 try await loop.flatSubmit { connection.value.writeStreamed(bytes, boundContext.value) }

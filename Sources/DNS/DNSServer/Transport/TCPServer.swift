@@ -1,7 +1,7 @@
 import Glibc
 import Logging
 package import NIOCore
-import NIOPosix
+package import NIOPosix
 import RegistryStore
 import ServerRuntime
 import Synchronization
@@ -30,13 +30,30 @@ package final class TCPCounters: Sendable {
     let timedOut = Atomic<UInt64>(0)
     /// Connections closed because the client stopped reading.
     let unread = Atomic<UInt64>(0)
+    let tcpQueries = Atomic<Int>(0)
+    let tlsQueries = Atomic<Int>(0)
+    let httpsQueries = Atomic<Int>(0)
+
+    func countQueries(_ count: Int, over endpoints: MessageEndpoints) {
+        switch endpoints.encryption {
+        case nil: tcpQueries.wrappingAdd(count, ordering: .relaxed)
+        case .tls: tlsQueries.wrappingAdd(count, ordering: .relaxed)
+        case .https: httpsQueries.wrappingAdd(count, ordering: .relaxed)
+        }
+    }
 }
 
-/// The DNS over TCP listener.
-final class TCPServer: Sendable {
+/// Serves queries that arrive over connections, with one engine for each event loop. It accepts TCP and TLS connections
+/// itself, and lends its engines to DNS over HTTPS.
+package final class TCPServer: Sendable {
+    /// Adds TLS to a new connection's pipeline. Called on its event loop.
+    package typealias TLSSetup = @Sendable (any Channel) throws -> Void
+
+    package let group: MultiThreadedEventLoopGroup
+    /// Applies to the TCP and TLS listeners. Other listeners may share it.
+    package let clientLimit = ClientConnectionLimit()
     let counters = TCPCounters()
     private let engines: [ObjectIdentifier: NIOLoopBound<EngineBox>]
-    private let group: MultiThreadedEventLoopGroup
     private let deferred: DeferredAnswers
     private let totals: EngineTotals
     private let clock: RegistryClock
@@ -65,9 +82,13 @@ final class TCPServer: Sendable {
         }
     }
 
-    /// - Parameter onlyIPv6: See `DatagramSocket.bind`.
-    func bind(_ address: SocketAddress, onlyIPv6: Bool) async throws -> any Channel {
-        var bootstrap = bootstrap
+    /// Opens a listener.
+    ///
+    /// - Parameters:
+    ///   - onlyIPv6: See `DatagramSocket.bind`.
+    ///   - tls: If set, the listener serves DNS over TLS (RFC 7858).
+    package func bind(_ address: SocketAddress, onlyIPv6: Bool, tls: TLSSetup? = nil) async throws -> any Channel {
+        var bootstrap = bootstrap(tls)
         if case .v6 = address {
             bootstrap = bootstrap.serverChannelOption(
                 ChannelOptions.Types.SocketOption(level: .ipv6, name: .ipv6_v6only), value: onlyIPv6 ? 1 : 0)
@@ -76,8 +97,8 @@ final class TCPServer: Sendable {
     }
 
     /// Adopts a socket that is already listening.
-    func take(_ descriptor: Int32) async throws -> any Channel {
-        let channel = try await bootstrap.withBoundSocket(descriptor).get()
+    package func take(_ descriptor: Int32, tls: TLSSetup? = nil) async throws -> any Channel {
+        let channel = try await bootstrap(tls).withBoundSocket(descriptor).get()
         // NIO shortened the backlog, but clients queue there while the server restarts.
         _ = Glibc.listen(descriptor, 4096)
         return channel
@@ -91,16 +112,34 @@ final class TCPServer: Sendable {
         }
     }
 
-    private var bootstrap: ServerBootstrap {
+    /// Returns a resolver that uses the current event loop's engine, or nil if the caller is not on a loop of `group`.
+    package func makeResolver() -> MessageResolver? {
+        guard let loop = MultiThreadedEventLoopGroup.currentEventLoop, let engine = engines[ObjectIdentifier(loop)]
+        else { return nil }
+        return MessageResolver(
+            engine: engine.value, deferred: deferred, totals: totals, clock: clock, counters: counters)
+    }
+
+    /// The number of queries received so far over each connection-oriented transport.
+    package var queryCounts: [(transport: String, count: Int)] {
+        [
+            ("tcp", counters.tcpQueries.load(ordering: .relaxed)),
+            ("tls", counters.tlsQueries.load(ordering: .relaxed)),
+            ("https", counters.httpsQueries.load(ordering: .relaxed)),
+        ]
+    }
+
+    private func bootstrap(_ tls: TLSSetup?) -> ServerBootstrap {
         ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 511)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelInitializer { channel in self.accept(channel) }
+            .childChannelInitializer { channel in self.accept(channel, tls) }
     }
 
-    private func accept(_ channel: any Channel) -> EventLoopFuture<Void> {
+    private func accept(_ channel: any Channel, _ tls: TLSSetup?) -> EventLoopFuture<Void> {
+        guard clientLimit.admit(channel) else { return channel.close() }
         guard counters.open.add(1, ordering: .relaxed).newValue <= limits.connections,
             let engine = engines[ObjectIdentifier(channel.eventLoop)]
         else {
@@ -110,12 +149,14 @@ final class TCPServer: Sendable {
         }
         counters.accepted.add(1, ordering: .relaxed)
         channel.closeFuture.whenComplete { _ in self.counters.open.subtract(1, ordering: .relaxed) }
+        var endpoints = MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)
+        endpoints.encryption = tls == nil ? nil : .tls
         return channel.eventLoop.makeCompletedFuture {
+            try tls?(channel)
             try channel.pipeline.syncOperations.addHandler(
                 TCPConnection(
                     engine: engine.value, deferred: deferred, totals: totals, clock: clock, limits: limits,
-                    counters: counters,
-                    endpoints: MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)))
+                    counters: counters, endpoints: endpoints))
         }
     }
 }

@@ -150,7 +150,7 @@ package final class QueryLogWriter: Service, ServerPart {
         var fields = [
             ("name", question.map { "\($0.name)" } ?? "unreadable"), ("type", question?.type.name ?? "unreadable"),
             ("rcode", entry.rcode.name), ("answers", "\(entry.answers)"), ("octets", "\(entry.octets)"),
-            ("client", "\(entry.client)"), ("transport", entry.isTCP ? "tcp" : "udp"),
+            ("client", "\(entry.client)"), ("transport", entry.transportName),
         ]
         if entry.isTruncated { fields.append(("truncated", "true")) }
         return LogLine.bytes(
