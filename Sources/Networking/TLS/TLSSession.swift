@@ -108,7 +108,11 @@ import NIOCore
                 result = unsafe SSL_read_ex(ssl, space.baseAddress, space.count, &count)
                 return count
             }
-            guard result != 1 else { continue }
+            if result == 1 {
+                // Without this test, every read would end with a call that only reports the lack of input.
+                if unsafe BIO_ctrl_pending(inputBIO) == 0 && SSL_has_pending(ssl) == 0 { return .needsMoreData }
+                continue
+            }
             switch unsafe SSL_get_error(ssl, result) {
             case SSL_ERROR_WANT_READ: return .needsMoreData
             case SSL_ERROR_ZERO_RETURN: return .closed

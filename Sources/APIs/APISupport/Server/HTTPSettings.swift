@@ -25,10 +25,10 @@ package enum HTTPSettings {
     package static let trustedProxies = Setting(
         "trusted-proxies", "CIDR", .network, note: "loopback", list: true,
         reloadable: true,
-        help: "Networks of the reverse proxies whose X-Forwarded-Proto header is trusted.")
+        help: "Networks of the reverse proxies whose X-Forwarded-Proto and X-Forwarded-For headers are trusted.")
     package static let cors = Setting(
         "cors", "ORIGIN", .corsOrigin, note: "none", list: true,
-        help: "Origins whose web pages may call the HTTP, etcd and metrics ports; * allows every origin.")
+        help: "Origins whose web pages may call the HTTP, etcd, metrics and DoH ports; * allows every origin.")
     package static let allowedHosts = Setting(
         "allowed-hosts", "NAME", .hostPattern, note: "this machine's names", list: true,
         help: "Extra Host names that loopback clients such as a reverse proxy may use: NAME, *.DOMAIN or *.")

@@ -1,4 +1,3 @@
-import Basics
 package import HTTPServer
 package import Logging
 package import Metrics
@@ -7,13 +6,10 @@ import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
 import Settings
-import TLS
+package import TLS
 
 /// The TLS configuration of the HTTP and etcd listeners, and the files that it is loaded from.
 package struct ListenerTLS: Sendable {
-    /// How long before a certificate expires the status starts to warn about it.
-    private static let noticeSeconds: Int64 = 14 * 86_400
-
     fileprivate let source: ReloadableTLS<ServerTLS>
 
     /// Loads the configured files. Returns nil if TLS is not configured.
@@ -39,31 +35,12 @@ package struct ListenerTLS: Sendable {
     ///
     /// - Parameter flag: The listener's flag, for log messages.
     package func hooks(flag: String, logger: Logger) -> TLSHooks {
-        let warnings = WarningLimiter(intervalMilliseconds: 60_000, now: RegistryClock.system.monotonicMilliseconds)
-        return TLSHooks(
-            secure: { [source] in try source.side.secure($0, position: .first) },
-            isHandshakeComplete: { $0 is TLSHandshakeResult },
-            whenFailed: { peer, reason in
-                warnings.warn(
-                    logger, "handshake", "\(flag): TLS handshake with \(peer ?? "a client") failed: \(reason)")
-            })
+        TLSHooks(flag: flag, logger: logger) { [source] in source.side }
     }
 
     // MARK: Status and metrics
 
-    func degradations(_ clock: RegistryClock = .system) -> [Degradation] {
-        var list: [Degradation] = []
-        if let problem = source.problem { list.append(.init(what: "certificates", why: problem)) }
-        if let expiry = source.certificateExpiry, let file = source.files.certificate {
-            let now = clock.unixMilliseconds() / 1000
-            let text = CivilTime(unixMilliseconds: expiry * 1000).rfc3339
-            if expiry - now < Self.noticeSeconds {
-                let tense = expiry > now ? "expires" : "expired"
-                list.append(.init(what: "certificates", why: "\(file.location) \(file.path) \(tense) at \(text)"))
-            }
-        }
-        return list
-    }
+    func degradations(_ clock: RegistryClock = .system) -> [Degradation] { source.degradations(clock) }
 
     func metrics() -> [MetricFamily] {
         [
@@ -96,6 +73,24 @@ package struct ListenerTLSPart: Service, ServerPart {
     package func reload() async { tls.source.reload(logger) }
     package var degradations: [Degradation] { tls.degradations() }
     package func metrics() -> [MetricFamily] { tls.metrics() }
+}
+
+extension TLSHooks {
+    /// Creates hooks that log failed handshakes at a limited rate.
+    ///
+    /// - Parameters:
+    ///   - flag: The listener's flag, for log messages.
+    ///   - current: Returns the configuration for a new connection.
+    package init(flag: String, logger: Logger, current: @escaping @Sendable () -> ServerTLS) {
+        let warnings = WarningLimiter(intervalMilliseconds: 60_000, now: RegistryClock.system.monotonicMilliseconds)
+        self.init(
+            secure: { try current().secure($0, position: .first) },
+            isHandshakeComplete: { $0 is TLSHandshakeResult },
+            whenFailed: { peer, reason in
+                warnings.warn(
+                    logger, "handshake", "\(flag): TLS handshake with \(peer ?? "a client") failed: \(reason)")
+            })
+    }
 }
 
 extension ListenerTLS? {

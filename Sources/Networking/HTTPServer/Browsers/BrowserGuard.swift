@@ -52,7 +52,9 @@ package final class BrowserGuard: Sendable {
     private func plan(
         _ call: HTTPCall, checksHost: Bool, _ responder: any HTTPResponder
     ) -> Result<HTTPPlan, RequestRejection> {
-        guard checksHost, !hosts.allows(call) else { return .success(responder.plan(call)) }
+        guard checksHost, !hosts.allows(call), !responder.allowsAnyHost(call) else {
+            return .success(responder.plan(call))
+        }
         let rejection = RequestRejection.foreignHost(call.authority)
         switch verify(responder.credentials(of: call)) {
         case .now(let isVerified): return isVerified ? .success(responder.plan(call)) : .failure(reported(rejection))

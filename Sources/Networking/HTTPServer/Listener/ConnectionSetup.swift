@@ -77,7 +77,7 @@ struct ConnectionSetup: Sendable {
             arrival: channel.localAddress.flatMap { address in
                 address.ipAddress.map { ListenAddress(host: $0, port: address.port ?? 0) }
             },
-            isTLS: tls != nil)
+            isTLS: tls != nil, peerAddress: channel.remoteAddress, localAddress: channel.localAddress)
     }
 
     /// The decision made from a request head.

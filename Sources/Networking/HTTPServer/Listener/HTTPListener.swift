@@ -46,11 +46,13 @@ package final class HTTPListener: Service {
     ///   - tls: If set, all connections must use TLS.
     ///   - http2: Configures connections that start with the HTTP/2 preface. If nil, they are rejected.
     ///   - browserGuard: The Origin and Host checks. The default allows no other origin and no extra host name.
+    ///   - admit: Decides whether to serve a new connection, which is closed otherwise. Called on its event loop.
     /// - Throws: `ListenError` if any address cannot be bound. All sockets are then closed.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
         counters: HTTPCounters, budget: MemoryBudget? = nil, hangReport: HangReport = HangReport(),
         tls: TLSHooks? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
+        admit: (@Sendable (any Channel) -> Bool)? = nil,
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
         let queue = WorkQueue()
@@ -71,7 +73,8 @@ package final class HTTPListener: Service {
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try setup.configure(channel) }
+                guard admit?(channel) ?? true else { return channel.close() }
+                return channel.eventLoop.makeCompletedFuture { try setup.configure(channel) }
             }
         var sockets: [any Channel] = []
         for address in addresses {
@@ -95,7 +98,8 @@ package final class HTTPListener: Service {
         return socket
     }
 
-    private static func reason(of error: any Error) -> String {
+    /// Describes why a TCP socket could not be bound.
+    package static func reason(of error: any Error) -> String {
         if error is SocketAddressError.UnknownHost { return "the host name does not resolve" }
         return switch (error as? IOError)?.errnoCode {
         case EADDRINUSE: "address already in use"

@@ -11,10 +11,14 @@ package protocol HTTPResponder: Sendable {
 
     /// The credentials of a request, from wherever its API carries them. The default reads `Authorization`.
     func credentials(of call: HTTPCall) -> Credentials
+
+    /// Whether a request is exempt from the check of its `Host` header. By default, none is.
+    func allowsAnyHost(_ call: HTTPCall) -> Bool
 }
 
 extension HTTPResponder {
     package func credentials(of call: HTTPCall) -> Credentials { .authorization(in: call.headers) }
+    package func allowsAnyHost(_ call: HTTPCall) -> Bool { false }
 
     /// Responds to a request whose body has already been read.
     package func respond(to call: HTTPCall) async -> HTTPResponse {

@@ -1,3 +1,5 @@
+package import NIOCore
+
 /// An incoming request as the APIs see it. It is independent of the listener, so tests can construct one directly.
 package struct HTTPCall: Sendable {
     /// The body length that the request head declares.
@@ -51,13 +53,21 @@ package struct HTTPCall: Sendable {
         package let peer: String?
         /// The local address that the client connected to, if known.
         package let arrival: ListenAddress?
+        /// The socket addresses of both ends, if known.
+        package let peerAddress: SocketAddress?
+        package let localAddress: SocketAddress?
         /// Whether the connection itself is encrypted.
         package let isTLS: Bool
         /// Whether either end of the connection is a loopback address.
         let isLoopback: Bool
         package let acceptedAuthorization = AcceptedAuthorization()
 
-        package init(peer: String? = nil, arrival: ListenAddress? = nil, isTLS: Bool = false) {
+        package init(
+            peer: String? = nil, arrival: ListenAddress? = nil, isTLS: Bool = false, peerAddress: SocketAddress? = nil,
+            localAddress: SocketAddress? = nil
+        ) {
+            self.peerAddress = peerAddress
+            self.localAddress = localAddress
             self.peer = peer
             self.arrival = arrival
             self.isTLS = isTLS

@@ -7,6 +7,9 @@ package struct StartupLine: Hashable, Sendable, CustomStringConvertible {
     package var gossip: String?
     /// Empty without `--metrics`, in which case the line omits it.
     package var metrics: [String] = []
+    /// The line omits these too if they are empty.
+    package var dnsOverTLS: [String] = []
+    package var dnsOverHTTPS: [String] = []
     package let node: String
     package let domain: String
     package let store: String
@@ -18,8 +21,12 @@ package struct StartupLine: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String {
-        "regdns ready \(addresses) node=\(node) domain=\(domain) store=\(store)"
-            + (metrics.isEmpty ? "" : " metrics=\(Self.shown(metrics))")
+        var line = "regdns ready \(addresses) node=\(node) domain=\(domain) store=\(store)"
+        for (name, list) in [("metrics", metrics), ("dns_tls", dnsOverTLS), ("dns_https", dnsOverHTTPS)]
+        where !list.isEmpty {
+            line += " \(name)=\(Self.shown(list))"
+        }
+        return line
     }
 
     /// The DNS, HTTP, etcd and gossip addresses, which are always shown.

@@ -6,6 +6,8 @@ package struct InheritedSockets: Sendable {
     /// A listener. The raw value is both its setting name and its socket name.
     package enum Use: String, CaseIterable, Sendable {
         case dns, http, etcd, gossip, metrics
+        case dnsOverTLS = "dns-tls"
+        case dnsOverHTTPS = "dns-https"
 
         var takesDatagrams: Bool { self == .dns || self == .gossip }
 
