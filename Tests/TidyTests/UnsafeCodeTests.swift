@@ -58,7 +58,6 @@ struct UnsafeCodeTests {
         "Syscalls.swift",
         "SystemResolver.swift",
         "SystemTime.swift",
-        "TCPConnection.swift",
         "TCPConnector.swift",
         "TLSContext.swift",
         "TLSSession.swift",

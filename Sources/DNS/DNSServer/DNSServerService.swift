@@ -376,6 +376,9 @@ package final class DNSServerService: Service {
         ]
     }
 
+    /// The server for queries over connections, which the encrypted transports share. Nil until `bind` returns.
+    package var streams: TCPServer? { resources.withLock { $0?.tcp } }
+
     /// The TCP listener channels. Empty until `bind` returns.
     package var listeners: [any Channel] { resources.withLock { $0?.channels ?? [] } }
 
