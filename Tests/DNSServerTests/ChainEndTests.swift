@@ -60,8 +60,9 @@ import Testing
         Example(name: "below.corp.test", type: .a, answers: [.cname], authority: ["sub.corp.test. NS"]),
         Example(name: "circle.corp.test", type: .a, answers: [.cname, .cname]),
         // The targets are synthesized names.
-        Example(name: "srv.corp.test", type: .srv, answers: [.cname]),
-        Example(name: "some.corp.test", type: .a, answers: [.cname]),
+        Example(
+            name: "srv.corp.test", type: .srv, rcode: .nxDomain, answers: [.cname], authority: ["skydns.local. SOA"]),
+        Example(name: "some.corp.test", type: .a, answers: [.cname, .a]),
     ])
     func theLastNameDecides(example: Example) throws {
         let server = try Self.serve([

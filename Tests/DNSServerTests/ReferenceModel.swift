@@ -104,8 +104,7 @@ struct ReferenceModel {
             || domains.keys.contains { $0 != name && Self.isAt($0, orBelow: name) }
     }
 
-    /// - Parameter isFollowed: Whether the name is the target of an alias. Synthesized names then return no records.
-    func answer(_ name: String, _ type: String, isFollowed: Bool = false) -> Answer {
+    func answer(_ name: String, _ type: String) -> Answer {
         guard let apex = apex(of: name) else { return .refused }
         let file = files[apex] ?? File()
         let inZone = ([name] + Self.parents(of: name)).filter { Self.isAt($0, orBelow: apex) && $0 != apex }
@@ -118,7 +117,7 @@ struct ReferenceModel {
             let renamed = String(name.dropLast(cut.count)) + target
             return follow(["\(cut) DNAME \(target)", "\(name) CNAME \(renamed)"], to: renamed, type)
         }
-        if let found = wildcard(name, type, apex, file) { return isFollowed ? .records([]) : found }
+        if let found = wildcard(name, type, apex, file) { return found }
         guard let source = source(of: name, apex, file) else { return .missing }
         if let alias = records(source, "CNAME", file).first {
             // An alias into another tenant's domain is not followed.
@@ -143,7 +142,7 @@ struct ReferenceModel {
     }
 
     private func follow(_ aliases: Set<String>, to target: String, _ type: String) -> Answer {
-        switch answer(target, type, isFollowed: true) {
+        switch answer(target, type) {
         case .records(let more): .records(aliases.union(more))
         case .dangling(let more): .dangling(aliases.union(more))
         case .missing: .dangling(aliases)

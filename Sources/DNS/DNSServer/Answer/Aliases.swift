@@ -10,12 +10,14 @@ enum ChainEnd {
     case denied(RCODE, zone: Int?)
     /// The last name is delegated, so the client gets a referral (RFC 1034 section 4.3.2, step 3b).
     case delegated(ZoneNode)
-    /// The last name was not resolved: it is external and not forwarded, or it is a synthesized name.
+    /// The last name was not resolved: it is external and not forwarded for this client, or it is another tenant's.
     case notQueried
     /// The last name is external and no upstream responded, or it belongs to the registry, which is not loaded yet.
     case unanswered
     /// The chain loops or is too long.
     case loopOrTooLong
+
+    var hasRecords: Bool { if case .records = self { true } else { false } }
 
     /// Whether records may exist that we don't know of. Such an outcome must not produce a denial, which clients would
     /// cache.
@@ -32,46 +34,68 @@ extension Resolver {
     /// The maximum number of CNAMEs in a chain.
     static let maxChainLength = 8
 
-    /// Resolves the target of an alias for `types`, following further aliases. `chain` holds the lowercased names
-    /// followed so far.
+    /// Resolves the target of an alias for `types` by the target's own route, following further aliases.
+    ///
+    /// - Parameters:
+    ///   - chain: The lowercased names followed so far.
+    ///   - aliasOwner: The name whose alias this is, if it is not the last of `chain`.
     func follow(
-        _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+        _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], aliasOwner: [UInt8]? = nil, _ lookup: inout Lookup
     ) -> Sections {
         let folded = TreeName.folded(target)
-        guard chain.count <= Self.maxChainLength, !chain.contains(folded) else { return Sections(end: .loopOrTooLong) }
+        guard lookup.outerChain.count + chain.count <= Self.maxChainLength, !chain.contains(folded),
+            !lookup.outerChain.contains(folded)
+        else { return Sections(end: .loopOrTooLong) }
         guard lookup.chainBudget > 0 else {
             lookup.isPartial = true
             return Sections(end: .loopOrTooLong)
         }
         lookup.chainBudget -= 1
         lookup.dependsOnOthers = true
-        if let from = chain.last { lookup.notes?.note(alias: from, to: folded) }
+        let isShown = domains.mayShow(folded, lookup.tenant)
+        if let from = aliasOwner ?? chain.last { lookup.notes?.note(alias: from, to: folded, isShown: isShown) }
         // Don't reveal whether a name of another tenant exists.
-        guard domains.mayShow(folded, lookup.tenant) else { return Sections(end: .notQueried) }
+        guard isShown else { return Sections(end: .notQueried) }
+        let route = route(of: folded, types: types, &lookup)
+        if route == .hosts { return hostsSections(of: target, types: types, &lookup) ?? Sections(end: .notQueried) }
+        if types == [.ptr], route.stubZone == nil, zone(of: folded) == nil,
+            let pointers = sections(asQueryFor: folded, types: types, chain: chain, &lookup)
+        {
+            return pointers
+        }
+        if !hidesLocalData(route, of: folded),
+            let local = localSections(of: target, route: route, types: types, chain: chain, &lookup)
+        {
+            return local
+        }
+        return externalSections(of: target, through: route, types: types, chain: chain + [folded], &lookup)
+    }
+
+    /// Resolves the target of an alias from our zones and the registry. Returns nil if another server must be queried.
+    private func localSections(
+        of target: [UInt8], route: Route, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+    ) -> Sections? {
+        let folded = TreeName.folded(target)
         if !lookup.knowsRegistry, isInRegistryDomain(folded) {
             lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
             return Sections(end: .unanswered)
         }
         let zone = zone(of: folded)
-        if let cut = zone.flatMap({ zones.zones[$0] }).flatMap({ cut(above: folded, types: types, in: $0) }) {
+        if let cut = zone.flatMap({ zones.zones[$0] })?.cut(above: folded, types: types, table) {
+            if cut.isDelegation, resolvesDelegation(through: route, &lookup) { return nil }
             return sections(beyond: cut, of: target, types: types, chain: chain + [folded], &lookup)
         }
         let exact = zone == nil && lookup.tenant != Domains.defaultTenant ? nil : exactLocation(of: folded)
-        if exact?.node == nil, exact?.file?.hasRecords != true, isSynthesized(folded, &lookup) {
-            return Sections(end: .notQueried)
+        let hasOwnData = exact?.node != nil || exact?.file?.hasRecords == true
+        let isPointer = zone != nil && types == [.ptr] && ReverseName.isReverse(folded)
+        if isPointer || (!hasOwnData && isSynthesized(folded, &lookup)) {
+            return sections(asQueryFor: folded, types: types, chain: chain, &lookup)
         }
         guard let location = exact ?? coveringWildcard(folded) else {
-            guard let zone else { return outside(target, types: types, &lookup) }
-            // The zone file could not be read, so the name may exist.
-            guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
-            if mayBeInUnreadSource(folded, lookup) {
-                lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
-                return Sections(end: .unanswered)
-            }
-            return Sections(end: .denied(.nxDomain, zone: zone))
+            return zone.map { missingSections(at: folded, zone: $0, &lookup) }
         }
         var sections = sections(at: location, owner: target, types: types, chain: chain + [folded], &lookup)
-        if sections.answers.isEmpty, case .records = sections.end { sections.end = .denied(.noError, zone: zone) }
+        if sections.answers.isEmpty, sections.end.hasRecords { sections.end = .denied(.noError, zone: zone) }
         return sections
     }
 
@@ -90,13 +114,6 @@ extension Resolver {
     }
 
     // MARK: Delegations and DNAMEs
-
-    /// Returns the delegation or DNAME that covers a lowercased name, if any. DS queries are answered from the parent
-    /// side of the cut (RFC 4035 section 3.1.4.1).
-    func cut(above name: [UInt8], types: Set<RRType>, in zone: ServedZone) -> ZoneNode? {
-        guard let cut = zone.cut(above: name, table) else { return nil }
-        return types == [.ds] && cut.node.nameLength == name.count ? nil : cut
-    }
 
     /// Returns the response for a name at or below a cut: either a referral, or the DNAME, its synthesized CNAME and
     /// the records of the new name (RFC 6672 section 3.2).
@@ -117,40 +134,6 @@ extension Resolver {
         var sections = sections(of: alias, types: types, chain: chain, &lookup)
         sections.answers.insert(redirection, at: 0)
         return sections
-    }
-
-    // MARK: External names
-
-    /// Returns the upstream records for a name outside our zones.
-    private func outside(_ name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) -> Sections {
-        var sections = Sections(end: .notQueried)
-        for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
-            guard let answer = external(name, type, &lookup) else { continue }
-            sections.answers += answer.records.map(Self.plain)
-            if !sections.answers.isEmpty {
-                sections.end = .records
-            } else if answer.rcode == .noError || answer.rcode == .nxDomain {
-                sections.end = .denied(answer.rcode, zone: nil)
-            } else {
-                sections.end = .unanswered
-            }
-        }
-        return sections
-    }
-
-    /// Returns the upstream response if it has been fetched. Otherwise adds the question to `lookup.missing` and
-    /// returns nil.
-    func external(_ name: [UInt8], _ type: RRType, _ lookup: inout Lookup) -> ExternalAnswer? {
-        guard configuration.forwards, TreeName.labelCount(name) >= configuration.ndots else { return nil }
-        let question = ExternalQuestion(name: name, type: type)
-        if let answer = lookup.externals[question] { return answer }
-        lookup.missing.insert(question)
-        return nil
-    }
-
-    static func plain(_ record: ExternalAnswer.Record) -> PlainRecord {
-        .init(
-            owner: record.owner, type: record.type, ttl: record.ttl, data: PlainRecord.data(record.type, record.rdata))
     }
 
     // MARK: Registrations

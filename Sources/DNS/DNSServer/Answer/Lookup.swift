@@ -1,45 +1,11 @@
 import DNSWire
 import RegistryStore
 
-/// A question about a target outside our zones, which only an upstream server can answer.
-struct ExternalQuestion: Hashable, Sendable {
-    /// The name in wire format, in its stored letter case.
-    let name: [UInt8]
-    let type: RRType
-
-    init(name: [UInt8], type: RRType) {
-        self.name = name
-        self.type = type
-    }
-}
-
-/// The upstream response to an `ExternalQuestion`.
-struct ExternalAnswer: Sendable {
-    struct Record: Sendable {
-        /// The owner name in wire format.
-        let owner: [UInt8]
-        let type: RRType
-        let ttl: UInt32
-        /// Uncompressed RDATA.
-        let rdata: [UInt8]
-
-        init(owner: [UInt8], type: RRType, ttl: UInt32, rdata: [UInt8]) {
-            self.owner = owner
-            self.type = type
-            self.ttl = ttl
-            self.rdata = rdata
-        }
-    }
-
-    /// NOERROR, NXDOMAIN, or SERVFAIL if no upstream gave a usable response.
-    let rcode: RCODE
-    /// The CNAME chain and the records of the requested type.
-    let records: [Record]
-
-    init(rcode: RCODE, records: [Record] = []) {
-        self.rcode = rcode
-        self.records = records
-    }
+/// The flags of a query that decide whether other servers are queried for it.
+struct QueryFlags {
+    var isRecursionDesired = true
+    /// Whether the query has the loop option, which a server adds when it forwards a query to a stub zone.
+    var isFromStubZone = false
 }
 
 /// The inputs and accumulated state for resolving one query from the view.
@@ -50,8 +16,8 @@ struct Lookup {
         let service: ServiceKey?
     }
 
-    /// The lowercased query name in wire format.
-    let question: [UInt8]
+    /// The lowercased query name in wire format. It is replaced while an alias target is resolved like a query.
+    var question: [UInt8]
     /// The query type. For an ANY query, this is set to each candidate type in turn.
     var type: RRType
     /// The variant of the response to compose.
@@ -59,7 +25,8 @@ struct Lookup {
     /// The client's address. Cached responses must not depend on it.
     let client: ClientAddress
     /// The tenant whose names the response may show. See `Domains`.
-    let tenant: Int?
+    var tenant: Int?
+    var flags = QueryFlags()
     let deadlines: LeaseDeadlines
     /// The current time in monotonic milliseconds.
     let now: Int64
@@ -67,6 +34,12 @@ struct Lookup {
     let unixSeconds: Int64
     /// The upstream responses, when a deferred query is retried.
     let externals: [ExternalQuestion: ExternalAnswer]
+    /// Another server's response to the query itself, if its CNAME chain may continue on another route.
+    let forwardedAnswer: ExternalAnswer?
+    /// The names that were followed before `question`, while it is an alias target.
+    var outerChain: [[UInt8]] = []
+    /// False if the response may differ between clients, or must not be cached for another reason.
+    var isCacheable = true
     /// The tree node for the query name when the lookup began.
     var node: NameNode?
     /// Whether a name was removed before its registrations could be read.
@@ -102,6 +75,8 @@ struct Lookup {
     var chainBudget = 1024
     /// Collects the explanation of the response. Nil for ordinary DNS queries.
     var notes: AnswerNotes?
+    /// The same notes, which identify the caller of an explanation even while `notes` is suspended.
+    var caller: AnswerNotes?
 
     init(
         question: [UInt8], type: RRType, client: ClientAddress, tenant: Int?, deadlines: LeaseDeadlines, now: Int64,
@@ -115,6 +90,7 @@ struct Lookup {
         self.now = now
         self.unixSeconds = unixSeconds
         self.externals = externals
+        forwardedAnswer = externals.isEmpty ? nil : externals[ExternalQuestion(name: question, type: type)]
     }
 
     /// Returns `record` with its TTL and lease limited to those of `other`.
@@ -139,7 +115,7 @@ enum LookupResult {
     /// Zero or more records. If a location is given, the response is cached there.
     case sections(Resolver.Sections, Resolver.NameLocation?)
     case nxdomain(zone: Int)
-    /// The name is outside our zones.
+    /// The name is outside our zones, or delegated.
     case forward
 }
 

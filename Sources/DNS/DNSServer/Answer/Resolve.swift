@@ -5,9 +5,12 @@ import RegistryStore
 extension Resolver {
     /// Resolves a lowercased query name. Questions that must be forwarded first end up in `lookup.missing`.
     func resolve(_ lookup: inout Lookup) -> Resolution {
-        if lookup.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
-        switch lookup.type == .any ? findAny(&lookup) : find(&lookup) {
+        if let sections = forwardedSections(&lookup) { return finish(sections, location: nil, &lookup) }
+        let listed = findInHosts(&lookup)
+        if listed == nil, lookup.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
+        switch listed ?? (lookup.type == .any ? findAny(&lookup) : find(&lookup)) {
         case .sections(let sections, let location): return finish(sections, location: location, &lookup)
+        case .nxdomain where isAboveOtherRoute(lookup.question): return finish(Sections(), location: nil, &lookup)
         case .nxdomain(let zone): return .nxdomain(zone: zone)
         case .forward: return .forward
         }
@@ -19,7 +22,11 @@ extension Resolver {
         guard let number = zone(of: name), let zone = zones.zones[number] else { return findReverse(&lookup) }
         lookup.notes?.note(zone)
         let types: Set<RRType> = [lookup.type]
-        if let cut = cut(above: name, types: types, in: zone) {
+        if let cut = zone.cut(above: name, types: types, table) {
+            if cut.isDelegation, resolvesDelegation(through: router.forwardRoute(of: name), &lookup) {
+                lookup.notes?.note(cut, .ns, at: name, isSource: false)
+                return .forward
+            }
             return .sections(sections(beyond: cut, of: name, types: types, chain: [name], &lookup), nil)
         }
         if let scheme = zone.authority.scheme, name != zone.authority.apex, exactLocation(of: name)?.file == nil {
@@ -70,7 +77,7 @@ extension Resolver {
     /// Whether `find` may synthesize a response for a name that has no data of its own.
     func isSynthesized(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
-        if isLocalAlias(name) { return true }
+        if isLocalAlias(name) || (zone.authority.scheme != nil && name != zone.authority.apex) { return true }
         if let pattern = WildcardPattern(name, in: zone), matches(pattern, zone, &lookup) { return true }
         return VirtualName(name, domain: zone.authority.isDomain ? zone.authority.apex : nil) != nil
     }
@@ -130,14 +137,8 @@ extension Resolver {
                 let record = PlainRecord(owner: owner, type: type, ttl: set.ttl, data: PlainRecord.data(type, rdata))
                 sections.answers.append(record)
                 guard type != .cname, type != .ptr, let target = record.target else { continue }
-                let folded = TreeName.folded(target)
-                if zone(of: folded) != nil { lookup.dependsOnOthers = true }
-                guard let location = self.location(of: folded, for: lookup.tenant) else { continue }
-                let notes = lookup.suspendNotes()
-                sections.additionals +=
-                    self.sections(at: location, owner: target, types: Self.addressTypes, chain: [folded], &lookup)
-                    .answers
-                lookup.notes = notes
+                if zone(of: TreeName.folded(target)) != nil { lookup.dependsOnOthers = true }
+                sections.additionals += localAddresses(of: target, &lookup) ?? []
             }
         }
         return sections
@@ -211,7 +212,7 @@ extension Resolver {
     /// Composes the response, unless some questions must be forwarded first.
     private func finish(_ found: Sections, location: NameLocation?, _ lookup: inout Lookup) -> Resolution {
         if !lookup.missing.isEmpty { return .external(lookup.missing) }
-        let location = lookup.externals.isEmpty ? location : nil
+        let location = lookup.externals.isEmpty && lookup.isCacheable ? location : nil
         if found.answers.isEmpty, !found.end.isInconclusive {
             var answer = ComposedAnswer.noData(lookup.type)
             answer.validUntil = lookup.validUntil
@@ -228,7 +229,7 @@ extension Resolver {
             }
         case .delegated(let cut):
             addReferral(to: cut, &sections, &lookup)
-            sections.isAuthoritative = !found.answers.isEmpty
+            sections.isAuthoritative = found.isAuthoritative && !found.answers.isEmpty
         case .unanswered where found.answers.isEmpty:
             rcode = .servFail
             sections.isAuthoritative = false

@@ -12,6 +12,7 @@ struct Resolver {
     let configuration: ViewConfiguration
     let domains: Domains
     let names: RegisteredNames
+    let router: Router
     /// Whether any routing policy existed when the lookup began.
     let hasPolicies: Bool
 

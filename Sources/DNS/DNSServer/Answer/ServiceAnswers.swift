@@ -21,9 +21,6 @@ extension Resolver {
         var policy: RoutingPolicy?
     }
 
-    /// The TTL in seconds for target addresses from upstream (SkyDNS's `rcache_ttl`).
-    private static let externalTargetTTL: UInt32 = 60
-
     /// Returns an SRV record for each member that has a host. Weights are computed per priority (see `SRVWeights`).
     func serviceRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         // A registration with only text has no target and must not count toward the weights.
@@ -106,24 +103,7 @@ extension Resolver {
         lookup.dependsOnOthers = true
         let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
-        let folded = TreeName.folded(target)
-        if let location = location(of: folded, for: lookup.tenant) {
-            sections.additionals +=
-                self.sections(at: location, owner: target, types: Self.addressTypes, chain: [folded], &lookup).answers
-        } else if zone(of: folded) == nil {
-            if let answer = external(target, .a, &lookup) {
-                sections.additionals += answer.records.map(Self.targetRecord)
-            }
-            if let answer = external(target, .aaaa, &lookup) {
-                sections.additionals += answer.records.filter { $0.type != .cname }.map(Self.targetRecord)
-            }
-        }
-    }
-
-    private static func targetRecord(_ record: ExternalAnswer.Record) -> PlainRecord {
-        var plain = plain(record)
-        plain.ttl = externalTargetTTL
-        return plain
+        sections.additionals += localAddresses(of: target, &lookup) ?? externalAddresses(of: target, &lookup)
     }
 
     /// The A or AAAA record of a member with an address host.

@@ -9,6 +9,8 @@ package struct AnswerExplanation: Sendable {
         case registry
         /// A zone file.
         case zone
+        /// A hosts file.
+        case hosts
         /// An upstream or stub zone server.
         case forward
         /// The cache of upstream responses.

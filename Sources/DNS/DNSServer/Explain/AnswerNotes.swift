@@ -66,10 +66,18 @@ final class AnswerNotes: Sendable {
     let tenant: Int?
     /// Whether the tenant may see details, which is true unless the name is in another tenant's domain.
     let isOwn: Bool
+    /// The caller's address, which decides whether it is allowed recursion.
+    let client: ClientAddress
     private let state = Mutex(Contents())
+    /// The notes that `begin` starts from.
+    private let initial = Mutex(Contents())
 
     /// - Parameter question: The lowercased query name.
-    init(_ question: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?) {
+    init(
+        _ question: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?,
+        client: ClientAddress = ClientAddress(octets: [])
+    ) {
+        self.client = client
         self.question = question
         self.domains = domains
         self.derivedNames = derivedNames
@@ -83,7 +91,16 @@ final class AnswerNotes: Sendable {
     var contents: Contents { state.withLock { $0 } }
 
     /// Resets the notes before the response is composed again.
-    func begin() { state.withLock { $0 = Contents() } }
+    func begin() {
+        let initial = initial.withLock { $0 }
+        state.withLock { $0 = initial }
+    }
+
+    /// Makes `begin` retain the notes taken so far.
+    func retain() {
+        let contents = contents
+        initial.withLock { $0 = contents }
+    }
 
     func note(_ subject: AnswerReason.Subject, _ text: String) {
         guard isOwn else { return }
@@ -213,9 +230,9 @@ final class AnswerNotes: Sendable {
         note(.domain, "\(text(question)) is the reverse name of a loopback address.")
     }
 
-    /// Records the use of an RRset from a zone file.
-    func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8]) {
-        if file.zone.authority.apex != Localhost.name { setSource(.zone) }
+    /// Records the use of an RRset from a zone file. `isSource` is false if the response comes from another server.
+    func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8], isSource: Bool = true) {
+        if isSource, file.zone.authority.apex != Localhost.name { setSource(.zone) }
         let nodeName = text(file.node.name)
         let zone = text(file.zone.authority.apex)
         if type == .ns, file.isDelegation {
@@ -232,8 +249,7 @@ final class AnswerNotes: Sendable {
         }
     }
 
-    func note(alias name: [UInt8], to target: [UInt8]) {
-        let isShown = domains.mayShow(target, domains.tenant(ofQuestion: question))
+    func note(alias name: [UInt8], to target: [UInt8], isShown: Bool) {
         note(
             .alias,
             "\(text(name)) is an alias for \(text(target))"

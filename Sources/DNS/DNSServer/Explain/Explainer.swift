@@ -1,7 +1,5 @@
 import Basics
-import DNSClient
 import DNSWire
-import NIOCore
 import RegistryStore
 import Synchronization
 
@@ -14,9 +12,9 @@ final class Explainer: Sendable {
     private let view: DNSView
     private let registry: Registry
     private let engine: Mutex<EngineBox>
-    private let deferred: DeferredAnswers
-    private let forwarder: any QueryForwarder
-    private let stubs: StubMatcher?
+    let deferred: DeferredAnswers
+    let forwarder: any QueryForwarder
+    let stubs: StubMatcher?
     private let clock: RegistryClock
 
     init(
@@ -38,9 +36,8 @@ final class Explainer: Sendable {
     ) async -> AnswerExplanation {
         let notes = AnswerNotes(
             question.name.folded.wire, domains: view.domains, derivedNames: view.names.derivedNames,
-            tenant: view.domains.number(of: namespace))
-        let octets = await answer(question, notes, client)
-        guard let message = try? Message(reading: octets) else {
+            tenant: view.domains.number(of: namespace), client: client)
+        guard let message = try? Message(reading: await answer(question, notes)) else {
             // Not expected: the engine stays silent only for messages that are not queries.
             return AnswerExplanation(message: Self.failure(question), source: .none, reasons: [])
         }
@@ -54,23 +51,30 @@ final class Explainer: Sendable {
 
     // MARK: Resolving
 
-    private func answer(
-        _ question: Question, _ notes: AnswerNotes, _ client: ClientAddress
-    ) async -> [UInt8] {
-        let query = ResponseWriter(limit: 512, id: 0, flags: .recursionDesired, question: question, edns: EDNS())
+    private func answer(_ question: Question, _ notes: AnswerNotes) async -> [UInt8] {
+        let bytes = ResponseWriter(limit: 512, id: 0, flags: .recursionDesired, question: question, edns: EDNS())
             .finish()
+        let query = DeferredQuery(
+            bytes: bytes, deferral: .forward, transport: .tcp,
+            path: .tcp(MessageEndpoints(client: notes.client), { _ in }))
         var known: [ExternalQuestion: ExternalAnswer] = [:]
         for _ in 0...DeferredAnswers.maxRounds {
-            switch compose(query, known, notes) {
-            case .response(let bytes): return bytes
+            switch compose(bytes, known, notes) {
+            case .response(let response): return response
             case .drop: return []
             case .deferred(.external(let missing)): known.merge(await deferred.answers(to: missing)) { $1 }
-            case .deferred(.forward), .deferred(.stub): return await forward(query, notes, client)
+            case .deferred(.forward), .deferred(.stub):
+                let outcome = await forward(query, notes)
+                guard deferred.isDiverted(outcome, of: query, deferred.snapshot) else {
+                    return deferred.response(outcome, to: query)
+                }
+                notes.retain()
+                known[ExternalQuestion(name: notes.question, type: question.type)] = ExternalAnswer(outcome)
             // This engine has no step budget, and explanations do not use handlers.
-            case .deferred(.slow), .deferred(.handler): return deferred.failure(.servFail, nil, Self.deferred(query))
+            case .deferred(.slow), .deferred(.handler): return deferred.failure(.servFail, nil, query)
             }
         }
-        return deferred.failure(.servFail, nil, Self.deferred(query))
+        return deferred.failure(.servFail, nil, query)
     }
 
     private func compose(
@@ -85,82 +89,7 @@ final class Explainer: Sendable {
         }
     }
 
-    private static func deferred(_ query: [UInt8]) -> DeferredQuery {
-        DeferredQuery(
-            bytes: query, deferral: .forward, transport: .tcp, path: .tcp(MessageEndpoints(), { _ in }))
-    }
-
-    /// Forwards the query and records where the response came from.
-    private func forward(_ query: [UInt8], _ notes: AnswerNotes, _ client: ClientAddress) async -> [UInt8] {
-        let query = Self.deferred(query)
-        // Try UDP first, as for most clients, because not every server supports TCP.
-        guard var request = ForwardRequest(query: query.bytes, transport: .udp, limit: 65_535) else {
-            return deferred.failure(.formErr, nil, query)
-        }
-        request.rotatesAddresses = view.configuration.roundRobin
-        let name = notes.text(notes.question)
-        if let zone = stubs?.zone(for: notes.question, notes: notes) {
-            notes.note(
-                .forward,
-                "\(name) is in the stub zone \(zone.name.textWithoutFinalDot), which is forwarded to "
-                    + "\(Self.text(zone.servers)).")
-            notes.setSource(.forward)
-            return await deferred.forward(request, of: query, at: zone)
-        }
-        notes.note(.domain, "\(name) is outside this server's domains and zones.")
-        let allowed = deferred.allowed
-        notes.note(
-            .access,
-            allowed.isEmpty
-                ? "No client may resolve external names through this server (--allow-recursion)."
-                : "Only clients in \(Self.text(allowed)) may resolve external names (--allow-recursion).")
-        guard allowed.contains(where: { $0.contains(client) }) else {
-            let octets = client.octets
-            if !allowed.isEmpty, let own = IPNetwork(octets: octets, prefixLength: 8 * octets.count) {
-                notes.note(.access, "Your address, \(own), is not allowed.")
-            }
-            return deferred.failure(.refused, .prohibited, query)
-        }
-        let before = forwarder.origin(of: request)
-        let answer = await deferred.forward(request, of: query, at: nil)
-        noteOrigin(before, forwarder.origin(of: request), name, notes)
-        return answer
-    }
-
-    /// Records where the response came from, given the forwarder's origin before and after the query was forwarded.
-    private func noteOrigin(_ before: ForwardOrigin?, _ after: ForwardOrigin?, _ name: String, _ notes: AnswerNotes) {
-        switch before {
-        case .name(let isShort):
-            notes.setSource(.local)
-            notes.note(
-                .forward,
-                isShort
-                    ? "\(name) has too few labels to be forwarded (--ndots)."
-                    : "\(name) is a special-use name that is never forwarded.")
-        case .cached(let server, let seconds, let isExpired):
-            notes.setSource(.cache)
-            let origin = server.map { " from \($0)" } ?? ""
-            let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
-            notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
-        case nil:
-            notes.setSource(.forward)
-            if case .cached(let server?, _, _) = after {
-                notes.note(.forward, "The query was forwarded to \(server).")
-            } else {
-                notes.note(
-                    .forward,
-                    "The query was forwarded to \(Self.text(forwarder.route(for: .root).servers.compactMap(\.socketAddress)))."
-                )
-            }
-        }
-    }
-
-    private static func text(_ servers: [SocketAddress]) -> String {
-        if servers.isEmpty { return "no server, because no upstream is configured" }
-        return servers.map { HostPort.text($0.ipAddress ?? "?", $0.port ?? 0) }.joined(separator: ", ")
-    }
-
-    private static func text(_ networks: [IPNetwork]) -> String {
+    static func text(_ networks: [IPNetwork]) -> String {
         networks.map(\.description).joined(separator: ", ")
     }
 
@@ -207,7 +136,7 @@ final class Explainer: Sendable {
         }
         if let absent { reasons += removals(absent, notes) }
         if message.answers.isEmpty {
-            reasons.append(AnswerReason(.nothing, emptyAnswerReason(message, question, name)))
+            reasons.append(AnswerReason(.nothing, emptyAnswerReason(message, question, notes)))
         }
         return reasons
     }
@@ -224,14 +153,16 @@ final class Explainer: Sendable {
     }
 
     /// Describes why the response has no answers.
-    private func emptyAnswerReason(_ message: Message, _ question: Question, _ name: String) -> String {
-        let type = question.type
+    private func emptyAnswerReason(_ message: Message, _ question: Question, _ notes: AnswerNotes) -> String {
+        let (name, type) = (notes.text(notes.question), question.type)
+        let isFromOtherServer = notes.contents.source == .forward || notes.contents.source == .cache
         switch message.rcode {
         case .noError where message.authorities.contains { $0.type == .ns }:
             return "\(name) is delegated to the name servers in the authority section."
         case .noError: return "\(name) exists but has no \(type) records."
         case .nxDomain: return "\(name) does not exist."
-        case .refused where !view.configuration.forwards:
+        case .refused where isFromOtherServer: return "The server that the query was forwarded to refused it."
+        case .refused where deferred.snapshot.router.forwardRoute(of: notes.question) == .unavailable:
             return "This server is not authoritative for \(name), and forwarding is disabled (--forward off)."
         case .refused: return "This server is not authoritative for \(name) and did not forward the query."
         default: break
@@ -244,7 +175,9 @@ final class Explainer: Sendable {
         case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."
         case .noReachableAuthority?, .networkError?: return "No upstream server could be reached."
         case .cachedError?: return "A recent upstream failure for this query is cached."
-        default: return "\(name) could not be resolved."
+        default:
+            return isFromOtherServer
+                ? "No server that the query was forwarded to gave a usable response." : "\(name) could not be resolved."
         }
     }
 }

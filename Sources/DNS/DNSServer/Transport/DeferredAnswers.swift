@@ -1,91 +1,85 @@
 import Basics
-import DNSClient
 import DNSWire
-import Logging
 import RegistryStore
 import Synchronization
 
-/// A query that left the hot path, with the return path to its client.
-struct DeferredQuery: Sendable {
-    enum Path: Sendable {
-        case udp(DatagramSocket.ReturnPath)
-        /// The connection's addresses, and a callback for the response. An empty array means that there is none.
-        case tcp(MessageEndpoints, @Sendable ([UInt8]) -> Void)
-    }
-
-    let bytes: [UInt8]
-    /// Finishes the response in `reply`. `DeferredAnswers.submit` sets it.
-    var protection: ResponseProtection?
-    var deferral: AnswerEngine.Deferral
-    let transport: AnswerEngine.Transport
-    let path: Path
-    /// Set once the query has turned out to be slow: it is then always composed on the slow-query thread.
-    var slowPriority: SlowQueryQueue.Priority?
-    /// Writes the messages of a `MessageHandler` to the TCP connection. Nil for other queries.
-    var streamWriter: ResponseStream.Writer?
-    private let start = ContinuousClock.now
-
-    /// The time since the query was deferred.
-    var age: Duration { start.duration(to: .now) }
-
-    var endpoints: MessageEndpoints {
-        switch path {
-        case .udp(let path): path.endpoints
-        case .tcp(let endpoints, _): endpoints
-        }
-    }
-
-    var client: ClientAddress { endpoints.client }
-
-    /// Adds the EDNS options, applies the rate limits and sends the response.
-    func reply(_ answer: [UInt8]) {
-        let answer = protection?.finish(answer, for: bytes, transport: transport, client: client) ?? answer
-        switch path {
-        case .udp(let path): if !answer.isEmpty { path.send(answer) }
-        case .tcp(_, let deliver): deliver(answer)
-        }
-    }
-}
-
 /// Answers deferred queries: forwards them, resolves their external targets, or hands them to the slow-query thread.
+///
+/// A query that only needs forwarding is passed to the forwarder on the calling thread, and answered from its callback.
+/// The others run in tasks. Every response leaves through `send`.
 final class DeferredAnswers: Sendable {
     /// The maximum number of deferred queries. Further ones get SERVFAIL immediately.
     static let maxInFlight = 8192
-    /// The maximum number of rounds of external lookups for one response.
-    static let maxRounds = 9
+
+    /// The configuration that deferred queries need, which is replaced whenever a route may have changed.
+    final class Snapshot: Sendable {
+        let router: Router
+        /// The client networks that are allowed recursion.
+        let clients: [IPNetwork]
+        let isRecursionAvailable: Bool
+        let rotatesAddresses: Bool
+
+        init(view: DNSView, stubs: StubMatcher?, clients: [IPNetwork]) {
+            let configuration = view.configuration
+            router = Router(zones: view.base.zones, table: view.table, stubs: stubs, configuration: configuration)
+            self.clients = clients
+            isRecursionAvailable = configuration.forwards
+            rotatesAddresses = configuration.roundRobin
+        }
+
+        func allows(_ client: ClientAddress) -> Bool { clients.contains { $0.contains(client) } }
+    }
+
+    /// A query that needs a task.
+    struct Job: Sendable {
+        let query: DeferredQuery
+        /// The response to a forwarded query, if its CNAME chain continues on another route.
+        var forwarded: ExternalAnswer?
+    }
 
     private let view: DNSView
-    private let engine: Mutex<EngineBox>
+    let engine: Mutex<EngineBox>
     let slowQueries: SlowQueryQueue
-    private let forwarder: any QueryForwarder
-    private let stubs: StubMatcher?
+    let forwarder: any QueryForwarder
+    let stubs: StubMatcher?
     private let clock: RegistryClock
     private let udpSizes: UDPSizes
     private let protection: ResponseProtection
     /// Whether the engine has any query taps.
     private let isTapped: Bool
+    /// The same box as `engine`, of which only the tap rings are used. They have their own lock, so that a worker
+    /// thread never waits for a response to be composed.
+    private let taps: Mutex<EngineBox>
     let latency = LatencyHistogram()
+    private let current: Mutex<Snapshot>
+    /// Held while `current` is replaced, so that concurrent changes are applied in order.
+    private let refreshing = Mutex(())
     private let inFlight = Atomic<Int>(0)
     private let refusedAtLimit = Atomic<UInt64>(0)
-    private let stream: AsyncStream<DeferredQuery>
-    private let continuation: AsyncStream<DeferredQuery>.Continuation
+    private let isStopping = Atomic<Bool>(false)
+    private let jobs: AsyncStream<Job>
+    private let continuation: AsyncStream<Job>.Continuation
 
     init(
         view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, forwarder: any QueryForwarder,
-        stubs: StubMatcher?,
-        allowed: [IPNetwork], clock: RegistryClock, udpSizes: UDPSizes
+        stubs: StubMatcher?, allowed: [IPNetwork], clock: RegistryClock, udpSizes: UDPSizes
     ) {
         self.view = view
         isTapped = engine.isTapped
         protection = engine.value.protection
         self.engine = Mutex(engine)
+        taps = Mutex(engine)
         self.slowQueries = slowQueries
         self.forwarder = forwarder
         self.stubs = stubs
-        forwarder.sharedCache.clients = allowed
         self.clock = clock
         self.udpSizes = udpSizes
-        (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.maxInFlight))
+        current = Mutex(Snapshot(view: view, stubs: stubs, clients: allowed))
+        // `maxInFlight` limits the stream.
+        (jobs, continuation) = AsyncStream.makeStream()
+        view.routeObservers.add { [weak self] in self?.refresh() }
+        stubs?.observers.add { [weak self] in self?.refresh() }
+        allow(allowed)
     }
 
     /// The number of queries in flight, and the total rejected because of the limit.
@@ -93,27 +87,46 @@ final class DeferredAnswers: Sendable {
         (inFlight.load(ordering: .relaxed), refusedAtLimit.load(ordering: .relaxed))
     }
 
+    // MARK: Configuration
+
+    var snapshot: Snapshot { current.withLock { $0 } }
+
+    /// Sets the client networks that are allowed recursion.
+    func allow(_ networks: [IPNetwork]) {
+        forwarder.sharedCache.clients = networks
+        refresh()
+    }
+
+    private func refresh() {
+        refreshing.withLock { _ in
+            let next = Snapshot(view: view, stubs: stubs, clients: forwarder.sharedCache.clients)
+            current.withLock { $0 = next }
+        }
+    }
+
+    // MARK: Accepting queries
+
     /// Accepts a query from a hot-path thread without blocking.
     func submit(_ query: DeferredQuery) {
-        var query = query
-        query.protection = protection
         if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
         if forwarder.sharedCache.loopProbes.intercept(query.bytes, from: query.client) {
-            return query.reply(failure(.nxDomain, nil, query))
+            return send(failure(.nxDomain, nil, query), to: query)
         }
-        guard inFlight.add(1, ordering: .relaxed).newValue <= Self.maxInFlight else {
-            inFlight.subtract(1, ordering: .relaxed)
+        guard inFlight.add(1, ordering: .sequentiallyConsistent).newValue <= Self.maxInFlight else {
             refusedAtLimit.add(1, ordering: .relaxed)
-            query.reply(failure(.servFail, nil, query))
-            return
+            return reject(query)
         }
-        continuation.yield(query)
+        guard !isStopping.load(ordering: .sequentiallyConsistent) else { return reject(query) }
+        switch query.deferral {
+        case .forward, .stub: forward(query)
+        case .external, .handler, .slow: start(Job(query: query))
+        }
     }
 
     /// Uses no task and no in-flight slot, so that slow queries and forwarded ones cannot starve each other.
     private func submitSlow(_ query: DeferredQuery, _ priority: SlowQueryQueue.Priority) {
         slowQueries.submit(priority) { engine in
-            guard let engine else { return query.reply(self.failure(.servFail, nil, query)) }
+            guard let engine else { return self.send(self.failure(.servFail, nil, query), to: query) }
             let outcome = self.run(engine) {
                 $0.answerUnfinished(query.bytes, transport: query.transport, client: query.client)
             }
@@ -123,205 +136,113 @@ final class DeferredAnswers: Sendable {
                 query.slowPriority = priority
                 return self.submit(query)
             }
-            query.reply(outcome.bytes)
+            self.send(outcome.bytes, to: query)
             engine.latency.add(query.age, answers: 1)
             self.record(query, outcome.bytes)
         }
     }
 
-    /// Sets the client networks that are allowed recursion.
-    func allow(_ networks: [IPNetwork]) { forwarder.sharedCache.clients = networks }
+    /// Continues a query that is in flight in a task.
+    func start(_ job: Job) {
+        if case .terminated = continuation.yield(job) { reject(job.query) }
+    }
 
-    /// The client networks that are allowed recursion.
-    var allowed: [IPNetwork] { forwarder.sharedCache.clients }
-
-    /// Processes queries until `stop` is called.
+    /// Processes queries until `stop` has been called and those in flight are answered.
     func run() async {
         await withDiscardingTaskGroup { group in
-            for await query in stream {
-                group.addTask {
-                    let answer = await self.respond(to: query)
-                    self.latency.add(query.age, answers: 1)
-                    self.record(query, answer)
-                    self.inFlight.subtract(1, ordering: .relaxed)
-                }
-            }
+            for await job in jobs { group.addTask { await self.process(job) } }
         }
     }
 
-    func stop() { continuation.finish() }
-
-    /// Responds to a query and returns the first message of the response, for the query taps.
-    private func respond(to query: DeferredQuery) async -> [UInt8] {
-        if case .handler(let handler) = query.deferral { return await respond(to: query, using: handler) }
-        let answer = await answer(query)
-        query.reply(answer)
-        return answer
+    func stop() {
+        isStopping.store(true, ordering: .sequentiallyConsistent)
+        if inFlight.load(ordering: .sequentiallyConsistent) == 0 { continuation.finish() }
     }
 
-    private func respond(to query: DeferredQuery, using handler: any MessageHandler) async -> [UInt8] {
+    private func process(_ job: Job) async {
+        guard case .handler(let handler) = job.query.deferral else {
+            return complete(job.query, with: await compose(job))
+        }
+        let query = job.query
         let request = HandlerRequest(
-            bytes: query.bytes, parsed: parsed(query), client: query.client, isTCP: query.transport.isStream)
+            bytes: query.bytes, parsed: query.parsed, client: query.client, isTCP: query.transport.isStream)
         var responses = ResponseStream(maxMessageSize: limit(query), writer: query.streamWriter)
         do {
             try await handler.respond(to: request, on: &responses)
         } catch {
             // SERVFAIL also ends a stream that has already begun (RFC 5936 §2.2).
-            let response = failure(.servFail, nil, query)
-            query.reply(response)
-            return response
+            return complete(query, with: failure(.servFail, nil, query))
         }
-        let first = responses.first ?? []
-        // A stream has already been written. The empty reply notifies the connection that it is complete.
-        query.reply(query.streamWriter == nil ? first : [])
-        return first
-    }
-
-    /// Passes a query and its response to the query taps.
-    private func record(_ query: DeferredQuery, _ answer: [UInt8]) {
-        guard isTapped else { return }
-        let now = SystemTime.unixNanoseconds()
-        let metadata = QueryMetadata(
-            endpoints: query.endpoints, isTCP: query.transport.isStream,
-            queryTime: now - Int64(query.age / .nanoseconds(1)), answeredAt: now)
-        engine.withLock { $0.record(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
-    }
-
-    private func answer(_ query: DeferredQuery) async -> [UInt8] {
-        if case .external(let questions) = query.deferral { return await compose(query, questions) }
-        guard let request = request(of: query) else { return failure(.formErr, nil, query) }
-        if case .stub = query.deferral {
-            // The zone may have been removed since the query was deferred.
-            guard let name = questionName(query), let zone = stubs?.zone(for: name, client: query.client) else {
-                return failure(.servFail, nil, query)
-            }
-            return await forward(request, of: query, at: zone)
-        }
-        guard allowed.contains(where: { $0.contains(query.client) }) else {
-            return failure(.refused, .prohibited, query)
-        }
-        return await forward(request, of: query, at: nil)
-    }
-
-    /// Converts a query to a forward request, or returns nil if it is malformed.
-    private func request(of query: DeferredQuery) -> ForwardRequest? {
-        let transport: DNSTransport = query.transport.isStream ? .tcp : .udp
-        var request = ForwardRequest(query: query.bytes, transport: transport, limit: limit(query))
-        request?.rotatesAddresses = view.configuration.roundRobin
-        return request
-    }
-
-    /// Forwards an authorized query to a stub zone's servers or, if `zone` is nil, to the upstreams.
-    func forward(_ request: ForwardRequest, of query: DeferredQuery, at zone: StubZone?) async -> [UInt8] {
-        if let zone { return bytes(await forwarder.forward(request, to: zone), query) }
-        if forwarder.isTooShort(request.question), view.isAboveZone(request.question.name.folded.wire) {
-            return failure(.noError, nil, query)
-        }
-        guard request.recursionDesired else {
-            // Without RD, answer only from the cache.
-            return forwarder.cachedAnswer(request).map { bytes($0, query) }
-                ?? failure(.refused, .notAuthoritative, query)
-        }
-        return bytes(await forwarder.forward(request), query)
-    }
-
-    private func bytes(_ outcome: ForwardOutcome, _ query: DeferredQuery) -> [UInt8] {
-        switch outcome {
-        case .message(let bytes): bytes
-        case .failure(let rcode, let extended): failure(rcode, extended, query)
-        }
-    }
-
-    private func lookup(_ question: ExternalQuestion) async -> ExternalAnswer {
-        guard let name = try? DomainName(wire: question.name) else { return ExternalAnswer(rcode: .servFail) }
-        switch await forwarder.lookup(name: name, type: question.type) {
-        case .records(let records):
-            return ExternalAnswer(
-                rcode: .noError,
-                records: records.map { .init(owner: $0.owner.wire, type: $0.type, ttl: $0.ttl, rdata: $0.rdata) })
-        case .noData: return ExternalAnswer(rcode: .noError)
-        case .nxdomain: return ExternalAnswer(rcode: .nxDomain)
-        case .failed: return ExternalAnswer(rcode: .servFail)
-        }
-    }
-
-    /// Resolves external targets until the response is complete.
-    private func compose(_ query: DeferredQuery, _ first: Set<ExternalQuestion>) async -> [UInt8] {
-        var known: [ExternalQuestion: ExternalAnswer] = [:]
-        var missing = first
-        for _ in 0..<Self.maxRounds {
-            known.merge(await answers(to: missing)) { $1 }
-            let outcome = await composeAgain(query, known)
-            guard case .deferred(.external(let more)) = outcome else { return outcome.bytes }
-            missing = more
-        }
-        return failure(.servFail, nil, query)
-    }
-
-    /// Resolves external targets concurrently. Those beyond the first 64 count as failed, so that composing terminates.
-    func answers(to questions: Set<ExternalQuestion>) async -> [ExternalQuestion: ExternalAnswer] {
-        var answers = await withTaskGroup(of: (ExternalQuestion, ExternalAnswer).self) { group in
-            for question in questions.prefix(64) { group.addTask { (question, await self.lookup(question)) } }
-            return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
-        }
-        for question in questions where answers[question] == nil {
-            answers[question] = ExternalAnswer(rcode: .servFail)
-        }
-        return answers
-    }
-
-    /// Composes the response with the external answers that are known so far.
-    private func composeAgain(_ query: DeferredQuery, _ known: [ExternalQuestion: ExternalAnswer]) async
-        -> EngineBox.Outcome
-    {
-        @Sendable func compose(with engine: EngineBox) -> EngineBox.Outcome {
-            run(engine) { $0.answer(query.bytes, externals: known, transport: query.transport, client: query.client) }
-        }
-        guard let priority = query.slowPriority else { return engine.withLock { compose(with: $0) } }
-        return await withCheckedContinuation { continuation in
-            slowQueries.submit(priority) { engine in
-                continuation.resume(returning: engine.map(compose) ?? .response(self.failure(.servFail, nil, query)))
-            }
-        }
+        complete(query, with: responses.first ?? [], isWritten: query.streamWriter != nil)
     }
 
     /// Calls one of an engine's `answer` methods inside an epoch.
-    private func run(_ engine: EngineBox, _ answer: (EngineBox) -> EngineBox.Outcome) -> EngineBox.Outcome {
+    func run(_ engine: EngineBox, _ answer: (EngineBox) -> EngineBox.Outcome) -> EngineBox.Outcome {
         engine.value.enter(now: clock.monotonicMilliseconds(), unixSeconds: clock.unixMilliseconds() / 1000)
         defer { engine.value.leave() }
         return answer(engine)
     }
 
-    private func parsed(_ query: DeferredQuery) -> ParsedQuery {
-        let padded = query.bytes + [UInt8](repeating: 0, count: 16)
-        return unsafe QueryParser.parse(padded.span.bytes, length: query.bytes.count)
+    // MARK: Responding
+
+    /// Responds to a query that is in flight.
+    ///
+    /// - Parameter isWritten: Whether `response` is the first message of a stream that has already been written. An
+    ///   empty response then notifies the connection that the stream is complete.
+    func complete(_ query: DeferredQuery, with response: [UInt8], isWritten: Bool = false) {
+        send(isWritten ? [] : response, to: query)
+        latency.add(query.age, answers: 1)
+        record(query, response)
+        releaseSlot()
     }
 
-    private func limit(_ query: DeferredQuery) -> Int {
+    private func reject(_ query: DeferredQuery) {
+        send(failure(.servFail, nil, query), to: query)
+        releaseSlot()
+    }
+
+    private func releaseSlot() {
+        guard inFlight.subtract(1, ordering: .sequentiallyConsistent).newValue == 0 else { return }
+        if isStopping.load(ordering: .sequentiallyConsistent) { continuation.finish() }
+    }
+
+    /// Adds the EDNS options, applies the rate limits and sends the response.
+    private func send(_ response: [UInt8], to query: DeferredQuery) {
+        let response = protection.finish(response, for: query.bytes, transport: query.transport, client: query.client)
+        switch query.path {
+        case .udp(let path): if !response.isEmpty { path.send(response) }
+        case .tcp(_, let deliver): deliver(response)
+        }
+    }
+
+    /// Passes a query and its response to the query taps.
+    private func record(_ query: DeferredQuery, _ response: [UInt8]) {
+        guard isTapped else { return }
+        let now = SystemTime.unixNanoseconds()
+        let metadata = QueryMetadata(
+            endpoints: query.path.endpoints, isTCP: query.transport.isStream,
+            queryTime: now - Int64(query.age / .nanoseconds(1)), answeredAt: now)
+        taps.withLock { $0.record(metadata, query.bytes, response, now: clock.monotonicMilliseconds()) }
+    }
+
+    /// Returns the size in bytes of the largest response that the client accepts.
+    func limit(_ query: DeferredQuery) -> Int {
         guard query.transport == .udp else { return WireFormat.maxTCPSize }
-        let parsed = parsed(query)
-        return parsed.disposition == .answerSome
-            ? UDPSizes.maxAnyResponse : udpSizes.limit(parsed, client: query.client)
-    }
-
-    private func questionName(_ query: DeferredQuery) -> [UInt8]? {
-        let parsed = parsed(query)
-        let name = WireFormat.headerSize..<(WireFormat.headerSize + parsed.nameLength)
-        guard !name.isEmpty, name.upperBound <= query.bytes.count else { return nil }
-        return TreeName.folded(Array(query.bytes[name]))
+        return query.parsed.disposition == .answerSome
+            ? UDPSizes.maxAnyResponse - query.parsed.cookieOptionSize
+            : udpSizes.limit(query.parsed, client: query.client)
     }
 
     /// Returns an error response to `query`, without records.
     func failure(_ rcode: RCODE, _ extended: ExtendedErrorCode?, _ query: DeferredQuery) -> [UInt8] {
         var out = [UInt8](repeating: 0, count: ErrorResponse.maxLength + 32)
-        let parsed = parsed(query)
         let bytes = query.bytes
         var span = out.mutableSpan
         // SAFETY: the span covers a byte array, for which every bit pattern is valid.
         var output = unsafe span.mutableBytes
         let length = unsafe ErrorResponse.write(
-            parsed, message: bytes.span.bytes, rcode: rcode, extendedError: extended,
-            recursionAvailable: view.configuration.forwards, into: &output)
+            query.parsed, message: bytes.span.bytes, rcode: rcode, extendedError: extended,
+            recursionAvailable: snapshot.isRecursionAvailable, into: &output)
         return Array(out.prefix(length))
     }
 }

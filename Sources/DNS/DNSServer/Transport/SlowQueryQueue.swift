@@ -37,7 +37,7 @@ final class SlowQueryQueue: Sendable {
     private let thread = DispatchQueue(label: "dns-slow")
     /// Used on `thread` only.
     private let engine: EngineBox
-    private let totals: EngineTotals
+    let totals: EngineTotals
     private let clock: RegistryClock
     private let state = Mutex(State())
 

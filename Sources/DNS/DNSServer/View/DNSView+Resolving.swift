@@ -10,7 +10,7 @@ extension DNSView {
         /// An uncached response, which the caller must free.
         case composed(AnswerBlock)
         case nxdomain(zone: Int)
-        /// The name is outside our zones.
+        /// The name is outside our zones, or delegated.
         case forward
         /// The name is ours, but its data is currently unavailable.
         case failure(ExtendedErrorCode)
@@ -28,7 +28,7 @@ extension DNSView {
         _ question: [UInt8], _ type: RRType, variant: ResponseVariant, client: ClientAddress, deadlines: LeaseDeadlines,
         now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
-        zones: inout ZoneReader, notes: AnswerNotes? = nil
+        flags: QueryFlags = QueryFlags(), stubs: StubMatcher? = nil, zones: inout ZoneReader, notes: AnswerNotes? = nil
     ) -> Reply {
         var isLast = false
         while true {
@@ -39,15 +39,20 @@ extension DNSView {
                 deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
             lookup.variant = variant
             lookup.stepBudget = stepBudget
+            lookup.flags = flags
             if let notes {
                 notes.begin()
-                lookup.notes = notes
+                (lookup.notes, lookup.caller) = (notes, notes)
             }
             // False if the registry is not loaded yet or may be out of date.
             lookup.knowsRegistry = base.hasContent && isRegistryCurrent(now: now)
             lookup.awaitsSource = awaitsSource
-            let resolver = self.resolver(base, &lookup)
-            if !lookup.knowsRegistry, resolver.isInRegistryDomain(question) { return .failure(.notReady) }
+            let resolver = self.resolver(base, stubs: stubs, &lookup)
+            if !lookup.knowsRegistry, resolver.isInRegistryDomain(question), lookup.forwardedAnswer == nil,
+                base.zones.hosts?.contains(question) != true
+            {
+                return .failure(.notReady)
+            }
             let resolution = resolver.resolve(&lookup)
             if let priority = lookup.slowPriority { return .slow(Self.isCacheable(type) ? priority : .low) }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
@@ -68,10 +73,12 @@ extension DNSView {
     }
 
     /// Creates a resolver for the snapshot `base`, and sets `lookup.node`.
-    func resolver(_ base: Base, _ lookup: inout Lookup) -> Resolver {
+    func resolver(_ base: Base, stubs: StubMatcher? = nil, _ lookup: inout Lookup) -> Resolver {
         lookup.node = table.find(lookup.question)
+        let configuration = configuration
         return Resolver(
             view: self, zones: base.zones, configuration: configuration, domains: domains, names: names,
+            router: Router(zones: base.zones, table: table, stubs: stubs, configuration: configuration),
             hasPolicies: base.hasPolicies)
     }
 

@@ -9,27 +9,34 @@ import Synchronization
 ///
 /// `<any>.<zone>.stub.dns.<domain>` holds an address and a port (0 means 53). Values with a host name are ignored. A
 /// tenant's stub zones apply within its own domains. The default namespace's also apply outside all domains, for
-/// clients that may query its domains.
+/// clients that may query its domains. A stub zone overrides our own data, but not a forward zone below it.
 package final class StubMatcher: RegistryObserver, Sendable {
     private struct State {
         /// The server addresses by tenant, zone name and key.
         var servers: [Int: [OwnerName: [[UInt8]: SocketAddress]]] = [:]
         /// The lookup table of each tenant.
         var tables: [Int: StubZones] = [:]
+        var forwarding: ForwardingRules
     }
 
     private let layout: KeyLayout
     private let domains: Domains
-    private let state = Mutex(State())
+    /// Notified after the stub zones have changed.
+    let observers = ChangeObservers()
+    private let state: Mutex<State>
     private let active = Atomic<Bool>(false)
 
     package init(_ configuration: ViewConfiguration, layout: KeyLayout) {
         domains = configuration.domains
         self.layout = layout
+        state = Mutex(State(forwarding: configuration.forwarding))
     }
 
-    /// Updates the client restrictions. See `Domains.use`.
-    func use(_ configuration: ViewConfiguration) { domains.use(configuration) }
+    /// Updates the forward zones and the client restrictions. See `Domains.use`.
+    func use(_ configuration: ViewConfiguration) {
+        domains.use(configuration)
+        state.withLock { $0.forwarding = configuration.forwarding }
+    }
 
     /// Whether there is any stub zone.
     @inline(__always)
@@ -38,28 +45,35 @@ package final class StubMatcher: RegistryObserver, Sendable {
     /// Returns the closest stub zone for a lowercased name. The client must already be allowed to query the name's
     /// domain.
     func zone(for name: [UInt8], client: ClientAddress) -> StubZone? {
-        let owner = domains.owner(of: name)
-        guard owner != nil || domains.clients.allow(client, Domains.defaultTenant) else { return nil }
-        return zone(for: name, of: owner)
+        zone(for: name, includingDefault: domains.clients.allow(client, Domains.defaultTenant))
     }
 
     /// Returns the closest stub zone for a tenant that requests an explanation.
     func zone(for name: [UInt8], notes: AnswerNotes) -> StubZone? {
-        guard isActive else { return nil }
-        let owner = domains.owner(of: name)
-        return owner != nil || notes.mayQuery(Domains.defaultTenant) ? zone(for: name, of: owner) : nil
+        zone(for: name, includingDefault: notes.mayQuery(Domains.defaultTenant))
     }
 
-    private func zone(for name: [UInt8], of owner: Int?) -> StubZone? {
-        guard let name = try? OwnerName(wire: name) else { return nil }
-        return state.withLock { $0.tables[owner ?? Domains.defaultTenant]?.match(name) }
+    /// Returns the closest stub zone for a lowercased name.
+    ///
+    /// - Parameter includingDefault: Whether the default namespace's stub zones apply outside all domains.
+    func zone(for name: [UInt8], includingDefault: @autoclosure () -> Bool) -> StubZone? {
+        guard isActive else { return nil }
+        let owner = domains.owner(of: name)
+        guard owner != nil || includingDefault(), let ownerName = try? OwnerName(wire: name) else { return nil }
+        return state.withLock { state in
+            guard let zone = state.tables[owner ?? Domains.defaultTenant]?.match(ownerName) else { return nil }
+            return (state.forwarding.zone(containing: name)?.count ?? 0) > zone.name.wire.count ? nil : zone
+        }
     }
 
     package func registryDidChange(_ batch: ChangeBatch) {
+        var hasChanged = false
+        defer { if hasChanged { observers.notify() } }
         for change in batch.changes {
             guard let tenant = domains.number(of: change.namespace), let zone = zone(ofKey: change.key, tenant) else {
                 continue
             }
+            hasChanged = true
             state.withLock { state in
                 var zones = state.servers.removeValue(forKey: tenant) ?? [:]
                 zones[zone, default: [:]][change.key] = change.current?.registration.flatMap(Self.address)

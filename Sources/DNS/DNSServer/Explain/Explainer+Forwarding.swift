@@ -1,0 +1,94 @@
+import Basics
+import DNSClient
+import DNSWire
+import NIOCore
+
+/// Explains the responses that come from other servers.
+extension Explainer {
+    /// Forwards a query by the same rules as `DeferredAnswers`, and records where the response came from.
+    func forward(_ query: DeferredQuery, _ notes: AnswerNotes) async -> ForwardOutcome {
+        // Try UDP first, as for most clients, because not every server supports TCP.
+        guard var request = ForwardRequest(query: query.bytes, transport: .udp, limit: WireFormat.maxTCPSize) else {
+            return .failure(.formErr, nil)
+        }
+        let snapshot = deferred.snapshot
+        request.rotatesAddresses = snapshot.rotatesAddresses
+        if let zone = stubs?.zone(for: notes.question, notes: notes) {
+            let servers = zone.servers.map { HostPort.text($0.ipAddress ?? "?", $0.port ?? 0) }.joined(separator: ", ")
+            notes.note(
+                .forward,
+                "\(notes.text(notes.question)) is in the stub zone \(zone.name.textWithoutFinalDot), which is "
+                    + "forwarded to \(servers).")
+            notes.setSource(.forward)
+            return await forwarder.forward(request, to: zone)
+        }
+        let route = forwarder.route(for: request.question.name.folded)
+        noteRoute(route, snapshot, notes)
+        noteAccess(snapshot, notes)
+        let origin = forwarder.origin(of: request)
+        if case .respond(let outcome) = deferred.decision(for: request, of: query, snapshot) {
+            if case .failure(.noError, _) = outcome { noteOrigin(.name(isShort: true), notes) }
+            return outcome
+        }
+        let (outcome, server) = await forwarder.trace(request, to: nil)
+        if let origin {
+            noteOrigin(origin, notes)
+        } else {
+            notes.setSource(.forward)
+            notes.note(.forward, "The query was forwarded to \(Self.text(server.map { [$0] } ?? route.servers)).")
+        }
+        return outcome
+    }
+
+    /// Records which rule selects the servers for the query name.
+    private func noteRoute(_ route: ForwardRoute, _ snapshot: DeferredAnswers.Snapshot, _ notes: AnswerNotes) {
+        let name = notes.text(notes.question)
+        let router = snapshot.router
+        if router.zones.number(of: notes.question, router.table) != nil {
+            notes.note(.forward, "\(name) is resolved for clients that are allowed recursion; others get a referral.")
+        } else if route.zone == nil {
+            notes.note(.domain, "\(name) is outside this server's domains and zones.")
+        }
+        guard let zone = route.zone, snapshot.allows(notes.client) else { return }
+        notes.note(
+            .forward,
+            "\(name) is in the forward zone \(zone.textWithoutFinalDot), which is forwarded to "
+                + "\(Self.text(route.servers)) (--forward-zone).")
+    }
+
+    private func noteAccess(_ snapshot: DeferredAnswers.Snapshot, _ notes: AnswerNotes) {
+        guard !snapshot.clients.isEmpty else {
+            return notes.note(.access, "No client may resolve external names through this server (--allow-recursion).")
+        }
+        notes.note(
+            .access, "Only clients in \(Self.text(snapshot.clients)) may resolve external names (--allow-recursion).")
+        let bytes = notes.client.octets
+        if !snapshot.allows(notes.client), let own = IPNetwork(octets: bytes, prefixLength: 8 * bytes.count) {
+            notes.note(.access, "Your address, \(own), is not allowed.")
+        }
+    }
+
+    /// Records the origin of a result that needed no upstream query.
+    private func noteOrigin(_ origin: ForwardOrigin, _ notes: AnswerNotes) {
+        let name = notes.text(notes.question)
+        switch origin {
+        case .name(let isShort):
+            notes.setSource(.local)
+            notes.note(
+                .forward,
+                isShort
+                    ? "\(name) has too few labels to be forwarded (--ndots)."
+                    : "\(name) is a special-use name that is never forwarded.")
+        case .cached(let server, let seconds, let isExpired):
+            notes.setSource(.cache)
+            let origin = server.map { " from \($0)" } ?? ""
+            let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
+            notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
+        }
+    }
+
+    private static func text(_ servers: [UpstreamAddress]) -> String {
+        if servers.isEmpty { return "no server, because no usable upstream is configured" }
+        return servers.map(\.description).joined(separator: ", ")
+    }
+}

@@ -1,0 +1,78 @@
+import DNSClient
+import DNSWire
+
+/// A question that only another server can answer.
+struct ExternalQuestion: Hashable, Sendable {
+    /// The name in wire format, in its stored letter case.
+    let name: [UInt8]
+    let type: RRType
+    /// The stub zone whose servers are queried. For other names, the forwarder selects the servers.
+    var stubZone: StubZone?
+}
+
+/// Another server's response to an `ExternalQuestion`.
+struct ExternalAnswer: Sendable {
+    struct Record: Sendable {
+        /// The owner name in wire format.
+        let owner: [UInt8]
+        let type: RRType
+        let ttl: UInt32
+        /// Uncompressed RDATA.
+        let rdata: [UInt8]
+    }
+
+    /// The maximum TTL in seconds of the external records that complete one of our responses, as in SkyDNS.
+    static let maxTargetTTL: UInt32 = 60
+
+    /// NOERROR, NXDOMAIN, or SERVFAIL if no server gave a usable response.
+    let rcode: RCODE
+    /// The CNAME chain and the records of the requested type.
+    var records: [Record] = []
+    /// The SOA of a negative response and, with DNSSEC, its proofs.
+    var authorities: [Record] = []
+    var isAuthoritative = false
+    /// The server that gave the response, if it is known.
+    var server: UpstreamAddress?
+
+    /// The lowercased names that the CNAMEs lead through, starting with `name`. A loop ends before it repeats a name.
+    func chain(from name: [UInt8]) -> [[UInt8]] {
+        var targets: [[UInt8]: [UInt8]] = [:]
+        for record in records.reversed() where record.type == .cname {
+            targets[TreeName.folded(record.owner)] = TreeName.folded(record.rdata)
+        }
+        var names = [name]
+        while let last = names.last, let next = targets[last], !names.contains(next) { names.append(next) }
+        return names
+    }
+
+    /// The records that belong to the first `names` of the chain: their CNAMEs, the DNAMEs above them, and signatures.
+    func records(of names: ArraySlice<[UInt8]>) -> [Record] {
+        records.filter { record in
+            let owner = TreeName.folded(record.owner)
+            guard record.type == .dname else { return names.contains(owner) }
+            return names.contains { $0 != owner && TreeName.isSubdomain($0, of: owner) }
+        }
+    }
+}
+
+extension ExternalAnswer {
+    /// Reads the forwarder's result, and caps the TTLs at `maxTTL` seconds.
+    init(_ outcome: ForwardOutcome, server: UpstreamAddress? = nil, maxTTL: UInt32 = .max) {
+        func usable(_ rcode: RCODE) -> RCODE { rcode == .noError || rcode == .nxDomain ? rcode : .servFail }
+        func convert(_ record: ResourceRecord) -> Record {
+            Record(owner: record.owner.wire, type: record.type, ttl: min(record.ttl, maxTTL), rdata: record.rdata)
+        }
+        switch outcome {
+        case .failure(let rcode, _): self.init(rcode: usable(rcode), server: server)
+        case .message(let bytes):
+            guard let message = try? Message(reading: bytes), usable(message.rcode) != .servFail else {
+                self.init(rcode: .servFail, server: server)
+                return
+            }
+            self.init(
+                rcode: message.rcode, records: message.answers.map(convert),
+                authorities: message.authorities.map(convert), isAuthoritative: message.flags.contains(.authoritative),
+                server: server)
+        }
+    }
+}

@@ -1,0 +1,90 @@
+import DNSWire
+
+/// Where the records of a name come from.
+enum Route: Equatable {
+    /// The hosts files.
+    case hosts
+    /// One of our domains or zones.
+    case zone
+    /// The servers of a stub zone.
+    case stubZone(StubZone)
+    /// The servers of the forward zone with this apex.
+    case forwardZone([UInt8])
+    /// The default upstreams.
+    case upstreams
+    /// The name is not ours, and there is no server to forward it to.
+    case unavailable
+
+    /// Whether another server must be queried.
+    var isExternal: Bool {
+        switch self {
+        case .stubZone, .forwardZone, .upstreams: true
+        case .hosts, .zone, .unavailable: false
+        }
+    }
+
+    var stubZone: StubZone? { if case .stubZone(let zone) = self { zone } else { nil } }
+}
+
+/// Decides the route of a name, which is the same for a query and for the target of an alias. It is a snapshot of the
+/// configuration, except for the stub zones.
+///
+/// The hot path takes the same decisions from the same tables, without creating a router.
+struct Router: Sendable {
+    let zones: ZoneTable
+    let table: NameTable
+    let stubs: StubMatcher?
+    let rules: ForwardingRules
+    /// Whether there are default upstreams.
+    let hasUpstreams: Bool
+
+    init(zones: ZoneTable, table: NameTable, stubs: StubMatcher?, configuration: ViewConfiguration) {
+        self.zones = zones
+        self.table = table
+        self.stubs = stubs
+        rules = configuration.forwarding
+        hasUpstreams = configuration.forwards && !rules.isLimitedToZones
+    }
+
+    /// Returns the route of a lowercased name. A delegated name has an external route if there is a server for it.
+    ///
+    /// - Parameter usesDefaultStubZones: False for a client that may not query the default namespace.
+    func route(of name: [UInt8], types: Set<RRType>, usesDefaultStubZones: Bool = true) -> Route {
+        if zones.hostsAnswer(for: name, types: types, table) != nil { return .hosts }
+        if let zone = stubs?.zone(for: name, includingDefault: usesDefaultStubZones) { return .stubZone(zone) }
+        // The zone table omits the names that a closer forward zone takes from one of our zones.
+        guard let zone = zones.number(of: name, table).flatMap({ zones.zones[$0] }) else {
+            return forwardRoute(of: name)
+        }
+        guard zone.cut(above: name, types: types, table)?.isDelegation == true else { return .zone }
+        let route = forwardRoute(of: name)
+        return route.isExternal ? route : .zone
+    }
+
+    /// Returns the route of a lowercased name for which this server has no records and no stub zone.
+    func forwardRoute(of name: [UInt8]) -> Route {
+        if let apex = rules.zone(containing: name) { return .forwardZone(apex) }
+        return hasUpstreams ? .upstreams : .unavailable
+    }
+
+    /// Whether the servers that responded for `name` are not responsible for one of the CNAME targets in their
+    /// response. The rest of the chain must then be resolved again (RFC 1034 section 4.3.2, RFC 2181 section 5.4.1).
+    func divertsChain(from name: [UInt8], through targets: [[UInt8]], type: RRType) -> Bool {
+        // These queries end at the first CNAME.
+        guard type != .cname, type != .any else { return false }
+        let origin = route(of: name, types: [type])
+        return targets.contains { target in
+            let route = route(of: target, types: [type])
+            return route != origin && route != .unavailable
+        }
+    }
+}
+
+extension ServedZone {
+    /// Returns the delegation or DNAME that covers a lowercased name, if any. DS queries are answered from the parent
+    /// side of the cut (RFC 4035 section 3.1.4.1).
+    func cut(above name: [UInt8], types: Set<RRType>, _ table: NameTable) -> ZoneNode? {
+        guard let cut = cut(above: name, table) else { return nil }
+        return types == [.ds] && cut.node.nameLength == name.count ? nil : cut
+    }
+}

@@ -1,0 +1,47 @@
+import DNSWire
+
+/// A query that left the hot path, with the return path to its client.
+struct DeferredQuery: Sendable {
+    enum Path: Sendable {
+        case udp(DatagramSocket.ReturnPath)
+        /// The connection's addresses, and a callback for the response. An empty array means that there is none.
+        case tcp(MessageEndpoints, @Sendable ([UInt8]) -> Void)
+
+        var endpoints: MessageEndpoints {
+            switch self {
+            case .udp(let path): path.endpoints
+            case .tcp(let endpoints, _): endpoints
+            }
+        }
+    }
+
+    let bytes: [UInt8]
+    let parsed: ParsedQuery
+    var deferral: AnswerEngine.Deferral
+    let transport: AnswerEngine.Transport
+    let path: Path
+    let client: ClientAddress
+    /// Set once the query has turned out to be slow: it is then always composed on the slow-query thread.
+    var slowPriority: SlowQueryQueue.Priority?
+    /// Writes the messages of a `MessageHandler` to the TCP connection. Nil for other queries.
+    var streamWriter: ResponseStream.Writer?
+    private let start = ContinuousClock.now
+
+    init(bytes: [UInt8], deferral: AnswerEngine.Deferral, transport: AnswerEngine.Transport, path: Path) {
+        self.bytes = bytes
+        parsed = QueryParser.parse(bytes.span.octets, length: bytes.count)
+        self.deferral = deferral
+        self.transport = transport
+        self.path = path
+        client = path.endpoints.client
+    }
+
+    /// The time since the query was deferred.
+    var age: Duration { start.duration(to: .now) }
+
+    /// The lowercased query name in wire format, or the root if the message has no question.
+    var name: [UInt8] {
+        guard parsed.hasQuestion else { return [0] }
+        return TreeName.folded(Array(bytes.dropFirst(WireFormat.headerSize).prefix(parsed.nameLength)))
+    }
+}
