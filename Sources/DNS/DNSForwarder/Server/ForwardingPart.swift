@@ -138,7 +138,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     }
 
     package func metrics() -> [MetricFamily] {
-        forwarder.counters.metrics + upstreams.metrics + [
+        forwarder.counters.metrics + upstreams.metrics + forwarder.connections.statistics.metrics + [
             .gauge(
                 "regdns_forward_loops", "Forwarding loops that currently exist, counted per upstream and zone.",
                 loopDetector.loops.count),
