@@ -49,7 +49,9 @@ extension AnswerEngine {
     func isAboveHostsName(_ parsed: ParsedQuery) -> Bool {
         guard let hosts = unsafe zones.hosts?.takeUnretainedValue() else { return false }
         let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
-        return unsafe hosts.hasNames(atOrBelow: Span(_unsafeStart: bytes, count: parsed.nameLength))
+        let name = unsafe Span(_unsafeStart: bytes, count: parsed.nameLength)
+        // A listed name gets here only if it is hidden from the client.
+        return hosts.hasNames(atOrBelow: name) && hosts.listing(of: name) == nil
     }
 
     /// Returns the closest of our zones that contains the query name.
