@@ -298,8 +298,8 @@ let testTargets: [Target] = [
     tests(
         "DNSServerTests",
         [
-            "DNSClient", "DNSForwarder", "DNSServer", "DNSWire", "DNSZones", "RegdnsTestKit", "RegistryStore",
-            "SourceAttributes", "Logging", "NIOCore", "NIOPosix",
+            "DNSClient", "DNSForwarder", "DNSHosts", "DNSServer", "DNSWire", "DNSZones", "RegdnsTestKit",
+            "RegistryStore", "SourceAttributes", "Logging", "NIOCore", "NIOPosix",
         ]),
     tests("DNSWireTests", ["DNSWire", "RegdnsTestKit"]),
     tests(
