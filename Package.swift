@@ -77,6 +77,12 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/EncryptedDNS",
+        [
+            "APISupport", "Basics", "DNSServer", "DNSWire", "HTTPServer", "Metrics", "RegistryStore", "ServerRuntime",
+            "Settings", "TLS", "Logging", "NIOCore", "NIOHPACK", "NIOPosix", "ServiceLifecycle",
+        ]),
+    module(
         "DNS/DNSHosts",
         [
             "Basics", "DNSServer", "DNSWire", "Files", "Metrics", "ServerRuntime", "Settings", "Logging",
@@ -258,10 +264,10 @@ let executable = Target.executableTarget(
     dependencies: dependencies(
         [
             "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSClient",
-            "DNSForwarder", "DNSHosts", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore",
-            "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI",
-            "Persistence", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer",
-            "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "DNSForwarder", "DNSHosts", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EncryptedDNS", "EtcdAPI",
+            "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON",
+            "LegacyCLI", "Persistence", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Telemetry",
+            "Transfer", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: CompilerSettings.sizeOptimized)
 

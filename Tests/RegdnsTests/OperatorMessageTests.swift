@@ -136,7 +136,6 @@ struct OperatorMessageTests {
             }
         }
         func help(_ name: String) -> String { SettingTable.server.byName[name]?.fullHelp ?? "" }
-        #expect(help("dns-tls") == "DNS over TLS (RFC 7858). (\(mark); default: off)")
         #expect(
             help("data-dir") == "Directory in which to persist the registry across restarts. (default: memory only)")
         #expect(help("insecure") == SettingTable.server.byName["insecure"]?.help)

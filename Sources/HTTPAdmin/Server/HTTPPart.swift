@@ -12,7 +12,7 @@ import Synchronization
 /// The HTTP listener. It opens after the other components have started, so clients never reach a partly started server.
 package final class HTTPPart: Service, ServerPart {
     private let addresses: [ListenAddress]
-    private let router: Router
+    private let responder: any HTTPResponder
     private let browserGuard: BrowserGuard
     private let counters: HTTPCounters
     private let hangReport: HangReport
@@ -29,12 +29,12 @@ package final class HTTPPart: Service, ServerPart {
 
     /// - Parameter bodyBytesByPath: The paths whose request bodies may exceed the default limit, with their own limits.
     package init(
-        _ configuration: HTTPConfiguration, context: ServerContext, router: Router, guards: ListenerGuards,
-        counters: HTTPCounters, hangReport: HangReport, bodyBytesByPath: [String: Int],
+        _ configuration: HTTPConfiguration, context: ServerContext, responder: any HTTPResponder,
+        guards: ListenerGuards, counters: HTTPCounters, hangReport: HangReport, bodyBytesByPath: [String: Int],
         whenListening: @escaping @Sendable ([String]) -> Void
     ) {
         addresses = context.sockets.addresses(configuration.endpoints, .http)
-        self.router = router
+        self.responder = responder
         browserGuard = guards.browserGuard
         self.counters = counters
         self.hangReport = hangReport
@@ -66,7 +66,7 @@ package final class HTTPPart: Service, ServerPart {
     private func listen() async throws(UserError) -> HTTPListener {
         do throws(ListenError) {
             let listener = try await HTTPListener.bind(
-                addresses, responder: router, limits: limits, counters: counters, budget: budget,
+                addresses, responder: responder, limits: limits, counters: counters, budget: budget,
                 hangReport: hangReport,
                 tls: tls?.hooks(flag: "--http", logger: logger),
                 http2: { [http2] in try http2.configure($0, requests: $1, closeGracefully: $2) },

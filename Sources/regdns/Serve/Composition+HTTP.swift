@@ -7,6 +7,7 @@ import ConsulAPI
 import DNSForwarder
 import DNSServer
 import Dashboard
+import EncryptedDNS
 import EtcdAPI
 import EurekaAPI
 import HTTPAdmin
@@ -25,7 +26,7 @@ extension Composition {
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
         _ gossip: GossipService?, _ access: AccessControl, _ health: HealthService, _ consul: ConsulPart,
         _ discovery: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionSampler, _ guards: ListenerGuards,
-        forwarding: ForwardingPart,
+        forwarding: ForwardingPart, encryptedDNS: EncryptedDNSPart,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) -> HTTPPart {
         let (counters, activeSettings) = (httpCounters, activeSettings)
@@ -70,10 +71,12 @@ extension Composition {
             rules: rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             tracer: traces, logger: logs.logger("http"))
         return HTTPPart(
-            settings.http, context: context, router: router, guards: guards, counters: counters,
+            settings.http, context: context, responder: encryptedDNS.responder(before: router), guards: guards,
+            counters: counters,
             hangReport: operations.hangReport,
             bodyBytesByPath: [
                 TransferAPI.importPath: TransferAPI.importBodyLimit, BackupAPI.restorePath: BackupAPI.restoreBodyLimit,
+                DoHRequest.path: DoHRequest.maxMessageBytes,
             ], whenListening: whenListening)
     }
 

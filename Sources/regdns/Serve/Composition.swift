@@ -7,6 +7,7 @@ import DNSHosts
 import DNSServer
 import DNSZones
 import Dashboard
+import EncryptedDNS
 import EtcdAPI
 import HTTPAdmin
 import HTTPServer
@@ -101,6 +102,8 @@ struct Composition: Sendable {
             clock: clock)
         let access = try AccessControl(settings.access, clock: clock, logger: logs.logger("access"))
         let guards = makeGuards(access, dns.view)
+        let encryptedDNS = try await EncryptedDNSPart(
+            settings.encryptedDNS, context: context, dns: dns.server, browserGuard: guards.browserGuard)
         let etcd = try await EtcdPart.start(
             settings.etcd, context: context,
             storage: EtcdPart.Storage(
@@ -124,7 +127,7 @@ struct Composition: Sendable {
         let revisions = RevisionSampler(registry: registry)
         let http = makeHTTP(
             registry, writer: writer, dns.server, etcd.tenants, gossip, access, health, consul, discovery, rate,
-            revisions, guards, forwarding: forwarding
+            revisions, guards, forwarding: forwarding, encryptedDNS: encryptedDNS
         ) {
             gossip?.listening($0)
             announcement.listening()
@@ -172,6 +175,7 @@ struct Composition: Sendable {
         parts.add(http)
         parts.add(dns.server.protection)
         parts.add(dns)
+        parts.add(encryptedDNS)
         parts.add(LameDuck(duration: settings.runtime.lameDuck, readiness: parts.readiness, logger: log))
 
         // `ServiceGroup` logs every step at info level, but only its warnings and errors are of interest.

@@ -8,6 +8,7 @@ import DNSForwarder
 import DNSHosts
 import DNSServer
 import DNSZones
+import EncryptedDNS
 import EtcdAPI
 import HealthChecks
 import Logging
@@ -22,6 +23,7 @@ struct ServeSettings: Sendable {
     let http: HTTPConfiguration
     let etcd: EtcdAPIConfiguration
     let dns: DNSConfiguration
+    let encryptedDNS: EncryptedDNSConfiguration
     let zones: ZoneLocations
     let hosts: HostsConfiguration
     let forwarding: ForwardingConfiguration
@@ -52,6 +54,7 @@ struct ServeSettings: Sendable {
         http = try HTTPConfiguration(values)
         etcd = EtcdAPIConfiguration(values)
         dns = try DNSConfiguration(values)
+        encryptedDNS = try EncryptedDNSConfiguration(values)
         zones = try ZoneLocations(values)
         hosts = HostsConfiguration(values)
         forwarding = try ForwardingConfiguration(values)
@@ -74,6 +77,7 @@ struct ServeSettings: Sendable {
         warnings += values.notes + values.ineffectiveSettingWarnings
         warnings += TelemetryConfiguration.warnings(values)
         warnings += AccessConfiguration.warnings(values)
+        warnings += EncryptedDNSConfiguration.warnings(values)
         warnings += store.warnings(values) + forwarding.warnings
         warnings += DataConfiguration.warnings(values, externalStore: store.externalName)
         warnings += ClusterConfiguration.warnings(values, externalStore: store.externalName)

@@ -5,6 +5,7 @@ import DNSForwarder
 import DNSHosts
 import DNSServer
 import DNSZones
+import EncryptedDNS
 import EtcdAPI
 import HealthChecks
 import Persistence
@@ -26,7 +27,7 @@ extension SettingTable {
 enum ListenerSection: SettingSection {
     static let title = "Listeners"
     static let settings: [SettingSpec] =
-        DNSSettings.listeners + [
+        DNSSettings.listeners + EncryptedDNSSettings.all + [
             HTTPSettings.http.spec, EtcdSettings.etcd.spec, EtcdSettings.advertise.spec, HTTPSettings.metrics.spec,
             HTTPSettings.tlsCertificate.spec, HTTPSettings.tlsKey.spec, HTTPSettings.tlsClientCA.spec,
             HTTPSettings.requireHTTPS.spec, HTTPSettings.trustedProxies.spec, HTTPSettings.cors.spec,

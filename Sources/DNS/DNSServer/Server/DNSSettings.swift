@@ -12,12 +12,9 @@ package enum DNSSettings {
     package static let xdp = Setting(
         "dns-xdp", "IFACE", .interface, default: "off", list: true,
         help: "Serve UDP queries on this interface with AF_XDP, bypassing the kernel's network stack.")
-    package static let tls = Setting(
-        "dns-tls", "IP:PORT", .listen, default: "off", list: true, .later(harmless: []),
-        help: "DNS over TLS (RFC 7858).")
 
     /// The settings of the listeners, in help order.
-    package static let listeners = [listen.spec, threads.spec, xdp.spec, tls.spec]
+    package static let listeners = [listen.spec, threads.spec, xdp.spec]
 
     package static let domain = Setting(
         "domain", "NAME", .text, default: "skydns.local", list: true, variables: [DropInVariable("SKYDNS_DOMAIN")],

@@ -1,0 +1,33 @@
+package import Settings
+
+/// The settings of DNS over TLS, DNS over HTTPS and the per-client connection limit.
+package enum EncryptedDNSSettings {
+    static let tls = Setting(
+        "dns-tls", "IP:PORT", .listen, default: "off", list: true,
+        help: "Listen address for DNS over TLS (RFC 7858). The standard port is 853.")
+    static let https = Setting(
+        "dns-https", "IP:PORT", .listen, default: "off", list: true,
+        help: "Listen address that serves only DNS over HTTPS (RFC 8484), at /dns-query. The standard port is 443.")
+    static let plainHTTPS = Setting(
+        "dns-https-plain", "BOOL", .boolean, default: "false",
+        help: "Serve --dns-https as plain HTTP, for a reverse proxy that terminates TLS.")
+    static let certificate = Setting(
+        "dns-tls-cert", "FILE", .path, note: "--tls-cert", reloadable: true,
+        help: "Certificate chain (PEM) for --dns-tls and --dns-https only. Reloaded when it changes.")
+    static let key = Setting(
+        "dns-tls-key", "FILE", .path, note: "--tls-key", reloadable: true,
+        help: "Private key for --dns-tls-cert (PEM, unencrypted).")
+    static let queriesOnHTTPPort = Setting(
+        "http-dns-query", "BOOL", .boolean, default: "true", reloadable: true,
+        help: "Also serve /dns-query on the --http port, where it needs no token.")
+    static let clientConnections = Setting(
+        "dns-client-connections", "N", .integer(0...1_000_000),
+        note: "\(DNSClientPolicy.defaultConnectionLimit), and no limit for loopback", reloadable: true,
+        help: "Maximum TCP, TLS and HTTPS connections per DNS client (IPv4 address or IPv6 /64); 0 means no limit.")
+
+    /// All settings, in help order.
+    package static let all = [
+        tls.spec, https.spec, plainHTTPS.spec, certificate.spec, key.spec, queriesOnHTTPPort.spec,
+        clientConnections.spec,
+    ]
+}
