@@ -18,7 +18,8 @@ extension AnswerEngine {
         switch view.resolve(
             foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,
             deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
-            zones: &zones, notes: notes)
+            flags: QueryFlags(isRecursionDesired: parsed.recursionDesired, isFromStubZone: parsed.stubLoop),
+            stubs: stubs, zones: &zones, notes: notes)
         {
         case .published(let block): return unsafe write(block, for: request)
         case .composed(let block):
@@ -85,7 +86,11 @@ extension AnswerEngine {
         unsafe foldName(of: request)
         let folded = foldedName(parsed)
         if let owner = view.domains.owner(of: folded), !notes.mayQuery(owner) { return unsafe refuse(request) }
-        if externals.isEmpty, stubs?.zone(for: folded, notes: notes) != nil { return postpone(.stub) }
+        if externals.isEmpty, stubs?.zone(for: folded, notes: notes) != nil,
+            view.base.zones.hosts?.contains(folded) != true
+        {
+            return postpone(.stub)
+        }
         return unsafe compose(request, externals: externals, notes: notes)
     }
 

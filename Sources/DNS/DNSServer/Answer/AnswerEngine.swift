@@ -296,7 +296,9 @@ struct AnswerEngine: ~Copyable {
             case .found(let found): node = found
             case .missing(let zone):
                 return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: query, to: output)
-            case .outside: return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
+            case .outside:
+                return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
+                    ?? deferToForwarder(parsed)
             case .undetermined:
                 if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
                     return unsafe write(block, for: parsed, query: query, to: output)
@@ -347,7 +349,16 @@ struct AnswerEngine: ~Copyable {
     @inline(__always)
     mutating func deferToStubZone(_ parsed: ParsedQuery) -> AnswerResult? {
         guard hasStubs, let stubs, stubs.zone(for: foldedName(parsed), client: client) != nil else { return nil }
-        return parsed.stubLoop ? .drop : postpone(.stub)
+        guard parsed.stubLoop else { return postpone(.stub) }
+        counters.dropped &+= 1
+        return .drop
+    }
+
+    /// Defers a cache miss for a name outside our zones without composing anything. Returns nil if the slow path must
+    /// decide, because a PTR or ANY query may match a registration.
+    @inline(never)
+    private mutating func deferToForwarder(_ parsed: ParsedQuery) -> AnswerResult? {
+        forwards && parsed.disposition == .answer && parsed.qtype != .ptr ? postpone(.forward) : nil
     }
 
     func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(nameOffset, parsed.nameLength) }

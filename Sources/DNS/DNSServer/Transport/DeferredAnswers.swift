@@ -101,6 +101,7 @@ final class DeferredAnswers: Sendable {
         refreshing.withLock { _ in
             let next = Snapshot(view: view, stubs: stubs, clients: forwarder.sharedCache.clients)
             current.withLock { $0 = next }
+            forwarder.sharedCache.use(next.router)
         }
     }
 

@@ -391,9 +391,6 @@ package final class DNSView: RegistryObserver, Sendable {
     @inline(__always)
     var configurationCount: UInt64 { configurations.load(ordering: .acquiring) }
 
-    /// Whether a zone lies below a lowercased name, which means that the name exists.
-    func isAboveZone(_ name: [UInt8]) -> Bool { state.withLock { $0.zones }.isAboveZone(name) }
-
     /// The number of changes that were visible in the DNS.
     @inline(__always)
     var changeCount: UInt64 { changes.load(ordering: .acquiring) }
