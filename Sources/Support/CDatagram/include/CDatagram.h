@@ -39,6 +39,20 @@ int cdatagram_want_local_address(int fd, int family);
 /// Sends one datagram, from `local` unless its family is AF_UNSPEC. Returns 0 or -errno.
 int cdatagram_send_one(int fd, const void *bytes, int length, const struct sockaddr_storage *peer, socklen_t peer_length,
                        const struct sockaddr_storage *local, unsigned interface_index);
+
+/// The maximum number of tokens that one call of cdatagram_poller_wait returns.
+#define CDATAGRAM_MAX_EVENTS 256
+/// Creates an epoll instance, and an eventfd for cdatagram_poller_wake that it reports as `wake_token`. Returns the
+/// epoll descriptor or -errno. The caller closes both descriptors.
+int cdatagram_poller_create(uint32_t wake_token, int *wake_fd);
+/// Registers a socket, which is reported as `token` for as long as it is readable. Returns 0 or -errno.
+int cdatagram_poller_add(int poller, int fd, uint32_t token);
+void cdatagram_poller_remove(int poller, int fd);
+/// Makes the current or next cdatagram_poller_wait return. Any thread may call it.
+void cdatagram_poller_wake(int wake_fd);
+/// Waits, without a limit if `timeout_ms` is -1, and stores up to `capacity` tokens. Returns their number or -errno.
+int cdatagram_poller_wait(int poller, uint32_t *tokens, int capacity, int timeout_ms);
+
 /// Sets the calling thread's name, as shown in /proc. The limit is 15 bytes.
 void cdatagram_name_thread(const char *name);
 /// Requests short time slices for the calling thread, so that it preempts long-running threads soon after waking. Has
