@@ -1,4 +1,4 @@
-import DNSWire
+package import DNSWire
 package import Synchronization
 
 /// A lock-free copy of the forwarder's cache, from which worker threads answer external names on the hot path.
@@ -13,6 +13,7 @@ package final class ForwardCache: Sendable {
     /// The state protected by the lock.
     private struct State {
         var retired = RetiredBlocks()
+        var chains = CachedChains()
         var clients: [IPNetwork] = []
     }
 
@@ -47,19 +48,30 @@ package final class ForwardCache: Sendable {
     /// The number of queries that worker threads answered from this cache.
     package var answeredCount: Int { answered.load(ordering: .relaxed) }
 
-    /// Makes a response available to workers until it is removed or expires.
+    /// Makes a response available to workers until it is removed or expires, unless `CachedChains` excludes it.
     package func publish(_ response: Response, for key: QuestionKey) {
-        let block = AnswerBlock.make(response.composed)
-        state.withLock { state in _ = table.publish(block, at: key.name, &state.retired, epochs) }
+        let targets = AliasTargets.of(response.composed, for: key)
+        state.withLock { state in
+            guard state.chains.admit(key, targets: targets) else { return remove(key, &state) }
+            _ = table.publish(AnswerBlock.make(response.composed), at: key.name, &state.retired, epochs)
+        }
+    }
+
+    /// Applies new routes, and removes the responses whose CNAME chains now lead to a name with another route.
+    func use(_ router: Router) {
+        state.withLock { state in
+            for key in state.chains.use(router) { remove(key, &state) }
+        }
     }
 
     /// Removes a published response.
-    package func remove(_ key: QuestionKey) {
-        state.withLock { state in
-            guard let node = table.find(key.name) else { return }
-            node.dropAnswer(key.type, &state.retired, epochs)
-            if node.answers == 0 { table.retire(node, &state.retired, epochs) }
-        }
+    package func remove(_ key: QuestionKey) { state.withLock { remove(key, &$0) } }
+
+    private func remove(_ key: QuestionKey, _ state: inout State) {
+        state.chains.remove(key)
+        guard let node = table.find(key.name) else { return }
+        node.dropAnswer(key.type, &state.retired, epochs)
+        if node.answers == 0 { table.retire(node, &state.retired, epochs) }
     }
 
     /// Whether a worker has served this name since the last call.
@@ -67,6 +79,14 @@ package final class ForwardCache: Sendable {
         state.withLock { _ in
             guard let node = table.find(key.name) else { return false }
             return unsafe Self.mark(of: node).pointee.exchange(0, ordering: .relaxed) != 0
+        }
+    }
+
+    /// Whether a worker has served this name since the last call of `wasUsed`.
+    package func isMarkedUsed(_ key: QuestionKey) -> Bool {
+        state.withLock { _ in
+            guard let node = table.find(key.name) else { return false }
+            return unsafe Self.mark(of: node).pointee.load(ordering: .relaxed) != 0
         }
     }
 
@@ -86,7 +106,7 @@ package final class ForwardCache: Sendable {
 
     /// Whether this is an address query for a name that is too short to forward.
     @inline(__always)
-    func isTooShort(labels: Int, _ type: RRType) -> Bool {
+    package func isTooShort(labels: Int, _ type: RRType) -> Bool {
         labels > 0 && labels < ndots.load(ordering: .relaxed) && (type == .a || type == .aaaa)
     }
 
