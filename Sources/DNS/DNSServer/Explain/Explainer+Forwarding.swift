@@ -79,11 +79,17 @@ extension Explainer {
                 isShort
                     ? "\(name) has too few labels to be forwarded (--ndots)."
                     : "\(name) is a special-use name that is never forwarded.")
-        case .cached(let server, let seconds, let isExpired):
+        case .cached(nil, let seconds, _):
+            // Only a failure is cached without a server.
             notes.setSource(.cache)
-            let origin = server.map { " from \($0)" } ?? ""
+            notes.note(
+                .forward,
+                "This query failed upstream \(seconds) s ago. The failure is cached, so the query was not sent again "
+                    + "(regdns cache flush \(name) removes it).")
+        case .cached(let server?, let seconds, let isExpired):
+            notes.setSource(.cache)
             let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
-            notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
+            notes.note(.forward, "This response from \(server) was cached \(seconds) s ago\(state).")
         }
     }
 
