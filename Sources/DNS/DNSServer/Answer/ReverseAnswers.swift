@@ -67,6 +67,7 @@ extension Resolver {
             if configuration.ptrNames == .service, isVisible(entry, lookup), let service = TreeName.parent(of: own) {
                 target = serviceTargets[service] ?? serviceTarget(service, resolvingTo: address, &lookup)
                 serviceTargets[service] = .some(target)
+                lookup.notes?.notePointer(toService: service, isUsed: target != nil)
             }
             return (target ?? names.hostName(of: own)).flatMap {
                 pointer(of: entry, at: lookup.question, to: $0, lookup)
