@@ -97,8 +97,8 @@ let dns: [Target] = [
     module(
         "DNS/DNSForwarder",
         [
-            "Basics", "DNSClient", "DNSConnections", "DNSServer", "DNSWire", "Files", "Metrics", "RegistryStore",
-            "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "Basics", "CDatagram", "DNSClient", "DNSConnections", "DNSServer", "DNSWire", "Files", "Metrics",
+            "RegistryStore", "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(
         "DNS/DNSZones",

@@ -137,6 +137,25 @@ import Testing
         }
     }
 
+    @Test("A name that only workers have served is prefetched")
+    func prefetching() async throws {
+        try await ScriptedUpstream.run {
+            [$0.message.address(ttl: 100)]
+        } _: { upstream in
+            let clock = VirtualClock()
+            let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.prefetches = true }
+            let thread = try DNSThread(forwarder, clock)
+            try await forwarder.expectAddress(Self.plain)
+            clock.advance(milliseconds: 89_999)
+            #expect(try thread.answer(Self.plain) != nil)
+            clock.advance(milliseconds: 1)
+            #expect(try thread.answer(Self.plain) == nil, "the query goes to the forwarder")
+            try await forwarder.expectTTLs(Self.plain, [10])
+            await eventually("the prefetch has finished") { forwarder.counters.inFlight == 0 }
+            #expect(try Message(reading: try #require(try thread.answer(Self.plain))).ttls == [100])
+        }
+    }
+
     @Test("Cached addresses are rotated")
     func turns() async throws {
         try await ScriptedUpstream.run { saw in

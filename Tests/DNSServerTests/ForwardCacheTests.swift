@@ -185,6 +185,42 @@ import Testing
         }
     }
 
+    @Test func repeatedFailuresAreCachedForLonger() async throws {
+        try await ScriptedUpstream.run {
+            [$0.message.reply(rcode: .refused)]
+        } _: { upstream in
+            let clock = VirtualClock()
+            let forwarder = forwarder(to: [upstream.address], clock: clock)
+            for seconds: Int64 in [2, 4, 8, 16, 30, 30, 2] {
+                // A long pause resets the backoff.
+                if seconds == 2 { clock.advance(milliseconds: 30_000) }
+                _ = await forwarder.forward(try Self.client.request)
+                clock.advance(milliseconds: seconds * 1000 - 1)
+                #expect(forwarder.cachedAnswer(try Self.client.request) == .failure(.refused, .cachedError))
+                clock.advance(milliseconds: 1)
+                #expect(forwarder.cachedAnswer(try Self.client.request) == nil)
+            }
+        }
+    }
+
+    @Test(arguments: [RCODE.noError, .refused]) func popularResponseIsPrefetchedOnce(_ rcode: RCODE) async throws {
+        try await ScriptedUpstream.run { saw in
+            [saw.ordinal == 0 || rcode == .noError ? saw.message.address(ttl: 100) : saw.message.reply(rcode: rcode)]
+        } _: { upstream in
+            let clock = VirtualClock()
+            let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.prefetches = true }
+            try await forwarder.expectTTLs(Self.client, [100])
+            clock.advance(milliseconds: 90_000)
+            try await forwarder.expectTTLs(Self.client, [10])
+            #expect(forwarder.counters.prefetches == 0, "one hit does not make a name popular")
+            try await forwarder.expectTTLs(Self.client, [10])
+            await eventually("the prefetch has finished") { forwarder.counters.inFlight == 0 }
+            try await forwarder.expectTTLs(Self.client, [rcode == .noError ? 100 : 10])
+            #expect(forwarder.counters.prefetches == 1)
+            #expect(upstream.count == 2)
+        }
+    }
+
     @Test func cacheCanBeTurnedOff() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]

@@ -63,7 +63,7 @@ import Testing
 
     /// Packets that must be ignored while waiting for the real response.
     enum Forgery: String, CaseIterable, Sendable {
-        case wrongID, wrongName, wrongType, wrongClass, twoQuestions, noQuestion, query, opcode, garbage, cut, long
+        case wrongID, wrongName, wrongType, wrongClass, twoQuestions, noQuestion, query, opcode, garbage, cut
         case selfPointer, forwardPointer, rdataTooLong, addressOfThreeOctets, empty
 
         func packet(for query: Message) -> [UInt8] {
@@ -89,7 +89,6 @@ import Testing
             case .opcode: packet[2] |= 0x10
             case .garbage: packet = (0..<40).map { UInt8(truncatingIfNeeded: $0 &* 37) }
             case .cut: packet.removeLast(2)
-            case .long: packet.append(0)
             case .selfPointer: packet.replaceSubrange(at..<(at + 2), with: [0xc0, UInt8(at)])
             case .forwardPointer: packet.replaceSubrange(at..<(at + 2), with: [0xc0, UInt8(at + 2)])
             case .rdataTooLong: packet[at + 10] = 1
@@ -102,13 +101,12 @@ import Testing
         }
     }
 
-    @Test(arguments: Forgery.allCases, [DNSTransport.udp, .tcp])
-    func forgedAnswerIsIgnored(_ forgery: Forgery, transport: DNSTransport) async throws {
+    @Test(arguments: Forgery.allCases) func forgedAnswerIsIgnored(_ forgery: Forgery) async throws {
         try await ScriptedUpstream.run { saw in
             [forgery.packet(for: saw.message), saw.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            let answer = try await forwarder.ask(ClientQuery("www.example.org").with { $0.transport = transport })
+            let answer = try await forwarder.ask(ClientQuery("www.example.org"))
             #expect(answer.addresses == ["192.0.2.1"])
             #expect(upstream.count == 1)
             #expect(forwarder.counters.mismatchedResponses == 1)
@@ -162,7 +160,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address])
             try await forwarder.expectAddress(ClientQuery("www.example.org"))
             #expect(upstream.seen.map(\.transport) == [.udp, .tcp])
-            #expect(forwarder.counters.mismatchedResponses == UpstreamExchange.maxUnsuitable)
+            #expect(forwarder.counters.mismatchedResponses == ForwardingLoop.maxMismatches)
         }
     }
 
@@ -190,14 +188,56 @@ import Testing
         }
     }
 
-    @Test func tcpQueriesAreForwardedOverTCP() async throws {
+    @Test func tcpQueriesAreForwardedOverUDP() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
             _ = try await forwarder.ask(ClientQuery("a.example.org").with { $0.transport = .tcp })
-            #expect(upstream.seen.map(\.transport) == [.tcp])
+            #expect(upstream.seen.map(\.transport) == [.udp])
         }
+    }
+
+    /// An A response is used as it is, and a TXT response is parsed and encoded again.
+    @Test(arguments: [(RRType.a, "192.0.2.1"), (.txt, "text")])
+    func bytesAfterTheResponseAreIgnored(_ type: RRType, _ text: String) async throws {
+        let expected = record("a.example.org", type, text)
+        try await ScriptedUpstream.run {
+            [$0.message.reply([expected]) + [0, 0, 0xff]]
+        } _: { upstream in
+            let answer = try await forwarder(to: [upstream.address]).ask(ClientQuery("a.example.org", type))
+            #expect(answer.answers == [expected])
+        }
+    }
+
+    @Test(arguments: [UInt8(0), 1]) func refusalInABareHeaderEndsTheAttempt(_ questionCount: UInt8) async throws {
+        try await ScriptedUpstream.run { saw in
+            [saw.message.reply(rcode: .refused).prefix(4) + [0, questionCount, 0, 0, 0, 0, 0, 0]]
+        } _: { upstream in
+            let forwarder = forwarder(to: [upstream.address])
+            #expect(await forwarder.forward(try ClientQuery("a.example.org").request) == .failure(.refused, nil))
+            let statistics = try #require(forwarder.upstreamStatistics.first)
+            #expect(statistics.health == .refusing)
+            #expect(statistics.errors == [.refused: 1])
+        }
+    }
+
+    /// The duplicates stay in the socket's buffer after the response has been read.
+    @Test func packetsForAnEarlierQueryDoNotReachTheNextOne() async throws {
+        try await ScriptedUpstream.run { saw in
+            Array(repeating: saw.message.address(), count: 3)
+        } _: { upstream in
+            let forwarder = forwarder(to: [upstream.address])
+            for number in 0..<20 { try await forwarder.expectAddress(ClientQuery("n\(number).example.org")) }
+            #expect(forwarder.counters.mismatchedResponses == 0)
+        }
+    }
+
+    @Test(arguments: [1, 5, 63]) func encryptedQueriesArePadded(_ labelLength: Int) throws {
+        let label = String(repeating: "a", count: labelLength)
+        let query = UpstreamQuery(try ClientQuery("\(label).\(label).org").request, id: 1, edns: .padded)
+        #expect(query.bytes.count.isMultiple(of: UpstreamQuery.paddingBlock))
+        #expect(try Message(reading: query.bytes).edns?.options.map(\.code) == [.padding])
     }
 
     @Test func serverWithoutEDNSIsRetriedWithoutIt() async throws {

@@ -1,7 +1,6 @@
 import DNSClient
 import DNSWire
 import NIOCore
-import NIOPosix
 import RegdnsTestKit
 import Testing
 
@@ -124,24 +123,31 @@ import Testing
         }
     }
 
-    /// The timeout of each attempt in milliseconds, with default settings and no server responding.
-    @Test(arguments: [
-        (1, [2000, 2000]), (2, [1500, 1500, 1500]), (3, [1125, 1125, 1125, 1125]), (8, Array(repeating: 500, count: 9)),
-    ])
-    func everyServerGetsItsShareOfTheTime(_ servers: Int, _ expected: [Int64]) async throws {
-        let defaults = Upstreams(servers: [], policy: .sequential)
-        let group = MultiThreadedEventLoopGroup.singleton
-        let round = UpstreamRound(
-            request: try ClientQuery("a.example.org").request, isStub: false, upstreams: defaults, bounds: .init(),
-            exchange: UpstreamExchange(group: group) {}, random: .system)
-        var left = TimeAmount(defaults.totalTimeout)
-        for (place, milliseconds) in expected.enumerated() {
-            let share = round.share(of: left, triesLeft: servers + 1 - place)
-            #expect(share == .milliseconds(milliseconds))
-            left = left - share
+    @Test func slowServerStillAnswersAfterLaterAttemptsHaveStarted() async throws {
+        try await ScriptedUpstream.run(isOpen: false) {
+            $0.ordinal == 0 ? [$0.message.address()] : []
+        } _: { slow in
+            let forwarder = forwarder(to: [slow.address]) { $0.upstreams.queryTimeout = .milliseconds(10) }
+            async let answer = forwarder.ask(ClientQuery("a.example.org"))
+            await eventually("the second attempt has started") { slow.count == 2 }
+            slow.open()
+            let addresses = try await answer.addresses
+            #expect(addresses == ["192.0.2.1"])
+            #expect(forwarder.unresponsiveUpstreams == [])
         }
-        #expect(left >= .zero)
-        #expect(defaults.totalTimeout < .seconds(5), "stub resolvers wait so long")
+    }
+
+    @Test func overdueAttemptGivesUpItsSocketAtTheLimit() async throws {
+        try await ScriptedUpstream.run {
+            $0.ordinal == 0 ? [] : [$0.message.address()]
+        } _: { upstream in
+            let forwarder = forwarder(to: [upstream.address]) {
+                $0.upstreams.queryTimeout = .milliseconds(10)
+                $0.maxInFlight = 1
+            }
+            try await forwarder.expectAddress(ClientQuery("a.example.org"))
+            #expect(forwarder.counters.abandonedAttempts == 1)
+        }
     }
 
     @Test func silentServerComesLastForAWhile() async throws {

@@ -109,8 +109,11 @@ import Testing
         for (name, servers) in [("7.1.168.192.in-addr.arpa", [site]), ("7.2.0.192.in-addr.arpa", elsewhere + [site])] {
             let request = try ClientQuery(name, .ptr).request
             #expect(forwarder.cachedAnswer(request) == nil)
-            let plan = forwarder.plan(request, Forwarder.Flight(key: request.key, zone: nil, generation: 0))
-            #expect(plan.upstreams.servers == servers.map { .plain($0) })
+            // Admitting a query to a separate state sends no packets.
+            let configuration = ForwarderConfiguration(upstreams: elsewhere + [site], policy: .sequential)
+            var state = Forwarder.State(configuration, ForwardCache(ndots: 2), random: .system)
+            let flight = state.admit(request, in: nil, waiter: { _ in }, now: 0).flight
+            #expect(flight?.servers.map(\.address) == servers.map { .plain($0) })
         }
     }
 

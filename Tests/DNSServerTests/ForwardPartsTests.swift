@@ -1,3 +1,4 @@
+import DNSClient
 import DNSWire
 import NIOCore
 import RegdnsTestKit
@@ -77,45 +78,56 @@ import Testing
 
 /// The order in which upstreams are tried.
 @Suite struct UpstreamOrderTests {
-    @Test func sequentialIsTheOrderGiven() {
-        var order = UpstreamOrder(count: 3, policy: .sequential, holdDown: .seconds(10))
-        for _ in 0..<3 { #expect(order.next(now: 0, random: .system) == [0, 1, 2]) }
+    /// Returns a route to servers on the ports 1, 2 and so on.
+    private static func route(count: Int, _ policy: ForwardPolicy) throws -> UpstreamRoute {
+        let servers = try (0..<count).map {
+            UpstreamServer(.plain(try SocketAddress(ipAddress: "192.0.2.1", port: $0 + 1)), holdDown: .seconds(10))
+        }
+        return UpstreamRoute(zone: nil, servers: servers, cacheSource: [], policy: policy)
     }
 
-    @Test func rotateStartsAtTheNextServer() {
-        var order = UpstreamOrder(count: 3, policy: .rotate, holdDown: .seconds(10))
-        let seen = (0..<4).map { _ in order.next(now: 0, random: .system) }
-        #expect(seen == [[0, 1, 2], [1, 2, 0], [2, 0, 1], [0, 1, 2]])
+    private static func ports(_ route: UpstreamRoute, now: Int64 = 0, random: ForwarderRandom = .system) -> [Int] {
+        route.nextOrder(now: now, random: random).compactMap { $0.address.socketAddress?.port }
     }
 
-    @Test func randomComesFromTheGenerator() {
-        var order = UpstreamOrder(count: 4, policy: .random, holdDown: .seconds(10))
+    @Test func sequentialIsTheOrderGiven() throws {
+        let route = try Self.route(count: 3, .sequential)
+        for _ in 0..<3 { #expect(Self.ports(route) == [1, 2, 3]) }
+    }
+
+    @Test func rotateStartsAtTheNextServer() throws {
+        let route = try Self.route(count: 3, .rotate)
+        #expect((0..<4).map { _ in Self.ports(route) } == [[1, 2, 3], [2, 3, 1], [3, 1, 2], [1, 2, 3]])
+    }
+
+    @Test func randomComesFromTheGenerator() throws {
+        let route = try Self.route(count: 4, .random)
         func seeded() -> ForwarderRandom {
             let generator = Mutex(SeededRandom(seed: 4711))
             return ForwarderRandom { generator.withLock { $0.next() } }
         }
-        #expect(order.next(now: 0, random: seeded()) == order.next(now: 0, random: seeded()))
-        let seen = Set((0..<500).map { _ in order.next(now: 0, random: .system) })
-        #expect(seen.allSatisfy { $0.sorted() == [0, 1, 2, 3] })
+        #expect(Self.ports(route, random: seeded()) == Self.ports(route, random: seeded()))
+        let seen = Set((0..<500).map { _ in Self.ports(route) })
+        #expect(seen.allSatisfy { $0.sorted() == [1, 2, 3, 4] })
         #expect(seen.count == 24)
     }
 
-    @Test(arguments: ForwardPolicy.allCases) func silentOnesComeLast(_ policy: ForwardPolicy) {
-        var order = UpstreamOrder(count: 3, policy: policy, holdDown: .seconds(10))
-        order.recordNoResponse(of: 0, now: 1000)
-        order.recordNoResponse(of: 7, now: 1000)
-        #expect(order.next(now: 10_999, random: .system).last == 0)
-        #expect(order.unresponsive(now: 10_999) == [0])
-        #expect(order.unresponsive(now: 11_000) == [])
-        order.recordNoResponse(of: 1, now: 2000)
-        order.recordResponse(from: 1)
-        #expect(order.unresponsive(now: 2000) == [0])
-        #expect(Set(order.next(now: 2000, random: .system)) == [0, 1, 2], "everybody is still asked")
+    @Test(arguments: ForwardPolicy.allCases) func silentOnesComeLast(_ policy: ForwardPolicy) throws {
+        let route = try Self.route(count: 3, policy)
+        let (start, later) = (NIODeadline.uptimeNanoseconds(1000), NIODeadline.uptimeNanoseconds(2000))
+        route.servers[0].recordNoResponse(.timeout, since: start, now: 1000)
+        #expect(Self.ports(route, now: 10_999).last == 1)
+        #expect(!route.servers[0].isHeldDown(now: 11_000))
+        route.servers[1].recordNoResponse(.timeout, since: start, now: 2000)
+        route.servers[1].recordResponse(sentAt: start, receivedAt: later, failure: nil, now: 2000)
+        // The server has responded since this attempt started.
+        route.servers[1].recordNoResponse(.timeout, since: start, now: 2000)
+        #expect(route.servers.map { $0.isHeldDown(now: 2000) } == [true, false, false])
+        #expect(Set(Self.ports(route, now: 2000)) == [1, 2, 3], "every server is still tried")
     }
 
-    @Test func noServersGiveAnEmptyOrder() {
-        var order = UpstreamOrder(count: 0, policy: .rotate, holdDown: .seconds(10))
-        #expect(order.next(now: 0, random: .system) == [])
+    @Test func noServersGiveAnEmptyOrder() throws {
+        #expect(Self.ports(try Self.route(count: 0, .rotate)) == [])
     }
 }
 
@@ -223,8 +235,8 @@ import Testing
     @Test func mutatedAnswersNeverTrap() throws {
         var random = SeededRandom.fromEnvironment()
         let request = try ClientQuery("www.example.org").with { $0.edns = EDNS(dnssecOK: true) }.request
-        let query = UpstreamQuery(request, id: 7, isStub: false, withEDNS: true)
-        let sent = try Message(reading: query.octets)
+        let query = UpstreamQuery(request, id: 7, edns: .plain)
+        let sent = try Message(reading: query.bytes)
         let good = sent.reply(
             [
                 record("www.example.org", .cname, "a.example.net."), record("a.example.net", .a, "192.0.2.1"),
@@ -237,13 +249,10 @@ import Testing
                 packet[random.below(packet.count)] = UInt8(random.below(256))
             }
             if random.below(5) == 0 { packet = Array(packet.prefix(random.below(packet.count + 1))) }
-            guard case .answer(let message) = query.validate(packet) else { continue }
+            let reply = query.validate(packet, for: request, bounds: .init(upper: 3600), preservesAA: true)
+            guard case .answer(let answer) = reply else { continue }
             answers += 1
-            let relevant = RelevantRecords(message, question: request.question, dnssecOK: true)
-            let answer = ForwardedAnswer(
-                message, relevant: relevant, question: request.question, bounds: .init(upper: 3600), preservesAA: true)
-            guard let octets = answer?.message(for: request, age: .seconds(5)) else { continue }
-            let handed = try? Message(reading: octets)
+            let handed = try? Message(reading: answer.message(for: request, age: .seconds(5)))
             #expect(handed?.questions == [request.question], "seed \(random.seed): \(packet)")
         }
         #expect(answers > 1000)

@@ -171,7 +171,8 @@ func closedPort() async throws -> SocketAddress {
     return address
 }
 
-/// Creates a sequential forwarder with test timeouts. `patience` is the timeout per attempt.
+/// Creates a sequential forwarder with test timeouts. `patience` is the time until the next attempt
+/// starts, and a third of the total timeout. Prefetching is off.
 func forwarder(
     to upstreams: [SocketAddress], clock: VirtualClock = VirtualClock(),
     patience: Duration = .seconds(20), random: ForwarderRandom = .system,
@@ -179,7 +180,8 @@ func forwarder(
 ) -> Forwarder {
     var configuration = ForwarderConfiguration(upstreams: upstreams, policy: .sequential)
     configuration.upstreams.queryTimeout = patience
-    configuration.upstreams.totalTimeout = .seconds(60)
+    configuration.upstreams.totalTimeout = patience * 3
+    configuration.prefetches = false
     configuration.staleResponseTimeout = .seconds(60)
     adjust(&configuration)
     return Forwarder(

@@ -5,7 +5,7 @@ import DNSWire
 /// case, TTLs and OPT record differ per client.
 struct ForwardedAnswer: Sendable {
     /// The offsets of a record's TTL and of its end.
-    private struct RecordLayout: Sendable {
+    struct RecordLayout: Sendable {
         let ttl: Int
         let end: Int
         /// The range of the record's RDATA, which follows the TTL (4 bytes) and RDLENGTH (2 bytes).
@@ -13,7 +13,7 @@ struct ForwardedAnswer: Sendable {
     }
 
     /// The message with ID 0 and its question, answer and authority sections, without OPT.
-    private let octets: [UInt8]
+    private let bytes: [UInt8]
     private let records: [RecordLayout]
     private let answerCount: Int
     /// The indices of the trailing address records in the answer section, which differ only in RDATA.
@@ -23,7 +23,7 @@ struct ForwardedAnswer: Sendable {
     let lifetime: UInt32
 
     /// The approximate size in bytes when cached, including the copy in `ForwardCache`.
-    var cacheCost: Int { 2 * octets.count + records.count * (MemoryLayout<RecordLayout>.stride + 4) + 384 }
+    var cacheCost: Int { 2 * bytes.count + records.count * (MemoryLayout<RecordLayout>.stride + 4) + 384 }
 
     /// The minimum and maximum TTL for cached records.
     struct TTLBounds: Sendable {
@@ -54,7 +54,7 @@ struct ForwardedAnswer: Sendable {
             shortest = min(shortest, record.ttl)
             guard writer.append(.authority, record) else { return nil }
         }
-        octets = writer.finish()
+        bytes = writer.finish()
         rcode = message.rcode
         answerCount = relevant.answers.count
         let last = relevant.answers.last
@@ -64,7 +64,7 @@ struct ForwardedAnswer: Sendable {
         }
         addresses = others.count..<relevant.answers.count
         var records: [RecordLayout] = []
-        guard var reader = try? MessageReader(octets) else { return nil }
+        guard var reader = try? MessageReader(bytes) else { return nil }
         while let found = try? reader.nextRecord() {
             records.append(RecordLayout(ttl: found.ttlOffset, end: found.rdataRange.upperBound))
         }
@@ -73,6 +73,36 @@ struct ForwardedAnswer: Sendable {
         case .data, .negative: lifetime = records.isEmpty ? 0 : shortest
         case .unsupported, .lame: lifetime = 0
         }
+    }
+
+    /// Copies the relevant records of a simple response. The flags and TTLs are treated as for any other message.
+    init(_ response: SimpleResponse, bounds: TTLBounds, preservesAA: Bool) {
+        records = response.records
+        answerCount = response.answerCount
+        addresses = answerCount - response.addressCount..<answerCount
+        rcode = response.rcode
+        var bytes = Array(response.packet.prefix(records.last?.end ?? 0))
+        var flags: MessageFlags = [.response, .recursionAvailable]
+        if preservesAA, MessageFlags(rawValue: bytes.uint16(at: 2)).contains(.authoritative) {
+            flags.insert(.authoritative)
+        }
+        // The header: ID, flags, NSCOUNT and ARCOUNT.
+        bytes.put(0, at: 0)
+        bytes.put(flags.rawValue | rcode.rawValue, at: 2)
+        bytes.put(UInt16(records.count - answerCount), at: 8)
+        bytes.put(0, at: 10)
+        var shortest = UInt32.max
+        for (index, record) in records.enumerated() {
+            let received = min(bytes.uint32(at: record.ttl), UInt32(Int32.max))
+            // The minimum is the last field of the SOA.
+            let ttl =
+                index < answerCount
+                ? bounds.clamp(received) : min(received, bytes.uint32(at: record.end - 4), bounds.upper)
+            bytes.put(ttl: ttl, at: record.ttl)
+            shortest = min(shortest, ttl)
+        }
+        self.bytes = bytes
+        lifetime = shortest
     }
 
     /// The age of a response, which determines the TTLs sent to the client.
@@ -103,8 +133,8 @@ struct ForwardedAnswer: Sendable {
 
         var result: [UInt8] = []
         result.reserveCapacity(end + optLength)
-        result.append(contentsOf: octets[..<min(end, octets.count)])
-        var flags = MessageFlags(rawValue: octets.span.octets.uint16(at: 2))
+        result.append(contentsOf: bytes[..<min(end, bytes.count)])
+        var flags = MessageFlags(rawValue: bytes.uint16(at: 2))
         if request.recursionDesired { flags.insert(.recursionDesired) }
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
         if fitting.count < records.count { flags.insert(.truncated) }
@@ -117,68 +147,48 @@ struct ForwardedAnswer: Sendable {
         result.put(request.hasEDNS ? 1 : 0, at: 10)
         result.replaceSubrange(QueryParser.nameOffset..<questionEnd, with: request.questionBytes)
         for record in fitting {
-            let ttl = age.apply(to: octets.span.octets.uint32(at: record.ttl))
-            result.put(UInt16(ttl >> 16), at: record.ttl)
-            result.put(UInt16(ttl & 0xffff), at: record.ttl + 2)
+            result.put(ttl: age.apply(to: bytes.uint32(at: record.ttl)), at: record.ttl)
         }
         if request.rotatesAddresses, addresses.count > 1 {
-            let first = Int.random(in: 0..<addresses.count)
+            let first = Int(ForwarderRandom.system.next() % UInt64(addresses.count))
             for index in addresses.clamped(to: 0..<fitting.count) {
                 let from = addresses.lowerBound + (index - addresses.lowerBound + first) % addresses.count
-                result.replaceSubrange(records[index].data, with: octets[records[from].data])
+                result.replaceSubrange(records[index].data, with: bytes[records[from].data])
             }
         }
-        if request.hasEDNS { result.appendOPT(dnssecOK: request.dnssecOK, extendedError: extendedError) }
+        if request.hasEDNS {
+            let option = extendedError.map {
+                EDNS.Option(code: .extendedError, data: [UInt8($0.rawValue >> 8), UInt8($0.rawValue & 0xff)])
+            }
+            result.appendOPT(dnssecOK: request.dnssecOK, option: option)
+        }
         return result
     }
 
     /// Converts the response to the form that worker threads serve directly, or returns nil for the few that cannot be
     /// converted. TTLs count down from `since` until `end`, both in milliseconds.
     func composed(for key: QuestionKey, since: Int64, until end: Int64) -> ForwardCache.Response? {
-        guard rcode.rawValue < 16, let first = records.first else { return nil }
+        guard rcode.rawValue < 16, !records.isEmpty else { return nil }
         let questionEnd = QueryParser.nameOffset + key.questionLength
-        let addressRecordSizes = Set(
-            addresses.map { $0 > 0 ? records[$0].end - records[$0 - 1].end : first.end - questionEnd })
+        func size(of index: Int) -> Int { records[index].end - (index > 0 ? records[index - 1].end : questionEnd) }
         // Addresses can be rotated only if none holds the owner name that the others point to.
-        guard addressRecordSizes.count <= 1 else { return nil }
+        guard addresses.allSatisfy({ size(of: $0) == size(of: addresses.lowerBound) }) else { return nil }
         let offsets: [ForwardCache.Response.Record] = records.map {
-            (ttlOffset: $0.ttl - questionEnd, end: $0.end - questionEnd, ttl: octets.span.octets.uint32(at: $0.ttl))
+            (ttlOffset: $0.ttl - questionEnd, end: $0.end - questionEnd, ttl: bytes.uint32(at: $0.ttl))
         }
         return ForwardCache.Response(
-            type: key.type, rcode: rcode, body: octets[questionEnd...], records: offsets, answerCount: answerCount,
+            type: key.type, rcode: rcode, body: bytes[questionEnd...], records: offsets, answerCount: answerCount,
             rotating: addresses, since: since, until: end)
     }
 
     /// Returns the answer records, with TTLs reduced by `age` and capped at `maxTTL`.
     func answers(age: Age, maxTTL: UInt32) -> [ResourceRecord] {
-        guard var reader = try? MessageReader(octets) else { return [] }
+        guard var reader = try? MessageReader(bytes) else { return [] }
         var result: [ResourceRecord] = []
         while result.count < answerCount, var record = (try? reader.nextRecord())?.record {
             record.ttl = min(age.apply(to: record.ttl), maxTTL)
             result.append(record)
         }
         return result
-    }
-}
-
-extension [UInt8] {
-    /// Overwrites two bytes with `value` in network byte order.
-    fileprivate mutating func put(_ value: UInt16, at offset: Int) {
-        self[offset] = UInt8(value >> 8)
-        self[offset + 1] = UInt8(value & 0xff)
-    }
-
-    /// Appends an OPT record (RFC 6891 §6.1.2) with an optional extended error (RFC 8914).
-    fileprivate mutating func appendOPT(dnssecOK: Bool, extendedError: ExtendedErrorCode?) {
-        // TYPE, the UDP payload size, the extended RCODE and version, and the flags. RDLENGTH and options follow.
-        var fields = [RRType.opt.rawValue, ErrorResponse.advertisedPayloadSize, 0, dnssecOK ? 0x8000 : 0]
-        if let extendedError {
-            fields += [6, EDNSOptionCode.extendedError.rawValue, 2, extendedError.rawValue]
-        } else {
-            fields.append(0)
-        }
-        // The owner is the root name.
-        append(0)
-        for field in fields { append(contentsOf: [UInt8(field >> 8), UInt8(field & 0xff)]) }
     }
 }

@@ -9,7 +9,7 @@ package struct ForwarderConfiguration: Sendable {
     /// How long clients wait before they get a stale response. The upstream query continues (the client response timer
     /// of RFC 8767 §5).
     package var staleResponseTimeout: Duration = .milliseconds(1800)
-    /// How long an unresponsive server is tried last.
+    /// How long an unresponsive or refusing server is tried last.
     package var holdDown: Duration = .seconds(10)
     /// Address queries for names with fewer labels than this are not forwarded and get NXDOMAIN.
     package var ndots = 2
@@ -26,11 +26,15 @@ package struct ForwarderConfiguration: Sendable {
     package var serveStale: Duration = .seconds(86_400)
     /// The TTL of stale records, and how long they are served before upstream is tried again (RFC 8767 §5).
     package var staleTTL: Duration = .seconds(30)
-    /// How long a failure is cached (RFC 2308 §7.1; RFC 9520 §3.2 requires at least one second).
+    /// How long a first failure is cached (RFC 2308 §7.1; RFC 9520 §3.2 requires at least one second).
     package var failureTTL: Duration = .seconds(2)
+    /// The limit up to which that time doubles while a query keeps failing.
+    package var maxFailureTTL: Duration = .seconds(30)
+    /// Whether popular responses are refreshed shortly before they expire.
+    package var prefetches = true
 
-    /// The maximum number of distinct queries in flight, each of which holds a socket. Further queries get SERVFAIL and
-    /// count as dropped.
+    /// The maximum number of distinct queries in flight, and of UDP sockets. Further queries get SERVFAIL and count as
+    /// dropped.
     package var maxInFlight = 512
     /// The maximum number of clients waiting on coalesced queries. Further queries get SERVFAIL and count as dropped.
     package var maxWaiters = 10_000
@@ -42,25 +46,6 @@ package struct ForwarderConfiguration: Sendable {
     package init(upstreams: [SocketAddress], policy: ForwardPolicy = .random) {
         self.upstreams = Upstreams(servers: upstreams.map { .plain($0) }, policy: policy)
     }
-}
-
-/// The source of random message IDs and server order. Tests inject their own.
-package struct ForwarderRandom: RandomNumberGenerator, Sendable {
-    private let bits: @Sendable () -> UInt64
-
-    /// Wraps a thread-safe function that returns 64 random bits.
-    package init(_ bits: @escaping @Sendable () -> UInt64) {
-        self.bits = bits
-    }
-
-    /// The system's cryptographically secure generator. Message IDs must be unpredictable (RFC 5452 §4.3).
-    package static let system = ForwarderRandom {
-        var generator = SystemRandomNumberGenerator()
-        return generator.next()
-    }
-
-    /// The next 64 random bits.
-    package func next() -> UInt64 { bits() }
 }
 
 extension Duration {

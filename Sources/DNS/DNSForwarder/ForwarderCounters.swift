@@ -32,6 +32,33 @@ package struct ForwarderCounters: Hashable, Sendable {
     package var mismatchedResponses = 0
     /// Upstream queries that produced neither a usable response nor a stale one.
     package var failures = 0
+    /// Upstream queries that refresh a popular response before it expires.
+    package var prefetches = 0
+    /// Overdue attempts that were closed early because all sockets were in use. They also count as timeouts.
+    package var abandonedAttempts = 0
     /// The current number of queries in flight.
     package var inFlight = 0
+
+    mutating func add(_ attempts: AttemptCounters) {
+        upstreamQueries += attempts.sent
+        retries += attempts.retries
+        timeouts += attempts.timeouts
+        networkErrors += attempts.networkErrors
+        tcpFallbacks += attempts.tcpFallbacks
+        ednsFallbacks += attempts.ednsFallbacks
+        mismatchedResponses += attempts.mismatches
+        abandonedAttempts += attempts.abandoned
+    }
+}
+
+/// What the attempts of one query add to `ForwarderCounters` when it finishes.
+struct AttemptCounters {
+    var sent = 0
+    var retries = 0
+    var timeouts = 0
+    var networkErrors = 0
+    var tcpFallbacks = 0
+    var ednsFallbacks = 0
+    var mismatches = 0
+    var abandoned = 0
 }

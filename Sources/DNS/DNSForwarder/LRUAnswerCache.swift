@@ -75,24 +75,26 @@ struct LRUAnswerCache<Value> {
     }
 
     /// Inserts or replaces the value for `key`. A value larger than an eighth of the size limit is not cached, so that
-    /// one response cannot flush the others.
-    mutating func insert(_ value: Value, size: Int, for key: QuestionKey) {
+    /// one response cannot flush the others. Returns whether the value was cached.
+    @discardableResult
+    mutating func insert(_ value: Value, size: Int, for key: QuestionKey) -> Bool {
         remove(key)
-        guard capacity > 0, size <= maxBytes / 8 else { return }
+        guard capacity > 0, size <= maxBytes / 8 else { return false }
         while count >= capacity || totalBytes + size > maxBytes, oldest != Self.none { evict() }
         let index = slots.count
         slots.append(Slot(key: key, value: value, size: size, newer: Self.none, older: Self.none))
         indices[key] = index
         totalBytes += size
         linkAsNewest(index)
+        return true
     }
 
-    func has(_ key: QuestionKey) -> Bool { indices[key] != nil }
+    /// Returns the value for `key` without changing its LRU position.
+    func peek(_ key: QuestionKey) -> Value? { indices[key].map { slots[$0].value } }
 
-    /// Modifies a value in place without changing its size or LRU position.
-    mutating func update(_ key: QuestionKey, _ change: (inout Value) -> Void) {
-        guard let index = indices[key] else { return }
-        change(&slots[index].value)
+    /// Replaces an existing value without changing its size or LRU position.
+    mutating func replace(_ key: QuestionKey, with value: Value) {
+        if let index = indices[key] { slots[index].value = value }
     }
 
     /// Drops the entry, if there is one.

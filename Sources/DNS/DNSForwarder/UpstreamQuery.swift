@@ -3,56 +3,106 @@ import DNSWire
 
 /// A query as it is sent upstream, and the validation of its response.
 struct UpstreamQuery: Sendable {
-    /// The classification of a packet from the server.
-    enum Verdict {
-        /// The packet does not match the query and is ignored (RFC 5452 §9.1).
-        case mismatched
-        /// The response is truncated and must be fetched over TCP.
-        case truncated
-        /// The server does not support EDNS (RFC 6891 §7).
-        case withoutEDNS
-        /// A complete, matching response.
-        case answer(Message)
+    /// The EDNS content of a query.
+    enum Extension {
+        /// No OPT record.
+        case none
+        /// An OPT record without options.
+        case plain
+        /// Padding, which hides the length of the name on an encrypted connection (RFC 7830).
+        case padded
+        /// SkyDNS's loop detection option, for stub zones.
+        case stubLoop
     }
 
+    /// Padded queries are a multiple of this many bytes long (RFC 8467 §4.1).
+    static let paddingBlock = 128
+    private static let headerLength = QueryParser.nameOffset
+    /// The length of an option's code and length fields.
+    private static let optionHeaderLength = 4
+
     /// The message to send.
-    let octets: [UInt8]
-    private let id: UInt16
-    private let question: Question
-    private let name: OwnerName
+    let bytes: [UInt8]
     private let hasEDNS: Bool
 
     /// RD is always set, because responses are shared between clients and a non-recursive one would be useless to the
-    /// others. Stub queries carry SkyDNS's loop detection option.
-    init(_ request: ForwardRequest, id: UInt16, isStub: Bool, withEDNS: Bool) {
-        self.id = id
-        question = request.question
-        name = question.name.folded
-        hasEDNS = withEDNS
+    /// others.
+    init(_ request: ForwardRequest, id: UInt16, edns: Extension) {
+        hasEDNS = edns != .none
+        let lengthWithOPT = Self.headerLength + request.questionBytes.count + OPTRecord.fixedLength
         var flags: MessageFlags = .recursionDesired
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
-        var edns: EDNS?
-        if withEDNS {
-            let loopOption = EDNS.Option(code: .stubLoop, data: [1])
-            edns = EDNS(dnssecOK: request.dnssecOK, options: isStub ? [loopOption] : [])
+        var bytes = [UInt8](repeating: 0, count: Self.headerLength)
+        bytes.reserveCapacity(lengthWithOPT)
+        // The header: ID, flags, QDCOUNT and ARCOUNT.
+        bytes.put(id, at: 0)
+        bytes.put(flags.rawValue, at: 2)
+        bytes.put(1, at: 4)
+        bytes.put(hasEDNS ? 1 : 0, at: 10)
+        bytes.append(contentsOf: request.questionBytes)
+        switch edns {
+        case .none: break
+        case .plain: bytes.appendOPT(dnssecOK: request.dnssecOK, option: nil)
+        case .stubLoop: bytes.appendOPT(dnssecOK: request.dnssecOK, option: EDNS.Option(code: .stubLoop, data: [1]))
+        case .padded:
+            let excess = (lengthWithOPT + Self.optionHeaderLength) % Self.paddingBlock
+            let padding = [UInt8](repeating: 0, count: (Self.paddingBlock - excess) % Self.paddingBlock)
+            bytes.appendOPT(dnssecOK: request.dnssecOK, option: EDNS.Option(code: .padding, data: padding))
         }
-        octets = ResponseWriter(limit: 512, id: id, flags: flags, question: question, edns: edns).finish()
+        self.bytes = bytes
     }
 
-    /// Validates a message from the server. Its ID, QR, opcode and question must match, and it must parse completely.
-    func validate(_ octets: [UInt8]) -> Verdict {
-        guard var reader = try? MessageReader(octets), reader.id == id, reader.flags.contains(.response),
-            reader.flags.opcode == .query
-        else { return .mismatched }
-        let rejectsFormat = reader.flags.headerRCODE == .formErr || reader.flags.headerRCODE == .notImp
-        if hasEDNS, rejectsFormat, reader.questionCount == 0 { return .withoutEDNS }
-        guard reader.questionCount == 1, let echoed = try? reader.nextQuestion(), echoed.type == question.type,
-            echoed.rrClass == question.rrClass, echoed.name.folded == name
-        else { return .mismatched }
+    /// Classifies a message from the server. Returns nil if it must be ignored, because it is malformed or its ID, QR,
+    /// opcode or question do not match (RFC 5452 §9.1).
+    ///
+    /// - Parameter preservesAA: Whether the server's AA flag is passed on to clients.
+    func validate(
+        _ packet: [UInt8], for request: ForwardRequest, bounds: ForwardedAnswer.TTLBounds, preservesAA: Bool
+    ) -> UpstreamReply? {
+        guard packet.count >= Self.headerLength, packet[0] == bytes[0], packet[1] == bytes[1] else { return nil }
+        let flags = MessageFlags(rawValue: packet.uint16(at: 2))
+        guard flags.contains(.response), flags.opcode == .query else { return nil }
+        let questionCount = packet.uint16(at: 4)
+        if questionCount == 0 || packet.count == Self.headerLength {
+            // Servers that reject a query often omit the question. Such a response has nothing that could be cached.
+            return flags.contains(.truncated) ? .truncated : error(flags.headerRCODE, reason: nil)
+        }
+        guard questionCount == 1, request.key.matchesQuestion(of: packet) else { return nil }
         // A server may truncate at any byte, so none of the response is used.
-        if reader.flags.contains(.truncated) { return .truncated }
-        guard let message = try? Message(reading: octets) else { return .mismatched }
-        if hasEDNS, rejectsFormat || message.rcode == .badVers { return .withoutEDNS }
-        return .answer(message)
+        if flags.contains(.truncated) { return .truncated }
+        if let response = SimpleResponse(packet, for: request) {
+            return .answer(ForwardedAnswer(response, bounds: bounds, preservesAA: preservesAA))
+        }
+        guard let message = Self.parse(packet) else { return error(flags.headerRCODE, reason: nil) }
+        let reason = message.edns?.options.first { $0.code == .extendedError && $0.data.count >= 2 }
+            .map { ExtendedErrorCode(rawValue: $0.data.uint16(at: 0)) }
+        if let error = error(message.rcode, reason: reason) { return error }
+        let question = request.question
+        let relevant = RelevantRecords(message, question: question, dnssecOK: request.dnssecOK)
+        guard relevant.meaning != .lame else { return .rejected(.servFail, .noReachableAuthority) }
+        let answer = ForwardedAnswer(
+            message, relevant: relevant, question: question, bounds: bounds, preservesAA: preservesAA)
+        return answer.map { .answer($0) } ?? .rejected(.servFail, .other)
+    }
+
+    /// Parses a message and ignores any bytes after its last record, which some routers and proxies leave there.
+    private static func parse(_ packet: [UInt8]) -> Message? {
+        do {
+            return try Message(reading: packet)
+        } catch {
+            guard case .trailingOctets(let end) = error else { return nil }
+            return try? Message(reading: Array(packet.prefix(end)))
+        }
+    }
+
+    /// Returns the reply for an error RCODE, or nil if the RCODE is that of an answer.
+    private func error(_ rcode: RCODE, reason: ExtendedErrorCode?) -> UpstreamReply? {
+        switch rcode {
+        case .noError, .nxDomain, .yxDomain: nil
+        case .formErr where hasEDNS, .notImp where hasEDNS, .badVers where hasEDNS: .withoutEDNS
+        case .servFail: .serverFailure(reason)
+        // An extended RCODE does not fit in the header's four bits.
+        default: .rejected(rcode.rawValue > 15 ? .servFail : rcode, reason)
+        }
     }
 }

@@ -1,155 +1,187 @@
 import DNSClient
-import DNSServer
 import DNSWire
 import NIOCore
 
-/// Runs all attempts for one upstream query and evaluates the responses.
+/// Decides which attempts one upstream query makes, and when. It does no I/O and reads no clock.
+///
+/// Each attempt has an equal share of the remaining time to itself. Then it is overdue and the next one starts, but it
+/// stays open until the query ends, and the first usable response wins (RFC 1035 §7.2).
 ///
 /// By default each server is tried once, and there is one extra attempt. It goes immediately to the first server that
-/// returns SERVFAIL, or else at the end to the first that did not respond. If `attempts` is set, the servers are
-/// instead tried in order that many times, skipping those that refused.
+/// returns SERVFAIL, or else at the end to the first that has not responded. If `attempts` is set, the servers are
+/// instead tried in order that many times, skipping those that rejected the query.
 struct UpstreamRound {
-    /// The result and the statistics of a round. Server indices refer to `upstreams`.
-    struct Report: Sendable {
-        var result: Forwarder.Resolution
-        /// The servers that responded, with any RCODE.
-        var responsive: Set<Int> = []
-        /// The index of the server whose response is the result.
-        var resultServer: Int?
-        /// The servers that timed out or were unreachable.
-        var unresponsive: Set<Int> = []
-        /// The number of messages sent. One of the `tries` sends several if it falls back to TCP or drops EDNS.
-        var sent = 0
-        var tries = 0
-        var timeouts = 0
-        var networkErrors = 0
-        var tcpFallbacks = 0
-        var ednsFallbacks = 0
+    /// The timeouts and the number of attempts, as in `Upstreams`.
+    struct Limits: Sendable {
+        let attemptTimeout: TimeAmount
+        let totalTimeout: TimeAmount
+        let attempts: Int?
+
+        init(_ upstreams: Upstreams) {
+            attemptTimeout = TimeAmount(upstreams.queryTimeout)
+            totalTimeout = TimeAmount(upstreams.totalTimeout)
+            attempts = upstreams.attempts
+        }
     }
 
-    let request: ForwardRequest
-    let isStub: Bool
+    /// One try at one server. It sends several messages if it changes the transport or drops EDNS.
+    struct Attempt {
+        enum Status {
+            case waiting, overdue
+            /// A network error ended the attempt.
+            case unreachable
+            /// SERVFAIL ended the attempt.
+            case failed
+            /// The server is not tried again.
+            case rejected
+            /// The attempt was answered or abandoned.
+            case closed
+        }
+
+        /// The index in `servers`.
+        let server: Int
+        let startedAt: NIODeadline
+        /// Whether the message goes over a TCP, TLS or HTTPS connection, and not over UDP.
+        var usesStream: Bool
+        /// Whether the attempt continues over UDP if TCP fails.
+        var fallsBackToUDP = false
+        var usesEDNS = true
+        var status = Status.waiting
+
+        var isOpen: Bool { status == .waiting || status == .overdue }
+    }
+
+    /// What the caller must do next.
+    enum Step {
+        /// Send a message for this attempt, and report the outcome to `handle`.
+        case send(attempt: Int)
+        /// Call `next` again at this time, or after the next call of `handle`.
+        case wait(until: NIODeadline)
+        /// The query has ended. Attempts that are still overdue have timed out.
+        case finish(Resolution)
+    }
+
     /// The servers in the order to try them.
-    let upstreams: Upstreams
-    let bounds: ForwardedAnswer.TTLBounds
-    let exchange: UpstreamExchange
-    let random: ForwarderRandom
+    let servers: [UpstreamServer]
+    /// When the query ends at the latest.
+    let deadline: NIODeadline
+    private(set) var attempts: [Attempt] = []
+    var counters = AttemptCounters()
+    private let attemptTimeout: TimeAmount
+    private let isTCPClient: Bool
+    /// The regular attempts, which cycle through the servers. Skipped ones count as started.
+    private let plannedCount: Int
+    private var startedCount = 0
+    private var hasExtraAttempt: Bool
+    /// When the latest attempt becomes overdue.
+    private var overdueAt = NIODeadline.distantPast
+    /// The attempt that must send another message.
+    private var resend: Int?
+    private var answer: Resolution?
+    private var lastError: (rcode: RCODE, reason: ExtendedErrorCode?)?
 
-    /// The evaluation of one server's response.
-    private enum Evaluation {
-        case answer(ForwardedAnswer)
-        /// SERVFAIL. The server may be retried once.
-        case failing(ExtendedErrorCode?)
-        /// Try another server, and return this error if none is left.
-        case unusable(RCODE, ExtendedErrorCode?)
-        case noResponse
+    init(servers: [UpstreamServer], limits: Limits, isTCPClient: Bool, now: NIODeadline) {
+        self.servers = servers
+        self.isTCPClient = isTCPClient
+        deadline = now + limits.totalTimeout
+        attemptTimeout = limits.attemptTimeout
+        plannedCount = servers.count * max(1, limits.attempts ?? 1)
+        hasExtraAttempt = limits.attempts == nil
     }
 
-    /// Tries servers until one gives a usable response, all attempts are used, or the total timeout expires.
-    func run() async -> Report {
-        var report = Report(result: .failed(.servFail, .noReachableAuthority))
-        let servers = upstreams.servers
-        var queue = (0..<max(1, upstreams.attempts ?? 1)).flatMap { _ in servers.indices }
-        var hasSpareTry = upstreams.attempts == nil
-        var lastError: (rcode: RCODE, reason: ExtendedErrorCode?)?
-        let end = NIODeadline.now() + TimeAmount(upstreams.totalTimeout)
-        while !queue.isEmpty, NIODeadline.now() < end {
-            let index = queue.removeFirst()
-            let triesLeft = queue.count + (hasSpareTry ? 2 : 1)
-            report.tries += 1
-            switch await attempt(index, until: .now() + share(of: end - .now(), triesLeft: triesLeft), report: &report)
-            {
-            case .answer(let answer):
-                report.result = .answer(answer, .seconds(0))
-                report.resultServer = index
-                return report
-            case .failing(let reason):
-                lastError = (.servFail, reason)
-                guard hasSpareTry else { break }
-                hasSpareTry = false
-                queue.insert(index, at: 0)
-            case .unusable(let rcode, let reason):
-                if lastError?.rcode != .servFail { lastError = (rcode, reason) }
-                queue.removeAll { $0 == index }
-            case .noResponse: break
-            }
-            if queue.isEmpty, hasSpareTry, let unresponsive = servers.indices.first(where: report.unresponsive.contains)
-            {
-                hasSpareTry = false
-                queue.append(unresponsive)
-            }
+    /// Returns the next step. Do not call it again after `finish`.
+    mutating func next(now: NIODeadline) -> Step {
+        if let answer { return finish(answer) }
+        if now >= overdueAt, attempts.last?.status == .waiting { attempts[attempts.count - 1].status = .overdue }
+        guard now < deadline else { return finish(nil) }
+        if let attempt = resend.take() {
+            counters.sent += 1
+            return .send(attempt: attempt)
         }
-        if let lastError {
-            report.result = .failed(lastError.rcode, lastError.reason)
-        } else if report.timeouts == 0, report.networkErrors > 0 {
-            report.result = .failed(.servFail, .networkError)
+        if attempts.last?.status == .waiting { return .wait(until: overdueAt) }
+        guard let server = nextServer() else {
+            return attempts.contains { $0.isOpen } ? .wait(until: deadline) : finish(nil)
         }
-        return report
+        let attemptsLeft = 1 + plannedCount - startedCount + (hasExtraAttempt ? 1 : 0)
+        overdueAt = now + min(attemptTimeout, .nanoseconds((deadline - now).nanoseconds / Int64(attemptsLeft)))
+        counters.sent += 1
+        if !attempts.isEmpty { counters.retries += 1 }
+        attempts.append(makeAttempt(at: server, now: now))
+        return .send(attempt: attempts.count - 1)
     }
 
-    /// Returns the timeout for the next attempt, leaving an equal share for the remaining ones.
-    func share(of left: TimeAmount, triesLeft: Int) -> TimeAmount {
-        min(TimeAmount(upstreams.queryTimeout), .nanoseconds(left.nanoseconds / Int64(max(1, triesLeft))))
-    }
-
-    /// Queries one server, retrying over TCP or without EDNS if its response requires it.
-    private func attempt(_ index: Int, until deadline: NIODeadline, report: inout Report) async -> Evaluation {
-        var transport = request.transport
-        var withEDNS = true
-        while true {
-            let id = UInt16(truncatingIfNeeded: random.next())
-            let query = UpstreamQuery(request, id: id, isStub: isStub, withEDNS: withEDNS)
-            report.sent += 1
-            guard case .plain(let server) = upstreams.servers[index] else { return .noResponse }
-            switch await exchange.send(query, at: server, over: transport, until: deadline) {
-            case .answer(let message):
-                report.unresponsive.remove(index)
-                report.responsive.insert(index)
-                return evaluate(message)
-            case .needsTCP where transport == .udp:
-                transport = .tcp
-                report.tcpFallbacks += 1
-            case .withoutEDNS where withEDNS:
-                withEDNS = false
-                report.ednsFallbacks += 1
-            case .timedOut:
-                report.timeouts += 1
-                report.unresponsive.insert(index)
-                return .noResponse
-            case .unreachable, .needsTCP, .withoutEDNS:
-                report.networkErrors += 1
-                report.unresponsive.insert(index)
-                return .noResponse
-            }
+    /// Processes the outcome of an attempt's latest message. Call `next` afterwards.
+    mutating func handle(_ reply: UpstreamReply, attempt index: Int) {
+        let attempt = attempts[index]
+        switch reply {
+        case .answer(let response):
+            attempts[index].status = .closed
+            answer = .answer(response, .seconds(0), from: servers[attempt.server])
+        case .truncated where !attempt.usesStream, .spoofed:
+            attempts[index].usesStream = true
+            counters.tcpFallbacks += 1
+            resend = index
+        case .withoutEDNS where attempt.usesEDNS:
+            attempts[index].usesEDNS = false
+            counters.ednsFallbacks += 1
+            resend = index
+        case .truncated, .withoutEDNS: reject(index, .servFail, .other)
+        case .rejected(let rcode, let reason): reject(index, rcode, reason)
+        case .serverFailure(let reason):
+            attempts[index].status = .failed
+            lastError = (.servFail, reason)
+        case .noResponse where attempt.fallsBackToUDP:
+            attempts[index].usesStream = false
+            attempts[index].fallsBackToUDP = false
+            resend = index
+        case .noResponse(let failure):
+            attempts[index].status = .unreachable
+            if failure.kind == .timeout { counters.timeouts += 1 } else { counters.networkErrors += 1 }
         }
     }
 
-    private func evaluate(_ message: Message) -> Evaluation {
-        let reason = message.edns?.options.first { $0.code == .extendedError && $0.data.count >= 2 }
-            .map { ExtendedErrorCode(rawValue: $0.data.span.octets.uint16(at: 0)) }
-        switch message.rcode {
-        case .noError, .nxDomain, .yxDomain:
-            let relevant = RelevantRecords(message, question: request.question, dnssecOK: request.dnssecOK)
-            guard relevant.meaning != .lame else { return .unusable(.servFail, .noReachableAuthority) }
-            let answer = ForwardedAnswer(
-                message, relevant: relevant, question: request.question, bounds: bounds, preservesAA: isStub)
-            return answer.map { .answer($0) } ?? .unusable(.servFail, .other)
-        case .servFail: return .failing(reason)
-        // An extended RCODE does not fit in the header's four bits.
-        case let rcode where rcode.rawValue > 15: return .unusable(.servFail, reason)
-        case let rcode: return .unusable(rcode, reason)
-        }
+    /// Closes an overdue attempt early, because its socket is needed.
+    mutating func abandon(attempt index: Int) {
+        attempts[index].status = .closed
+        counters.timeouts += 1
+        counters.abandoned += 1
     }
-}
 
-extension ForwarderCounters {
-    /// Adds the statistics of one round.
-    mutating func add(_ report: UpstreamRound.Report) {
-        upstreamQueries += report.sent
-        retries += max(0, report.tries - 1)
-        timeouts += report.timeouts
-        networkErrors += report.networkErrors
-        tcpFallbacks += report.tcpFallbacks
-        ednsFallbacks += report.ednsFallbacks
+    private mutating func reject(_ index: Int, _ rcode: RCODE, _ reason: ExtendedErrorCode?) {
+        attempts[index].status = .rejected
+        if lastError?.rcode != .servFail { lastError = (rcode, reason) }
+    }
+
+    private mutating func nextServer() -> Int? {
+        if hasExtraAttempt, let failed = attempts.first(where: { $0.status == .failed }) {
+            hasExtraAttempt = false
+            return failed.server
+        }
+        while startedCount < plannedCount {
+            let server = startedCount % servers.count
+            startedCount += 1
+            if !attempts.contains(where: { $0.server == server && $0.status == .rejected }) { return server }
+        }
+        guard hasExtraAttempt, let silent = attempts.first(where: { $0.status != .rejected }) else { return nil }
+        hasExtraAttempt = false
+        return silent.server
+    }
+
+    /// An encrypted server is only ever queried over its own transport. Any other is queried over UDP first, whatever
+    /// the client used. A retry uses TCP if there is a reason to think that only TCP works.
+    private func makeAttempt(at server: Int, now: NIODeadline) -> Attempt {
+        var attempt = Attempt(server: server, startedAt: now, usesStream: servers[server].address.isEncrypted)
+        guard let previous = attempts.last(where: { $0.server == server }), !previous.usesStream else { return attempt }
+        attempt.fallsBackToUDP = isTCPClient && previous.status == .overdue
+        attempt.usesStream = attempt.fallsBackToUDP || previous.status == .unreachable
+        return attempt
+    }
+
+    private mutating func finish(_ answer: Resolution?) -> Step {
+        for attempt in attempts where attempt.status == .overdue { counters.timeouts += 1 }
+        if let answer { return .finish(answer) }
+        if let lastError { return .finish(.failed(lastError.rcode, lastError.reason)) }
+        let isNetworkError = counters.timeouts == 0 && counters.networkErrors > 0
+        return .finish(.failed(.servFail, isNetworkError ? .networkError : .noReachableAuthority))
     }
 }

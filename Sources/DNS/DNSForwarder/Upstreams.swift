@@ -19,12 +19,12 @@ package struct Upstreams: Hashable, Sendable {
     package var zones: [OwnerName: [UpstreamAddress]]
     /// The order in which the servers are tried.
     package var policy: ForwardPolicy
-    /// The timeout for one attempt.
+    /// The longest time before the next attempt starts. Earlier attempts stay open until `totalTimeout`.
     package var queryTimeout: Duration = .seconds(2)
     /// How many times each server is tried. Nil means once each, plus one extra attempt in total.
     package var attempts: Int?
-    /// The time limit for all attempts of one query. Each attempt gets at most an equal share of what remains, so that
-    /// every server is tried. The default is below the five seconds that stub resolvers wait.
+    /// The time limit for all attempts of one query. Attempts start at most an equal share of what remains apart, so
+    /// that every server is tried. The default is below the five seconds that stub resolvers wait.
     package var totalTimeout: Duration = .milliseconds(4500)
 
     package init(servers: [UpstreamAddress], zones: [OwnerName: [UpstreamAddress]] = [:], policy: ForwardPolicy) {

@@ -12,7 +12,7 @@ package struct ForwardRequest: Sendable {
     package let dnssecOK: Bool
     /// Whether the response must include an OPT record.
     package let hasEDNS: Bool
-    /// The client's transport, which is also tried first upstream.
+    /// The client's transport. Upstream, UDP is tried first either way.
     package let transport: DNSTransport
     /// The maximum response size in bytes. Longer responses are truncated.
     package let limit: Int
@@ -30,13 +30,11 @@ package struct ForwardRequest: Sendable {
         guard parsed.disposition.isAnswered, parsed.hasQuestion, parsed.questionEnd <= message.byteCount else {
             return nil
         }
-        var octets: [UInt8] = []
-        octets.reserveCapacity(parsed.questionEnd - QueryParser.nameOffset)
-        for offset in QueryParser.nameOffset..<parsed.questionEnd { octets.append(message.octet(at: offset)) }
-        guard let name = try? DomainName(wire: Array(octets.dropLast(4))) else { return nil }
+        let questionBytes = (QueryParser.nameOffset..<parsed.questionEnd).map { message.octet(at: $0) }
+        guard let name = try? DomainName(wire: Array(questionBytes.dropLast(4))) else { return nil }
         self.init(
             id: parsed.id, question: Question(name: name, type: parsed.qtype, rrClass: parsed.qclass),
-            questionBytes: octets, recursionDesired: parsed.recursionDesired,
+            questionBytes: questionBytes, recursionDesired: parsed.recursionDesired,
             checkingDisabled: parsed.checkingDisabled, dnssecOK: parsed.dnssecOK, hasEDNS: parsed.hasEDNS,
             transport: transport, limit: limit)
     }
@@ -45,9 +43,9 @@ package struct ForwardRequest: Sendable {
     package init?(query: [UInt8], transport: DNSTransport, limit: Int) {
         // The parser may read a few bytes past the end.
         let padded = query + [UInt8](repeating: 0, count: 16)
-        let octets = padded.span.octets
+        let bytes = padded.span.octets
         self.init(
-            parsed: QueryParser.parse(octets, length: query.count), message: octets, transport: transport, limit: limit)
+            parsed: QueryParser.parse(bytes, length: query.count), message: bytes, transport: transport, limit: limit)
     }
 
     /// Creates an internal request for resolving an alias or a target.
@@ -75,7 +73,7 @@ package struct ForwardRequest: Sendable {
         self.limit = limit
         self.key = QuestionKey(
             question: questionBytes, dnssecOK: dnssecOK, checkingDisabled: checkingDisabled)
-        specialName = SpecialName(question)
+        specialName = SpecialName(key)
     }
 }
 

@@ -19,7 +19,7 @@ package final class ForwarderTap: Sendable {
     ///
     /// - Returns: A closure to call with the response, or with an empty array if there is none.
     package func recordQuery(
-        _ query: [UInt8], _ server: SocketAddress, _ transport: DNSTransport
+        _ query: [UInt8], _ server: SocketAddress?, _ transport: DNSTransport
     ) -> @Sendable (_ answer: [UInt8]) -> Void {
         let queryTime = SystemTime.unixNanoseconds()
         return { answer in

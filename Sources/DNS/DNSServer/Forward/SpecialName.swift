@@ -20,6 +20,15 @@ package enum SpecialName: Sendable {
         (Array("\u{04}home\u{04}arpa\u{00}".utf8), .siteLocal),
     ]
 
+    /// The top-level domains of all special names. Checking them first rules out most names without allocating.
+    private static let topLevelLabels = ["onion", "alt", "invalid", "arpa"].map { Array($0.utf8)[...] }
+
+    /// Returns nil for ordinary names.
+    init?(_ key: QuestionKey) {
+        guard Self.topLevelLabels.contains(key.topLevelLabel) else { return nil }
+        self.init(Question(name: DomainName(key.ownerName), type: key.type))
+    }
+
     /// Returns nil for ordinary names.
     init?(_ question: Question) {
         var name = question.name.folded.wire

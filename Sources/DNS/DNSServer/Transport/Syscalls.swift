@@ -8,6 +8,11 @@ package struct SystemCallError: Error, CustomStringConvertible, Sendable {
     package let call: String
     package let code: Int32
 
+    package init(call: String, code: Int32) {
+        self.call = call
+        self.code = code
+    }
+
     package var description: String { unsafe "\(call): \(String(cString: strerror(code)))" }
 
     /// Whether the descriptor is unusable, so that retrying is pointless. Other errors, such as low memory or an
