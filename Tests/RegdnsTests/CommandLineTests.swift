@@ -20,7 +20,7 @@ struct CommandLineTests {
         let verbs = try await RegdnsProcess.run(["--help"]).output
         for verb in [
             "serve", "check-config", "add", "get", "list", "delete", "watch", "lookup", "members", "status", "keygen",
-            "export", "import", "run", "drain", "undrain", "policy",
+            "export", "import", "run", "drain", "undrain", "policy", "cache",
         ] {
             #expect(verbs.contains("  \(verb) "), "\(verb)")
         }

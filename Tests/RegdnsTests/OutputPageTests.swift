@@ -105,7 +105,7 @@ struct OutputPageTests {
             ("ready", ["ready"], 0), ("define", ["define", "web", #"{"docker_hash":"h"}"#], 0), ("top", ["top"], 0),
             ("backup", ["backup", folder.path + "/backup"], 0),
             ("restore", ["restore", folder.path + "/backup", "--dry-run"], 0), ("import", ["import", broken], 1),
-            ("delete", ["delete", "web/one"], 0),
+            ("delete", ["delete", "web/one"], 0), ("cache flush", ["cache", "flush", "example.com"], 0),
             ("delete", ["delete", "nobody"], 1), ("undefine", ["undefine", "web"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {

@@ -352,7 +352,7 @@ struct TenantRoutesTests {
         let exempt = world.routes.filter { $0.target.access == .tenant && !$0.target.needsState }.map(\.pattern)
         #expect(
             Set(exempt.filter { !$0.hasPrefix("/api/v1/cluster/") }) == [
-                "/api/v1/status", "/api/v1/sources", "/api/v1/lookup", "/ui/cluster", "/ui/sources",
+                "/api/v1/status", "/api/v1/sources", "/api/v1/lookup", "/api/v1/cache", "/ui/cluster", "/ui/sources",
                 // The etcd handler makes the check itself.
                 "/v2", "/v2/{path...}", "/version", "/health",
             ])

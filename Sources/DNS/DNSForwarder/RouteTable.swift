@@ -35,9 +35,11 @@ struct RouteTable: Sendable {
         func makeRoute(_ zone: OwnerName?, _ addresses: [UpstreamAddress], replacing old: UpstreamRoute?)
             -> UpstreamRoute
         {
+            // A zone's servers may loop only for the names that they do not know, and nothing else knows the rest.
+            let usable = addresses.filter { !excluded.contains($0) }
             // An empty list usually means that the network is down, which is when the cache is most useful.
-            UpstreamRoute(
-                zone: zone, servers: addresses.filter { !excluded.contains($0) }.compactMap { servers[$0] },
+            return UpstreamRoute(
+                zone: zone, servers: (usable.isEmpty && zone != nil ? addresses : usable).compactMap { servers[$0] },
                 cacheSource: addresses.isEmpty ? old?.cacheSource ?? [] : addresses, policy: upstreams.policy)
         }
         var zones: [OwnerName: UpstreamRoute] = [:]
