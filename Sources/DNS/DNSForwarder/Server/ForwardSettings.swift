@@ -34,6 +34,9 @@ package enum ForwardSettings {
     package static let cacheMaxTTL = Setting(
         "cache-max-ttl", "DURATION", .duration, default: "1h", reloadable: true,
         help: "Maximum time to cache an upstream response.")
+    package static let cachePrefetch = Setting(
+        "cache-prefetch", "BOOL", .boolean, default: "true", reloadable: true,
+        help: "Refresh popular cached responses shortly before they expire.")
     package static let serveStale = Setting(
         "serve-stale", "DURATION", .duration, default: "24h",
         reloadable: true,
@@ -41,7 +44,7 @@ package enum ForwardSettings {
 
     package static let all = [
         forward.spec, zone.spec, caBundle.spec, policy.spec, allowRecursion.spec, cacheSize.spec, cacheMinTTL.spec,
-        cacheMaxTTL.spec, serveStale.spec,
+        cacheMaxTTL.spec, cachePrefetch.spec, serveStale.spec,
     ]
 }
 

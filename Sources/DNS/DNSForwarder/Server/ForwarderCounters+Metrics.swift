@@ -48,6 +48,12 @@ extension ForwarderCounters {
                 "regdns_forward_unsuitable_packets_total",
                 "Packets from upstream addresses that matched no query in flight; many may indicate spoofing.",
                 mismatchedResponses),
+            .counter(
+                "regdns_forward_prefetches_total", "Popular cached responses that were refreshed before they expired.",
+                prefetches),
+            .counter(
+                "regdns_forward_abandoned_attempts_total",
+                "Overdue upstream queries that were closed early because all sockets were in use.", abandonedAttempts),
             .gauge(
                 "regdns_forward_in_flight", "Queries currently waiting for an upstream server.", inFlight),
         ]

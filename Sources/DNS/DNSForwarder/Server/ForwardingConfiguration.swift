@@ -35,6 +35,7 @@ package struct ForwardingConfiguration: Sendable {
     let cacheSize: Int
     let cacheMinTTL: Duration
     let cacheMaxTTL: Duration
+    let prefetches: Bool
     let serveStale: Duration
     let ndots: Int
     /// This server's own DNS addresses, which are never used as upstreams.
@@ -54,6 +55,7 @@ package struct ForwardingConfiguration: Sendable {
         cacheSize = values.value(ForwardSettings.cacheSize) ?? 10_000
         cacheMinTTL = values.value(ForwardSettings.cacheMinTTL) ?? .zero
         cacheMaxTTL = values.value(ForwardSettings.cacheMaxTTL) ?? .seconds(3_600)
+        prefetches = values.value(ForwardSettings.cachePrefetch) ?? true
         serveStale = values.value(ForwardSettings.serveStale) ?? .seconds(86_400)
         ndots = values.value(DNSSettings.ndots) ?? 2
         listeners = values.endpoints(DNSSettings.listen)

@@ -46,6 +46,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         configuration.cacheSize = settings.cacheSize
         configuration.cacheMinTTL = settings.cacheMinTTL
         configuration.cacheMaxTTL = settings.cacheMaxTTL
+        configuration.prefetches = settings.prefetches
         configuration.serveStale = settings.serveStale
         configuration.maxInFlight = maxOutgoingSockets
         return configuration
@@ -66,7 +67,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         var steps: [SettingChange.Step] = []
         if change.concerns(
             DNSSettings.ndots.spec, ForwardSettings.cacheSize.spec, ForwardSettings.cacheMinTTL.spec,
-            ForwardSettings.cacheMaxTTL.spec, ForwardSettings.serveStale.spec)
+            ForwardSettings.cacheMaxTTL.spec, ForwardSettings.cachePrefetch.spec, ForwardSettings.serveStale.spec)
         {
             steps.append { [forwarder] in forwarder.use(Self.configuration(next)) }
         }
