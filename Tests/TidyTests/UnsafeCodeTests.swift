@@ -30,6 +30,7 @@ struct UnsafeCodeTests {
         "FileCalls.swift",
         "FixedNames.swift",
         "ForwardCache.swift",
+        "ForwarderSyscalls.swift",
         "Gzip.swift",
         "HKDF.swift",
         "HashFunction.swift",
