@@ -55,7 +55,7 @@ final class ResponseLimits: Sendable {
         log("limiting the rate of DNS responses to a network (--rate-limit)", client, rate: rate, now: now)
         // Multiples of the golden ratio are evenly spread but have no period. With a plain "every second response",
         // one of two alternating clients would never get one.
-        let fraction = sequence.add(0x9E37_79B9_7F4A_7C15, ordering: .relaxed).oldValue
+        let fraction = sequence.wrappingAdd(0x9E37_79B9_7F4A_7C15, ordering: .relaxed).oldValue
         guard slip > 0, fraction <= UInt64.max / UInt64(slip) else {
             dropped.add(1, ordering: .relaxed)
             return .drop
