@@ -13,12 +13,12 @@ import RegistryStore
     let memory = unsafe RawBlock.allocate((count + 1) * stride)
     let lengths: [Int]
 
-    init(_ type: RRType, edns: Bool, name: (Int) -> String) throws {
+    init(_ type: RRType, edns: Bool, options: [UInt8] = [], name: (Int) -> String) throws {
         var lengths: [Int] = []
         for number in 0..<Self.count {
             var query = [UInt8(number >> 8 & 255), UInt8(number & 255), 1, 0, 0, 1, 0, 0, 0, 0, 0, edns ? 1 : 0]
             query += try DomainName(name(number)).wire + [UInt8(type.rawValue >> 8), UInt8(type.rawValue & 255), 0, 1]
-            if edns { query += [0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0] }
+            if edns { query += [0, 0, 41, 4, 208, 0, 0, 0, 0, 0, UInt8(options.count)] + options }
             unsafe memory.copy(query, at: number * Self.stride)
             lengths.append(query.count)
         }
@@ -129,6 +129,7 @@ func name(_ number: Int) -> String {
 var kinds: [(String, Questions)] = [
     ("A", try Questions(.a, edns: false, name: name)),
     ("A, EDNS", try Questions(.a, edns: true, name: name)),
+    ("A, cookie", try Questions(.a, edns: true, options: [0, 10, 0, 8, 1, 2, 3, 4, 5, 6, 7, 8], name: name)),
     ("SRV", try Questions(.srv, edns: false, name: name)),
     ("SRV, EDNS", try Questions(.srv, edns: true, name: name)),
     ("missing name, EDNS", try Questions(.a, edns: true) { "x" + name($0) }),
