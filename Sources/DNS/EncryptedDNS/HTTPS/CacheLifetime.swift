@@ -8,12 +8,12 @@ enum CacheLifetime {
     static func seconds(of response: ByteBuffer) -> Int {
         var message = response
         guard
-            let (_, flags, questions, answers, authorities, _) = message.readMultipleIntegers(
+            let (_, flags, questionCount, answers, authorities, _) = message.readMultipleIntegers(
                 as: (UInt16, UInt16, UInt16, UInt16, UInt16, UInt16).self)
         else { return 0 }
         let (rcode, isTruncated) = (RCODE(rawValue: flags & 0xF), flags & 0x200 != 0)
         guard rcode == .noError || rcode == .nxDomain, !isTruncated else { return 0 }
-        for _ in 0..<questions {
+        for _ in 0..<questionCount {
             guard skipName(&message), message.readInteger(as: UInt32.self) != nil else { return 0 }
         }
         var smallest: UInt32?

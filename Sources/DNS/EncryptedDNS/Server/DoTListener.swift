@@ -24,9 +24,10 @@ struct DoTListener: Sendable {
         let handshakes = Handshakes(logger: context.logs.loggerForEventLoops("dns"))
         self.handshakes = handshakes
         let secure: TCPServer.TLSSetup = { channel in
+            let observer = HandshakeObserver(handshakes, peer: channel.remoteAddress)
+            try channel.pipeline.syncOperations.addHandler(FirstReadObserver { observer.hasInput = true })
             try certificates.current.tls.secure(channel)
-            try channel.pipeline.syncOperations.addHandler(
-                HandshakeObserver(handshakes, peer: channel.remoteAddress))
+            try channel.pipeline.syncOperations.addHandler(observer)
         }
         let inherited = context.sockets.byUse[.dnsOverTLS] ?? []
         for endpoint in endpoints {
@@ -90,6 +91,8 @@ private final class HandshakeObserver: ChannelInboundHandler, RemovableChannelHa
 
     private let handshakes: Handshakes
     private let peer: SocketAddress?
+    /// Whether the client has sent anything. A port probe that only connects is not a failed handshake.
+    var hasInput = false
     private var hasFailed = false
 
     init(_ handshakes: Handshakes, peer: SocketAddress?) {
@@ -106,7 +109,22 @@ private final class HandshakeObserver: ChannelInboundHandler, RemovableChannelHa
 
     /// The TLS handler closes the connection itself, after the client has had time to read the alert.
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        if !hasFailed { handshakes.failed(with: peer, error) }
+        if hasInput, !hasFailed { handshakes.failed(with: peer, error) }
         hasFailed = true
+    }
+}
+
+/// Reports a connection's first input, and then leaves the pipeline.
+private final class FirstReadObserver: ChannelInboundHandler, RemovableChannelHandler {
+    typealias InboundIn = NIOAny
+
+    private let onRead: () -> Void
+
+    init(onRead: @escaping () -> Void) { self.onRead = onRead }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        onRead()
+        context.fireChannelRead(data)
+        context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
     }
 }
