@@ -361,6 +361,8 @@ let testTargets: [Target] = [
             "DNSClient", "DNSConnections", "DNSWire", "RegdnsTestKit", "TLS", "NIOCore", "NIOHTTP1", "NIOHTTP2",
             "NIOPosix",
         ]),
+    tests(
+        "EncryptedDNSTests", ["Basics", "DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "NIOCore", "NIOHPACK"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
