@@ -1,4 +1,4 @@
-package import NIOCore
+import NIOCore
 import NIOPosix
 
 /// The transport that carries a DNS message.
@@ -8,9 +8,9 @@ package enum DNSTransport: Sendable {
 
 /// Sends one query to one server. Each exchange has its own socket, on a random port chosen by the kernel (RFC 5452
 /// §9.2).
-package enum DNSExchange {
+enum DNSExchange {
     /// The reason an exchange produced no response.
-    package enum Failure: Error {
+    enum Failure: Error {
         /// No response arrived before the deadline.
         case timedOut
         /// The server closed the connection.
@@ -24,12 +24,12 @@ package enum DNSExchange {
 
     /// Sends `query` and waits for its response until `deadline`. Cancellation is ignored because the wait is short.
     ///
-    /// - Parameter validate: Validates each received message on an event loop, given the number of messages ignored so
-    ///   far. Returning nil ignores the message and keeps waiting.
-    package static func ask<Response: Sendable>(
-        _ query: [UInt8], at server: SocketAddress, over transport: DNSTransport, group: any EventLoopGroup,
+    /// - Parameter validate: Validates each received message on an event loop. Returning nil ignores the message and
+    ///   keeps waiting.
+    static func send<Response: Sendable>(
+        _ query: [UInt8], to server: SocketAddress, over transport: DNSTransport, group: any EventLoopGroup,
         until deadline: NIODeadline,
-        validate: @escaping @Sendable (_ message: [UInt8], _ ignoredCount: Int) -> Response?
+        validate: @escaping @Sendable (_ message: [UInt8]) -> Response?
     ) async throws(Failure) -> Response {
         let loop = group.next()
         let promise = loop.makePromise(of: Result<Response, Failure>.self)
@@ -90,14 +90,13 @@ private final class ResponseHandler<Response: Sendable>: ChannelInboundHandler {
     private let query: [UInt8]
     private let deadline: NIODeadline
     private let promise: EventLoopPromise<Result<Response, DNSExchange.Failure>>
-    private let validate: @Sendable ([UInt8], Int) -> Response?
-    private var ignoredCount = 0
+    private let validate: @Sendable ([UInt8]) -> Response?
     private var timer: Scheduled<Void>?
     private var isDone = false
 
     init(
         _ query: [UInt8], deadline: NIODeadline, promise: EventLoopPromise<Result<Response, DNSExchange.Failure>>,
-        validate: @escaping @Sendable ([UInt8], Int) -> Response?
+        validate: @escaping @Sendable ([UInt8]) -> Response?
     ) {
         self.query = query
         self.deadline = deadline
@@ -124,10 +123,7 @@ private final class ResponseHandler<Response: Sendable>: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard !isDone else { return }
-        guard let response = validate(Array(unwrapInboundIn(data).readableBytesView), ignoredCount) else {
-            ignoredCount += 1
-            return
-        }
+        guard let response = validate(Array(unwrapInboundIn(data).readableBytesView)) else { return }
         finish(.success(response))
         context.close(promise: nil)
     }

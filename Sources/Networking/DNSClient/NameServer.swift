@@ -66,10 +66,10 @@ package struct NameServer: Sendable {
         var attempt = 1
         while true {
             do throws(DNSExchange.Failure) {
-                return try await DNSExchange.ask(
-                    query, at: address, over: transport, group: MultiThreadedEventLoopGroup.singleton,
+                return try await DNSExchange.send(
+                    query, to: address, over: transport, group: MultiThreadedEventLoopGroup.singleton,
                     until: .now() + TimeAmount(attemptTimeout)
-                ) { bytes, _ in
+                ) { bytes in
                     let validation = Validation(bytes, id: id, question)
                     // A mismatched datagram may be spoofed, so keep waiting. A TCP message does come from the server.
                     if transport == .udp, case .invalid = validation { return Validation?.none }
