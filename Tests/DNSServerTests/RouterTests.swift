@@ -53,6 +53,13 @@ import Testing
         }
     }
 
+    @Test func anAliasLeadsToAConsulName() throws {
+        let server = try ViewHarness.withConsulNames()
+        try server.register("web", "1", host: .ipv4(0x0A00_0001))
+        try server.put("/skydns/local/skydns/shop", #"{"host":"web.service.consul"}"#)
+        #expect(try server.ask("shop.skydns.local", .a).answers.map(\.type) == [.cname, .a])
+    }
+
     @Test func findsAliasTargetsInAnyPrefixOfAMessage() throws {
         let (name, target) = (try DomainName("www.example.org"), try DomainName("CDN.example.org"))
         var writer = ResponseWriter(limit: 512, id: 1, flags: .response, question: Question(name: name, type: .a))
