@@ -54,7 +54,7 @@ enum StatusReport {
             }
         }
         if let upstreams = status.member("upstreams")?.arrayValue, !upstreams.isEmpty {
-            lines += ["", UpstreamReport.table(upstreams).text(on: screen)]
+            lines += [""] + UpstreamReport.lines(upstreams, on: screen)
         }
         return lines
     }

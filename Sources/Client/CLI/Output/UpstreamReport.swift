@@ -1,16 +1,24 @@
+import Basics
 import JSON
 
 /// Formats the upstream DNS servers in the output of `regdns status`.
 enum UpstreamReport {
-    /// Returns a table with one row for each element of the status document's `upstreams`.
-    static func table(_ upstreams: [JSONValue]) -> TextTable {
-        TextTable(
+    /// Returns a table with one row for each element of the status document's `upstreams`, followed by their last
+    /// errors, which are too long for a column.
+    static func lines(_ upstreams: [JSONValue], on screen: Screen) -> [String] {
+        let table = TextTable(
             columns: [
-                .init(title: "UPSTREAM", cut: .middle), .init(title: "ZONES", cut: .end, defaultValue: "."),
-                .init(title: "STATE"), .init(title: "LATENCY", isNumber: true),
+                .init(title: "UPSTREAM", cut: .middle), .init(title: "STATE"), .init(title: "LATENCY", isNumber: true),
                 .init(title: "QUERIES", isNumber: true), .init(title: "ERRORS", isNumber: true),
-                .init(title: "LAST ERROR", cut: .end, dropPriority: 1, defaultValue: "-"),
+                .init(title: "ZONES", cut: .end, dropPriority: 1, defaultValue: "default"),
             ], rows: upstreams.map(row))
+        let errors = upstreams.compactMap { upstream -> String? in
+            guard let address = upstream.member("address")?.stringValue,
+                let error = upstream.member("last_error")?.stringValue
+            else { return nil }
+            return PlainText.oneLine("Last error of \(address): \(error)")
+        }
+        return table.lines(on: screen) + errors
     }
 
     private static func row(_ upstream: JSONValue) -> [TextTable.Cell] {
@@ -28,9 +36,9 @@ enum UpstreamReport {
         }
         let state = text("state")
         return [
-            .init(text("address")), .init(zones.joined(separator: ",")),
-            .init(state, state == "healthy" ? nil : .down), .init(latency),
-            .init("\(upstream.member("queries")?.int64Value ?? 0)"), .init("\(errors)"), .init(text("last_error")),
+            .init(text("address")), .init(state, state == "healthy" ? nil : .down), .init(latency),
+            .init("\(upstream.member("queries")?.int64Value ?? 0)"), .init("\(errors)"),
+            .init(zones.map { $0 == "." ? "default" : $0 }.joined(separator: ", ")),
         ]
     }
 }
