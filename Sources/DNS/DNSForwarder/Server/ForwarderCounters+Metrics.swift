@@ -54,13 +54,6 @@ extension ForwarderCounters {
             .counter(
                 "regdns_forward_abandoned_attempts_total",
                 "Overdue upstream queries that were closed early because all sockets were in use.", abandonedAttempts),
-            .counter(
-                "regdns_forward_prefetches_total",
-                "Upstream queries that refreshed a popular response before it expired.", prefetches),
-            .counter(
-                "regdns_forward_abandoned_attempts_total",
-                "Overdue attempts that were closed early because all upstream sockets were in use.",
-                abandonedAttempts),
             .gauge(
                 "regdns_forward_in_flight", "Queries currently waiting for an upstream server.", inFlight),
         ]
