@@ -192,8 +192,10 @@ final class ForwardingLoop {
 
     private func sendOverStream(_ exchange: Exchange) {
         lastSerial += 1
+        // The connection times out just before the query does, because its error names the step that stalled.
+        let deadline = exchange.query.round.deadline - .milliseconds(20)
         let handle = environment.connections.send(
-            exchange.message.bytes, to: exchange.server.address, deadline: exchange.query.round.deadline
+            exchange.message.bytes, to: exchange.server.address, deadline: deadline
         ) { [thread, serial = lastSerial] result in
             thread.post(.streamResult(serial: serial, result))
         }

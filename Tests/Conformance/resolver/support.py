@@ -125,7 +125,13 @@ class ResolverTest(ServerTest):
 
     def unbound(self, configuration, certificate=None):
         """Starts Unbound. `configuration` continues its server clause, and a certificate enables DoT and DoH."""
-        unbound = Unbound(self.directory(), configuration, certificate).start()
+        try:
+            unbound = Unbound(self.directory(), configuration, certificate).start()
+        except AssertionError as error:
+            # Another socket can take a port between unused_port() and the start.
+            if "address already in use" not in str(error):
+                raise
+            unbound = Unbound(self.directory(), configuration, certificate).start()
         self.addCleanup(unbound.stop)
         return unbound
 
