@@ -244,6 +244,14 @@ final class TLSHandler: ChannelDuplexHandler {
         context.flush()
     }
 
+    func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
+        guard event is TLSRecordBoundary else {
+            return context.triggerUserOutboundEvent(event, promise: promise)
+        }
+        if state == .active { encrypt(context) }
+        promise?.succeed()
+    }
+
     /// Encrypts the buffered plaintext and writes it to the channel.
     private func encrypt(_ context: ChannelHandlerContext) {
         var plaintext = ByteBuffer()

@@ -11,6 +11,7 @@ import ssl
 import struct
 import subprocess
 import time
+import unittest
 from pathlib import Path
 
 import dnsraw
@@ -86,6 +87,92 @@ class EncryptedTest(ResolverTest):
         )
 
 
+class SharedServer(EncryptedTest):
+    """Tests that can share one server, which is slow to start in a debug build."""
+
+    @classmethod
+    def setUpClass(cls):
+        owner = EncryptedTest()
+        cls.addClassCleanup(owner.doCleanups)
+        owner.start("--forward", owner.upstream("192.0.2.7").address)
+        cls.files, cls.node, cls.tls, cls.https = owner.files, owner.node, owner.tls, owner.https
+
+    def setUp(self):
+        self.context = ssl.create_default_context(cafile=self.files.ca)
+
+    def test_curl_resolves_a_url_over_doh(self):
+        url = f"http://{WEB}:{port(self.node.http)}/healthz"
+        status, _, body = self.curl(url, "--ipv4", "--doh-url", f"{self.https}/dns-query")
+        self.assertEqual(status, 200)
+        self.assertIn(self.tls, body.decode())
+        self.assertIn(self.https, body.decode().replace("\\/", "/"))
+
+    def test_unbound_forwards_over_tls(self):
+        unbound = self.unbound(
+            f'tls-cert-bundle: "{self.files.ca}"\nforward-zone:\nname: "."\nforward-tls-upstream: yes\n'
+            f"forward-addr: 127.0.0.1@{port(self.tls)}#dns.test"
+        )
+        for name, expected in ((WEB, "127.0.0.1"), ("www.example.com", "192.0.2.7")):
+            answer = dnsraw.udp(dnsraw.hostport(unbound.address), dnsraw.query(name), timeout=10)
+            self.assertEqual(addresses(dnsraw.parse(answer)), [expected])
+
+    def test_pipelining_alpn_and_resumption(self):
+        first = self.connect_tls()
+        first.sendall(b"".join(framed(dnsraw.query(WEB, ident=number)) for number in range(500)))
+        self.assertEqual([dnsraw.parse(dnsraw.tcp_read(first))["id"] for _ in range(500)], list(range(500)))
+        self.context.set_alpn_protocols(["dot"])
+        second = self.connect_tls(session=first.session)
+        self.assertEqual(addresses(self.exchange(second)), ["127.0.0.1"])
+        self.assertEqual((second.selected_alpn_protocol(), second.session_reused), ("dot", True))
+        self.assertEqual(self.node.metric('regdns_dns_tls_handshakes_total{result="resumed"}'), 1)
+
+    def test_a_plaintext_query_fails_the_handshake_but_a_port_probe_does_not(self):
+        probe = self.connect(self.tls)
+        probe.shutdown(socket.SHUT_WR)
+        while probe.recv(100):
+            pass
+        with self.assertRaises((EOFError, ConnectionError)):
+            self.exchange(self.connect(self.tls))
+        self.assertEqual(self.node.metric('regdns_dns_tls_handshakes_total{result="failed"}'), 1)
+        wait_for(lambda: "does not use TLS" in self.node.log(), "the failure is logged")
+
+    def test_invalid_requests(self):
+        query, typed = dnsraw.query(WEB), ("-H", f"Content-Type: {MEDIA_TYPE}")
+        cases = (
+            (400, "/dns-query", (), None),
+            (400, "/dns-query?dns=%%%", (), None),
+            (400, "/dns-query", typed, query[:11]),
+            (400, "/dns-query", typed, dnsraw.query(WEB, flags=0x8000)),
+            (403, get_path(query), ("-H", "Origin: https://other.example"), None),
+            (405, "/dns-query", ("-X", "PUT", *typed), query),
+            (413, "/dns-query", typed, query + bytes(65536)),
+            (415, "/dns-query", ("-H", "Content-Type: text/plain"), query),
+        )
+        for base, version in self.endpoints():
+            for expected, path, options, data in cases:
+                with self.subTest(base=base, version=version, path=path, options=options):
+                    status, headers, _ = self.curl(base + path, version, *options, data=data)
+                    self.assertEqual(status, expected)
+                    self.assertEqual(headers.get("allow"), "GET, POST" if expected == 405 else None)
+
+    def test_the_doh_port_serves_nothing_else(self):
+        for version in ("--http2", "--http1.1"):
+            for path in ("/", "/api/v1/instances", "/metrics", "/healthz", "/ui/", "/v1/catalog/services", "/v2/keys/"):
+                self.assertEqual(self.curl(self.https + path, version)[0], 404, path)
+
+    def test_zone_transfers_are_refused(self):
+        status, headers, body = self.curl(self.https + get_path(dnsraw.query(DOMAIN, 252)))
+        self.assertEqual((status, headers["cache-control"], dnsraw.parse(body)["rcode"]), (200, "max-age=0", REFUSED))
+
+    @unittest.skipUnless(shutil.which("dnsperf"), "dnsperf is not installed")
+    def test_dnsperf_gets_every_concurrent_response(self):
+        queries = self.directory() / "queries"
+        queries.write_text(f"{WEB} A\n")
+        dnsperf = ("dnsperf", "-m", "doh", "-s", "127.0.0.1", "-p", port(self.https), "-d", queries, "-n", 100)
+        output = run(*dnsperf, "-O", f"doh-uri={self.https}/dns-query").decode()
+        self.assertRegex(output, r"Queries completed:\s+100 ")
+
+
 class Clients(EncryptedTest):
     def test_kdig_resolves_local_and_forwarded_names(self):
         upstream = self.upstream("192.0.2.7")
@@ -106,48 +193,8 @@ class Clients(EncryptedTest):
         wait_for(lambda: self.node.log().count("transport=") == 6, "all queries are logged")
         self.assertEqual(sorted(re.findall(r"transport=(\w+)", self.node.log())), ["https"] * 4 + ["tls"] * 2)
 
-    def test_curl_resolves_a_url_over_doh(self):
-        self.start()
-        url = f"http://{WEB}:{port(self.node.http)}/healthz"
-        status, _, body = self.curl(url, "--ipv4", "--doh-url", f"{self.https}/dns-query")
-        self.assertEqual(status, 200)
-        self.assertIn(self.tls, body.decode())
-        self.assertIn(self.https, body.decode().replace("\\/", "/"))
-
-    def test_unbound_forwards_over_tls(self):
-        self.start("--forward", self.upstream("192.0.2.7").address)
-        unbound = self.unbound(
-            f'tls-cert-bundle: "{self.files.ca}"\nforward-zone:\nname: "."\nforward-tls-upstream: yes\n'
-            f"forward-addr: 127.0.0.1@{port(self.tls)}#dns.test"
-        )
-        for name, expected in ((WEB, "127.0.0.1"), ("www.example.com", "192.0.2.7")):
-            answer = dnsraw.udp(dnsraw.hostport(unbound.address), dnsraw.query(name), timeout=10)
-            self.assertEqual(addresses(dnsraw.parse(answer)), [expected])
-
 
 class TLS(EncryptedTest):
-    def test_pipelining_alpn_and_resumption(self):
-        self.start()
-        first = self.connect_tls()
-        first.sendall(b"".join(framed(dnsraw.query(WEB, ident=number)) for number in range(500)))
-        self.assertEqual([dnsraw.parse(dnsraw.tcp_read(first))["id"] for _ in range(500)], list(range(500)))
-        self.context.set_alpn_protocols(["dot"])
-        second = self.connect_tls(session=first.session)
-        self.assertEqual(addresses(self.exchange(second)), ["127.0.0.1"])
-        self.assertEqual((second.selected_alpn_protocol(), second.session_reused), ("dot", True))
-        self.assertEqual(self.node.metric('regdns_dns_tls_handshakes_total{result="resumed"}'), 1)
-
-    def test_a_plaintext_query_fails_the_handshake_but_a_port_probe_does_not(self):
-        self.start()
-        probe = self.connect(self.tls)
-        probe.shutdown(socket.SHUT_WR)
-        while probe.recv(100):
-            pass
-        with self.assertRaises((EOFError, ConnectionError)):
-            self.exchange(self.connect(self.tls))
-        self.assertEqual(self.node.metric('regdns_dns_tls_handshakes_total{result="failed"}'), 1)
-        wait_for(lambda: "does not use TLS" in self.node.log(), "the failure is logged")
-
     def test_certificates_are_reloaded(self):
         self.start()
         established, renewed = self.connect_tls(), self.certificate()
@@ -202,32 +249,6 @@ class HTTPS(EncryptedTest):
                         self.assertEqual(dnsraw.parse(body)["rcode"], rcode)
                         self.assertIn(int(headers["cache-control"].removeprefix("max-age=")), lifetimes)
 
-    def test_invalid_requests(self):
-        self.start()
-        query, typed = dnsraw.query(WEB), ("-H", f"Content-Type: {MEDIA_TYPE}")
-        cases = (
-            (400, "/dns-query", (), None),
-            (400, "/dns-query?dns=%%%", (), None),
-            (400, "/dns-query", typed, query[:11]),
-            (400, "/dns-query", typed, dnsraw.query(WEB, flags=0x8000)),
-            (403, get_path(query), ("-H", "Origin: https://other.example"), None),
-            (405, "/dns-query", ("-X", "PUT", *typed), query),
-            (413, "/dns-query", typed, query + bytes(65536)),
-            (415, "/dns-query", ("-H", "Content-Type: text/plain"), query),
-        )
-        for base, version in self.endpoints():
-            for expected, path, options, data in cases:
-                with self.subTest(base=base, version=version, path=path, options=options):
-                    status, headers, _ = self.curl(base + path, version, *options, data=data)
-                    self.assertEqual(status, expected)
-                    self.assertEqual(headers.get("allow"), "GET, POST" if expected == 405 else None)
-
-    def test_the_doh_port_serves_nothing_else(self):
-        self.start()
-        for version in ("--http2", "--http1.1"):
-            for path in ("/", "/api/v1/instances", "/metrics", "/healthz", "/ui/", "/v1/catalog/services", "/v2/keys/"):
-                self.assertEqual(self.curl(self.https + path, version)[0], 404, path)
-
     def test_no_token_is_needed_and_allowed_origins_can_query(self):
         self.files = self.certificate()
         node = self.server("--auth", "trusted", "--cors", "https://app.example")
@@ -242,11 +263,6 @@ class HTTPS(EncryptedTest):
         path = get_path(dnsraw.query(WEB))
         self.assertEqual(self.curl(f"http://{self.node.http}{path}")[0], 404)
         self.assertEqual(self.curl(self.https + path)[0], 200)
-
-    def test_zone_transfers_are_refused(self):
-        self.start()
-        status, headers, body = self.curl(self.https + get_path(dnsraw.query(DOMAIN, 252)))
-        self.assertEqual((status, headers["cache-control"], dnsraw.parse(body)["rcode"]), (200, "max-age=0", REFUSED))
 
     def test_shutdown_finishes_a_forwarded_query(self):
         def respond(query):

@@ -104,7 +104,8 @@ final class HTTP2Session {
     /// Sends a response, as far as flow control allows. Does nothing if the stream has been reset.
     func respond(on id: UInt32, headers: HeaderBlock, body: ByteBuffer) {
         guard var stream = streams.removeValue(forKey: id) else { return }
-        output.reserveCapacity(minimumWritableBytes: 1_024)
+        output.reserveCapacity(
+            minimumWritableBytes: headers.bytes.readableBytes + body.readableBytes + 2 * HTTP2Frame.headerSize)
         writeHeaders(headers, on: id, endsStream: body.readableBytes == 0)
         var rest = body
         writeData(&rest, on: id, &stream)

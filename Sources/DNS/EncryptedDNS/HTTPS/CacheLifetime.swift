@@ -29,7 +29,7 @@ enum CacheLifetime {
                 smallest = min(seconds, smallest ?? .max)
             } else if type == RRType.soa.rawValue, length >= 4 {
                 // MINIMUM is the last field of the record (RFC 2308 §5).
-                let minimum = message.getInteger(at: message.readerIndex - 4, as: UInt32.self) ?? 0
+                let minimum = response.getInteger(at: message.readerIndex - 4, as: UInt32.self) ?? 0
                 smallest = min(seconds, minimum, smallest ?? .max)
             }
         }

@@ -2,6 +2,7 @@ import Basics
 import DNSServer
 import HTTPServer
 import NIOCore
+import TLS
 
 /// The channel handler for an HTTP/2 connection to the `--dns-https` port. Confined to its event loop.
 ///
@@ -36,6 +37,8 @@ final class DoHConnection: ChannelDuplexHandler {
     private var headers = HeaderBlock()
     private var response = ByteBuffer()
     private var date = HTTPDateField()
+    /// Whether the session's output holds a response.
+    private var hasUnwrittenResponse = false
 
     /// Whether a read is in progress, so `channelReadComplete` will follow.
     private var isReading = false
@@ -189,7 +192,7 @@ final class DoHConnection: ChannelDuplexHandler {
         headers.add(.contentLength, number: message.readableBytes)
         headers.add(.cacheControl, prefix: "max-age=", number: CacheLifetime.seconds(of: message))
         headers.add(.date, date.value)
-        session.respond(on: id, headers: headers, body: message)
+        respond(on: id, headers: headers, body: message)
     }
 
     private func send(_ error: DoHError, on id: UInt32) {
@@ -199,7 +202,7 @@ final class DoHConnection: ChannelDuplexHandler {
         headers.add(.contentType, DoHError.mediaType)
         headers.add(.contentLength, number: body.readableBytes)
         headers.add(.date, date.value)
-        session.respond(on: id, headers: headers, body: body)
+        respond(on: id, headers: headers, body: body)
     }
 
     /// Sends a deferred response. `message` is empty if there is none.
@@ -214,12 +217,23 @@ final class DoHConnection: ChannelDuplexHandler {
     private func finishDelegated(_ id: UInt32, response: DelegatedStream.Response?) {
         guard let exchange = delegated.removeValue(forKey: id) else { return }
         if let response {
-            session.respond(on: id, headers: response.headers, body: response.body)
+            respond(on: id, headers: response.headers, body: response.body)
         } else {
             session.reset(id, .internalError)
         }
         exchange.closed(isUnread: false)
         flush()
+    }
+
+    /// Gives each response its own TLS record, because some clients, such as dnsperf 2.10, lose all but one of the
+    /// responses in a record. The records still share one write to the socket.
+    private func respond(on id: UInt32, headers: HeaderBlock, body: ByteBuffer) {
+        if hasUnwrittenResponse, let context, let bytes = session.takeOutput() {
+            context.write(wrapOutboundOut(bytes), promise: nil)
+            context.triggerUserOutboundEvent(TLSRecordBoundary(), promise: nil)
+        }
+        hasUnwrittenResponse = true
+        session.respond(on: id, headers: headers, body: body)
     }
 
     /// Writes the output, and closes the connection if nothing is left to do. During a read, this waits for its end.
@@ -232,7 +246,9 @@ final class DoHConnection: ChannelDuplexHandler {
     }
 
     private func writeOutput(_ context: ChannelHandlerContext) {
-        if let bytes = session.takeOutput() { context.writeAndFlush(wrapOutboundOut(bytes), promise: nil) }
+        hasUnwrittenResponse = false
+        if let bytes = session.takeOutput() { context.write(wrapOutboundOut(bytes), promise: nil) }
+        context.flush()
     }
 
     // MARK: Closing
