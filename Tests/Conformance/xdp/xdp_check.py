@@ -252,6 +252,19 @@ def bad_packets(server):
     check("bad packets are counted and not answered", got == wanted, got)
 
 
+def rate_limit(server):
+    """With --rate-limit 1 and --rate-limit-slip 1, only a valid cookie avoids truncation."""
+    def send(address, cookie):
+        return dnsraw.parse(ask_over(address, dnsraw.query("skydns.local", "SOA", edns={"options": [(10, cookie)]})))
+
+    for address in PLACES:
+        limited = [send(address, bytes(8)) for _ in range(10)]
+        check(f"{address}: responses over the limit are truncated", any(each["tc"] for each in limited), limited)
+        exempt = [send(address, dict(limited[-1]["edns"]["options"])[10]) for _ in range(10)]
+        check(f"{address}: a valid cookie is exempt", all(each["an"] for each in exempt), exempt)
+    check("the limited queries used AF_XDP", server.figure("queries") == 20 * len(PLACES))
+
+
 def mac_addresses():
     def of(space, name):
         return bytes.fromhex(json.loads(ip("-n", space, "-j", "link", "show", name))[0]["address"].replace(":", ""))
@@ -300,8 +313,9 @@ def main(regdns):
         server.end(signal.SIGKILL)
         check("kill -9 leaves nothing at the interface", not program())
         refused(regdns, "loopback alone", "s0", "reachable from the network", dns="127.0.0.1:54")
-        server = Server(regdns, "--dns-xdp", "s0", "--forward", "off")
+        server = Server(regdns, "--dns-xdp", "s0", "--forward", "off", "--rate-limit", "1", "--rate-limit-slip", "1")
         check("there is a program", program())
+        rate_limit(server)
         check("it ends well", server.end() == 0, server.said())
         check("and leaves nothing at the interface", not program())
 
