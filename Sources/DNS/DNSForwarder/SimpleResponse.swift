@@ -128,7 +128,7 @@ struct SimpleResponse {
         return Int(packet.uint16(at: position) & 0x3fff)
     }
 
-    /// Validates the name at `start`, marks its labels, and returns the offset after it. `limit` is at most `maxLength`.
+    /// Validates the name at `start`, marks its labels and returns its end. `limit` is at most `maxLength`.
     private mutating func readName(at start: Int, limit: Int) -> Int? {
         var position = start
         while position < limit, 1...63 ~= packet[position] {
