@@ -27,6 +27,8 @@ final class HTTP2Transport: QueryTransport, ChannelInboundHandler {
         self.endpoint = endpoint
         var configuration = NIOHTTP2Handler.ConnectionConfiguration()
         configuration.initialSettings = nioDefaultSettings + [HTTP2Setting(parameter: .enablePush, value: 0)]
+        // A late response to a query that timed out is a connection error once its stream has been forgotten.
+        configuration.maximumRecentlyResetStreams = 1023
         let handler = NIOHTTP2Handler(
             mode: .client, eventLoop: channel.eventLoop, connectionConfiguration: configuration,
             inboundStreamInitializer: { $0.eventLoop.makeFailedFuture(ChannelError.operationUnsupported) })
