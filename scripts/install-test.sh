@@ -6,7 +6,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 scripts/install-packages.sh python3 python3-venv curl jq bind9-dnsutils procps \
     etcd-server etcd-client redis-server openssl protobuf-compiler serf strace iproute2 gcc libc6-dev nginx-light prometheus golang-go \
-    fstrm-bin dnstap-ldns chromium lintian man-db systemd zsh valgrind sqlite3 haproxy knot knot-dnsutils unbound
+    fstrm-bin dnstap-ldns chromium lintian man-db systemd zsh valgrind sqlite3 haproxy knot knot-dnsutils unbound \
+    dnsperf
 # Made anew when the list of packages has changed.
 if ! cmp --silent scripts/requirements.txt .venv/requirements.txt; then
     echo '== making .venv with the Python packages of scripts/requirements.txt'
