@@ -2,8 +2,8 @@ import DNSWire
 
 /// Answers names from hosts files on the worker threads, without locks or allocation.
 ///
-/// SAFETY: the invariants documented on `AnswerEngine` apply. The zone table retains the `HostsTable`, so it stays alive
-/// while the engine is inside its epoch. The lowercased query name is in the scratch buffer.
+/// SAFETY: the invariants documented on `AnswerEngine` apply. The zone table retains the `HostsTable`, so it stays
+/// alive while the engine is inside its epoch. The lowercased query name is in the scratch buffer.
 extension AnswerEngine {
     /// Returns nil if the name is not listed, or if the client may not see it. Call this after `allows`.
     ///
