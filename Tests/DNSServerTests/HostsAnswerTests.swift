@@ -67,7 +67,7 @@ extension ViewHarness {
     }
 
     @Test func externalNamesRequireRecursion() throws {
-        let server = try ViewHarness()
+        let server = try ViewHarness { $0.forwarding.clients = [IPNetwork.parse("192.0.2.0/24")].compactMap(\.self) }
         server.serveHosts("10.0.0.1 nas.test nas.skydns.local")
         #expect(try server.ask("nas.skydns.local", .a, client: stranger).numbers == [1])
         for (name, type) in [("nas.test", RRType.a), ("nas.test", .any), ("1.0.0.10.in-addr.arpa", .ptr)] {
