@@ -7,7 +7,7 @@ extension HostsIndex {
             case tooManyAddresses
         }
 
-        /// The maximum number of names in one file, including the ancestors of names that are not blocked.
+        /// The maximum number of names in one file. As many of their ancestors are recorded.
         package static let maxNames = 10_000_000
         /// The maximum number of addresses of one name in one file.
         package static let maxAddressesPerName = 64
@@ -17,6 +17,7 @@ extension HostsIndex {
         private static let sharedLinkWindow = 4
 
         private var index: HostsIndex
+        private var ancestorCount = 0
         /// The address of the latest PTR candidate. Further names of that address need none.
         private var lastPointerAddress: HostsAddress?
 
@@ -92,24 +93,34 @@ extension HostsIndex {
         /// Adds the names above a name, which must not get NXDOMAIN in our zones (RFC 8020).
         private mutating func addAncestors(of name: [UInt8], at offset: Int) {
             var start = 1 + Int(name[0])
-            while name[start] != 0, index.entries.count < Self.maxNames {
+            while name[start] != 0, ancestorCount < Self.maxNames {
+                if ancestorCount >= index.ancestors.count / 4 * 3 { growAncestors() }
                 let ancestor = name.span.extracting(start..<name.count)
-                let hash = HostsIndex.hash(ancestor)
-                if index.find(ancestor, hash: hash) == nil { _ = insert(nameAt: offset + start, hash: hash) }
+                let slot = index.ancestorSlot(for: ancestor, hash: HostsIndex.hash(ancestor))
+                // The names above a known ancestor are known too.
+                guard index.ancestors[slot] == 0 else { return }
+                index.ancestors[slot] = UInt32(offset + start)
+                ancestorCount += 1
                 start += 1 + Int(name[start])
             }
         }
 
-        private mutating func append(_ name: [UInt8], hash: UInt64) throws(LimitError) -> Int {
-            guard index.entries.count < Self.maxNames else { throw .tooManyNames }
-            index.names.append(contentsOf: name)
-            return insert(nameAt: index.names.count - name.count, hash: hash)
+        private mutating func growAncestors() {
+            let (offsets, names) = (index.ancestors, index.names)
+            index.ancestors = [UInt32](repeating: 0, count: 2 * offsets.count)
+            for offset in offsets where offset != 0 {
+                let name = names.span.extracting(index.nameRange(startingAt: Int(offset)))
+                let slot = index.ancestorSlot(for: name, hash: HostsIndex.hash(name))
+                index.ancestors[slot] = offset
+            }
         }
 
         /// Creates an entry without addresses and returns its index.
-        private mutating func insert(nameAt offset: Int, hash: UInt64) -> Int {
+        private mutating func append(_ name: [UInt8], hash: UInt64) throws(LimitError) -> Int {
+            guard index.entries.count < Self.maxNames else { throw .tooManyNames }
             if index.entries.count >= index.slots.count / 4 * 3 { growSlots() }
-            index.entries.append(Entry(name: UInt32(offset)))
+            index.entries.append(Entry(name: UInt32(index.names.count)))
+            index.names.append(contentsOf: name)
             fillSlot(entry: index.entries.count - 1, hash: hash)
             return index.entries.count - 1
         }

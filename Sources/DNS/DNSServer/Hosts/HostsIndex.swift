@@ -4,9 +4,9 @@
 /// list, which the names of a blocklist all share.
 package struct HostsIndex: Sendable {
     struct Entry: Equatable {
-        /// The offset in `names`. An ancestor points into a name below it.
+        /// The offset in `names`.
         let name: UInt32
-        /// The first link of the address list, or `none` if the name is only an ancestor of listed names.
+        /// The first link of the address list.
         var link = HostsIndex.none
         /// The first line that lists the name.
         var line: UInt32 = 0
@@ -38,13 +38,17 @@ package struct HostsIndex: Sendable {
     var entries: [Entry] = []
     /// A hash table with linear probing. Its size is a power of two, it is never full, and 0 marks an empty slot.
     var slots = [UInt32](repeating: 0, count: 16)
+    /// A hash table like `slots` of the names above those that are not blocked. A slot is an offset in `names`, which
+    /// lies inside a listed name and is therefore never 0.
+    var ancestors = [UInt32](repeating: 0, count: 16)
     var links: [Link] = []
     /// Sorted by address.
     var pointers: [Pointer] = []
 
     /// The memory that the index uses, in bytes.
     package var byteCount: Int {
-        names.count + entries.count * MemoryLayout<Entry>.stride + slots.count * MemoryLayout<UInt32>.stride
+        names.count + entries.count * MemoryLayout<Entry>.stride + (slots.count + ancestors.count)
+            * MemoryLayout<UInt32>.stride
             + links.count * MemoryLayout<Link>.stride + pointers.count * MemoryLayout<Pointer>.stride
     }
 
@@ -80,6 +84,19 @@ package struct HostsIndex: Sendable {
         return nil
     }
 
+    /// Returns the position in `ancestors` that holds a name, or else the empty one where it belongs.
+    func ancestorSlot(for name: Span<UInt8>, hash: UInt64) -> Int {
+        let mask = ancestors.count &- 1
+        var position = Int(truncatingIfNeeded: hash) & mask
+        while ancestors[position] != 0, !matches(name, at: Int(ancestors[position])) {
+            position = (position &+ 1) & mask
+        }
+        return position
+    }
+
+    /// Whether a name is above a listed name that is not blocked.
+    func isAncestor(_ name: Span<UInt8>, hash: UInt64) -> Bool { ancestors[ancestorSlot(for: name, hash: hash)] != 0 }
+
     /// A wire-format name ends with the root label, so a matching prefix is a complete match.
     private func matches(_ name: Span<UInt8>, at offset: Int) -> Bool {
         guard name.count <= names.count - offset else { return false }
@@ -89,8 +106,9 @@ package struct HostsIndex: Sendable {
     }
 
     /// Returns the position of an entry's name in `names`.
-    func nameRange(of entry: Int) -> Range<Int> {
-        let start = Int(entries[entry].name)
+    func nameRange(of entry: Int) -> Range<Int> { nameRange(startingAt: Int(entries[entry].name)) }
+
+    func nameRange(startingAt start: Int) -> Range<Int> {
         var end = start
         while names[end] != 0 { end += 1 + Int(names[end]) }
         return start..<(end + 1)

@@ -39,8 +39,7 @@ package final class HostsTable: Sendable {
         }
         let hash = HostsIndex.hash(name)
         for file in files.indices {
-            guard let entry = files[file].find(name, hash: hash), files[file].entries[entry].link != HostsIndex.none
-            else { continue }
+            guard let entry = files[file].find(name, hash: hash) else { continue }
             return Listing(file: file, entry: entry, isReverse: false)
         }
         return nil
@@ -60,7 +59,7 @@ package final class HostsTable: Sendable {
         let (range, hash) = (ReverseRange(name), HostsIndex.hash(name))
         for file in files.indices {
             if let range, files[file].pointerTarget(in: range) != nil { return true }
-            if files[file].find(name, hash: hash) != nil { return true }
+            if files[file].find(name, hash: hash) != nil || files[file].isAncestor(name, hash: hash) { return true }
         }
         return false
     }
