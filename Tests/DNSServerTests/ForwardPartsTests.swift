@@ -249,7 +249,7 @@ import Testing
                 packet[random.below(packet.count)] = UInt8(random.below(256))
             }
             if random.below(5) == 0 { packet = Array(packet.prefix(random.below(packet.count + 1))) }
-            let reply = query.validate(packet, for: request, bounds: .init(upper: 3600), preservesAA: true)
+            let reply = query.validate(packet, for: request, ttlLimits: .init(upper: 3600), preservesAA: true)
             guard case .answer(let answer) = reply else { continue }
             answers += 1
             let handed = try? Message(reading: answer.message(for: request, age: .seconds(5)))

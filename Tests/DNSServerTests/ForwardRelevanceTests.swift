@@ -57,13 +57,13 @@ import Testing
         ]
         let relevant = try Self.relevant([others[0], chain[0], chain[1], others[1], chain[2], others[2], chain[3]])
         #expect(relevant.answers == chain)
-        #expect(relevant.meaning == .data)
+        #expect(relevant.kind == .data)
     }
 
     @Test func recordsOfAnotherClassAreNotUsed() throws {
         var chaos = record("www.example.org", .a, Self.evil)
         chaos.rrClass = .ch
-        #expect(try Self.relevant([chaos]).meaning == .lame)
+        #expect(try Self.relevant([chaos]).kind == .lame)
     }
 
     @Test(arguments: [1, 2, 3, 30]) func cnameLoopIsPassedOnAndNotCached(_ length: Int) async throws {
@@ -90,7 +90,7 @@ import Testing
         }
         let relevant = try Self.relevant(chain + [record("n1000.example.org", .a, "192.0.2.1")])
         #expect(relevant.answers == Array(chain.prefix(33)))
-        #expect(relevant.meaning == .unsupported, "not kept")
+        #expect(relevant.kind == .uncacheable, "not kept")
     }
 
     @Test func cnameQueriesDoNotFollowAliases() throws {
@@ -99,7 +99,7 @@ import Testing
         ]
         let relevant = try Self.relevant(aliases, asked: .cname)
         #expect(relevant.answers == [aliases[0]])
-        #expect(relevant.meaning == .data)
+        #expect(relevant.kind == .data)
     }
 
     @Test func coveringDNAMEIsRetained() throws {
@@ -114,7 +114,7 @@ import Testing
 
     @Test func emptyResponseWithoutSOAIsPassedOn() throws {
         let relevant = try Self.relevant([])
-        #expect(relevant.meaning == .unsupported)
+        #expect(relevant.kind == .uncacheable)
     }
 
     @Test(arguments: [false, true]) func signaturesComeWithDO(_ dnssecOK: Bool) throws {
@@ -145,7 +145,7 @@ import Testing
         ]
         let relevant = try Self.relevant([], strays + proofs + [authority] + signatures, dnssecOK: dnssecOK)
         #expect(relevant.authorities == (dnssecOK ? [authority] + proofs + signatures : [authority]))
-        #expect(relevant.meaning == .negative)
+        #expect(relevant.kind == .negative)
     }
 
     @Test func wildcardAnswerKeepsItsProof() throws {
@@ -159,15 +159,15 @@ import Testing
         let relevant = try Self.relevant(answers, proof + [soa("example.org")], dnssecOK: true)
         #expect(relevant.answers == answers)
         #expect(relevant.authorities == proof)
-        #expect(relevant.meaning == .data)
+        #expect(relevant.kind == .data)
     }
 
     @Test func referralIsLame() throws {
-        #expect(try Self.relevant([], [record("org", .ns, "a0.nic.org.")]).meaning == .lame)
+        #expect(try Self.relevant([], [record("org", .ns, "a0.nic.org.")]).kind == .lame)
         let negative = try Self.relevant([], [record("example.org", .ns, "ns.example.org."), soa("example.org")])
-        #expect(negative.meaning == .negative)
+        #expect(negative.kind == .negative)
         let missing = try Self.relevant([], [record("example.org", .ns, "ns.example.org.")], rcode: .nxDomain)
-        #expect(missing.meaning == .unsupported)
+        #expect(missing.kind == .uncacheable)
     }
 }
 
@@ -188,7 +188,7 @@ import Testing
         let relevant = RelevantRecords(message, question: question, dnssecOK: false)
         return try #require(
             ForwardedAnswer(
-                message, relevant: relevant, question: question, bounds: .init(), preservesAA: false))
+                message, relevant: relevant, question: question, ttlLimits: .init(), preservesAA: false))
     }
 
     @Test(arguments: [false, true]) func everySizeLimitIsRespected(_ hasEDNS: Bool) throws {
@@ -242,7 +242,8 @@ import Testing
         }
         let relevant = RelevantRecords(message, question: question, dnssecOK: false)
         #expect(
-            ForwardedAnswer(message, relevant: relevant, question: question, bounds: .init(), preservesAA: false) == nil
+            ForwardedAnswer(message, relevant: relevant, question: question, ttlLimits: .init(), preservesAA: false)
+                == nil
         )
     }
 }

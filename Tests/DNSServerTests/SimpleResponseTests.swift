@@ -9,7 +9,7 @@ import Testing
 @Suite struct SimpleResponseTests {
     private static let name = "www.example.org"
     private static let alias = record(name, .cname, ttl: 50, "a.cdn.example.net.")
-    private static let bounds = ForwardedAnswer.TTLBounds(lower: 5, upper: 3600)
+    private static let ttlLimits = ForwardedAnswer.TTLLimits(lower: 5, upper: 3600)
 
     private static let samples: [(type: RRType, reply: @Sendable (Message) -> [UInt8])] = [
         (.a, { $0.address() }),
@@ -45,14 +45,15 @@ import Testing
             guard packet.uint16(at: 4) == 1, request.key.matchesQuestion(of: packet),
                 let simple = SimpleResponse(packet, for: request)
             else { continue }
-            let answer = ForwardedAnswer(simple, bounds: Self.bounds, preservesAA: true)
+            let answer = ForwardedAnswer(simple, ttlLimits: Self.ttlLimits, preservesAA: true)
             let actual = try Message(reading: answer.message(for: request, age: .seconds(0)))
             // The shortcut does not validate the records that it drops.
             guard let message = try? Message(reading: packet) else { continue }
             let relevant = RelevantRecords(message, question: request.question, dnssecOK: false)
             let general = try #require(
                 ForwardedAnswer(
-                    message, relevant: relevant, question: request.question, bounds: Self.bounds, preservesAA: true))
+                    message, relevant: relevant, question: request.question, ttlLimits: Self.ttlLimits,
+                    preservesAA: true))
             let expected = try Message(reading: general.message(for: request, age: .seconds(0)))
             #expect(Self.summary(actual) == Self.summary(expected), "seed \(random.seed): \(packet)")
             #expect(answer.lifetime == general.lifetime, "seed \(random.seed): \(packet)")

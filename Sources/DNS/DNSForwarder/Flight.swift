@@ -17,19 +17,19 @@ final class Flight: Sendable {
     /// The servers in the order to try them.
     let servers: [UpstreamServer]
     let limits: UpstreamRound.Limits
-    let ttlBounds: ForwardedAnswer.TTLBounds
+    let ttlLimits: ForwardedAnswer.TTLLimits
     /// How long clients wait before they get a stale response. Nil if there is none to give.
     let staleTimeout: TimeAmount?
 
     init(
         key: Key, request: ForwardRequest, servers: [UpstreamServer], limits: UpstreamRound.Limits,
-        ttlBounds: ForwardedAnswer.TTLBounds, staleTimeout: TimeAmount?
+        ttlLimits: ForwardedAnswer.TTLLimits, staleTimeout: TimeAmount?
     ) {
         self.key = key
         self.request = request
         self.servers = servers
         self.limits = limits
-        self.ttlBounds = ttlBounds
+        self.ttlLimits = ttlLimits
         self.staleTimeout = staleTimeout
     }
 }

@@ -26,7 +26,7 @@ struct ForwardedAnswer: Sendable {
     var cacheCost: Int { 2 * bytes.count + records.count * (MemoryLayout<RecordLayout>.stride + 4) + 384 }
 
     /// The minimum and maximum TTL for cached records.
-    struct TTLBounds: Sendable {
+    struct TTLLimits: Sendable {
         var lower: UInt32 = 0
         /// The default is seven days (RFC 8767 §4).
         var upper: UInt32 = 604_800
@@ -37,20 +37,20 @@ struct ForwardedAnswer: Sendable {
     /// Encodes the relevant records of an upstream message. Returns nil if they don't fit in one message.
     ///
     /// AA is cleared unless `preservesAA` is true. AD is cleared because regdns does not validate (RFC 6840 §5.8).
-    init?(_ message: Message, relevant: RelevantRecords, question: Question, bounds: TTLBounds, preservesAA: Bool) {
+    init?(_ message: Message, relevant: RelevantRecords, question: Question, ttlLimits: TTLLimits, preservesAA: Bool) {
         var flags: MessageFlags = [.response, .recursionAvailable]
         if preservesAA, message.flags.contains(.authoritative) { flags.insert(.authoritative) }
         var writer = ResponseWriter(limit: 0xffff, id: 0, flags: flags, rcode: message.rcode, question: question)
         var shortest = UInt32.max
         for var record in relevant.answers {
-            record.ttl = bounds.clamp(record.ttl)
+            record.ttl = ttlLimits.clamp(record.ttl)
             shortest = min(shortest, record.ttl)
             guard writer.append(.answer, record) else { return nil }
         }
         for var record in relevant.authorities {
             // The SOA minimum limits the TTL of a negative response and its proofs (RFC 2308 §5).
             if record.type == .soa { record.ttl = min(record.ttl, (try? SOAData(rdata: record.rdata))?.minimum ?? 0) }
-            record.ttl = min(record.ttl, bounds.upper)
+            record.ttl = min(record.ttl, ttlLimits.upper)
             shortest = min(shortest, record.ttl)
             guard writer.append(.authority, record) else { return nil }
         }
@@ -69,14 +69,14 @@ struct ForwardedAnswer: Sendable {
             records.append(RecordLayout(ttl: found.ttlOffset, end: found.rdataRange.upperBound))
         }
         self.records = records
-        switch relevant.meaning {
+        switch relevant.kind {
         case .data, .negative: lifetime = records.isEmpty ? 0 : shortest
-        case .unsupported, .lame: lifetime = 0
+        case .uncacheable, .lame: lifetime = 0
         }
     }
 
     /// Copies the relevant records of a simple response. The flags and TTLs are treated as for any other message.
-    init(_ response: SimpleResponse, bounds: TTLBounds, preservesAA: Bool) {
+    init(_ response: SimpleResponse, ttlLimits: TTLLimits, preservesAA: Bool) {
         records = response.records
         answerCount = response.answerCount
         addresses = answerCount - response.addressCount..<answerCount
@@ -97,7 +97,7 @@ struct ForwardedAnswer: Sendable {
             // The minimum is the last field of the SOA.
             let ttl =
                 index < answerCount
-                ? bounds.clamp(received) : min(received, bytes.uint32(at: record.end - 4), bounds.upper)
+                ? ttlLimits.clamp(received) : min(received, bytes.uint32(at: record.end - 4), ttlLimits.upper)
             bytes.put(ttl: ttl, at: record.ttl)
             shortest = min(shortest, ttl)
         }
@@ -179,6 +179,15 @@ struct ForwardedAnswer: Sendable {
         return ForwardCache.Response(
             type: key.type, rcode: rcode, body: bytes[questionEnd...], records: offsets, answerCount: answerCount,
             rotating: addresses, since: since, until: end)
+    }
+
+    /// Whether the target of a CNAME in the answer section is `domain` or a name below it.
+    func hasAlias(into domain: OwnerName) -> Bool {
+        // Only the few responses with a CNAME are decoded. TYPE and CLASS precede the TTL.
+        records.contains { bytes.uint16(at: $0.ttl - 4) == RRType.cname.rawValue }
+            && answers(age: .seconds(0), maxTTL: .max).contains {
+                $0.type == .cname && (try? OwnerName(wire: $0.rdata))?.isSubdomain(of: domain) == true
+            }
     }
 
     /// Returns the answer records, with TTLs reduced by `age` and capped at `maxTTL`.

@@ -22,6 +22,8 @@ extension Forwarder {
             var first: Waiter?
             var others: [Waiter] = []
 
+            var count: Int { (first == nil ? 0 : 1) + others.count }
+
             func resume(with resolution: Resolution) {
                 first?(resolution)
                 for waiter in others { waiter(resolution) }
@@ -71,13 +73,15 @@ extension Forwarder {
             let new = RouteTable(upstreams, excluding: excluded, replacing: old)
             routes = new
             generation += 1
-            cache.removeAll { !new.route(for: $0).sharesCache(with: old.route(for: $0)) }
+            cache.removeAll { key, _ in !new.route(for: key).sharesCache(with: old.route(for: key)) }
             cache.forgetFailures()
         }
 
         mutating func flush(below name: OwnerName) -> Int {
             generation += 1
-            return cache.removeAll { name.isRoot || $0.ownerName.isSubdomain(of: name) }
+            return cache.removeAll { key, answer in
+                name.isRoot || key.ownerName.isSubdomain(of: name) || answer?.hasAlias(into: name) == true
+            }
         }
 
         // MARK: Results without an upstream query
@@ -162,20 +166,20 @@ extension Forwarder {
                 return Flight(
                     key: key, request: request, servers: UpstreamRoute.rotated(servers, start: start),
                     limits: routes.limits,
-                    ttlBounds: ForwardedAnswer.TTLBounds(), staleTimeout: nil)
+                    ttlLimits: ForwardedAnswer.TTLLimits(), staleTimeout: nil)
             }
             let route = routes.route(for: request.key)
             var servers = route.nextOrder(now: now, random: random)
             if request.specialName == .siteLocal, !route.overridesNameRules { servers.removeAll { !$0.isPrivateUse } }
             return Flight(
-                key: key, request: request, servers: servers, limits: routes.limits, ttlBounds: cache.ttlBounds,
+                key: key, request: request, servers: servers, limits: routes.limits, ttlLimits: cache.ttlLimits,
                 staleTimeout: cache.hasFallback(for: request.key, now: now) ? staleTimeout : nil)
         }
 
         /// Returns the result for a query that is rejected because too many are in flight.
         private mutating func reject(_ key: Flight.Key, now: Int64) -> Admission {
             counters.dropped += 1
-            let fallback = key.zone == nil ? fallback(for: key, now: now) : nil
+            let fallback = fallback(for: key, clients: 1, now: now)
             return Admission(resolution: fallback ?? .failed(.servFail, .other))
         }
 
@@ -196,7 +200,7 @@ extension Forwarder {
                 if isCacheable { cache.store(answer, from: server, for: key.question, now: now) }
             case .failed(let rcode, let reason):
                 if isCacheable { cache.postponeRefresh(of: key.question, now: now) }
-                if key.zone == nil, let fallback = fallback(for: key, now: now) { return (fallback, waiters) }
+                if let fallback = fallback(for: key, clients: waiters.count, now: now) { return (fallback, waiters) }
                 counters.failures += 1
                 if isCacheable { cache.storeFailure(rcode, reason, for: key.question, now: now) }
             }
@@ -206,16 +210,19 @@ extension Forwarder {
         /// Returns the stale response and the waiters to resume with it. The query itself continues.
         mutating func serveStale(to flight: Flight, now: Int64) -> (Resolution, Waiters)? {
             let key = flight.key
-            guard let waiters = flights[key], let fallback = fallback(for: key, now: now) else { return nil }
+            guard let waiters = flights[key], let fallback = fallback(for: key, clients: waiters.count, now: now)
+            else { return nil }
             if key.generation == generation { cache.postponeRefresh(of: key.question, now: now) }
             flights[key] = Waiters()
             coalescedWaiters -= waiters.others.count
             return (fallback, waiters)
         }
 
-        private mutating func fallback(for key: Flight.Key, now: Int64) -> Resolution? {
+        /// Returns the cached response to use in place of an upstream one, and counts the clients that get it stale.
+        private mutating func fallback(for key: Flight.Key, clients: Int, now: Int64) -> Resolution? {
+            guard key.zone == nil else { return nil }
             let resolution = cache.fallback(for: key.question, now: now)
-            if case .answer(_, .stale, _) = resolution { counters.cacheStale += 1 }
+            if case .answer(_, .stale, _) = resolution { counters.cacheStale += clients }
             return resolution
         }
     }

@@ -112,14 +112,15 @@ package final class Forwarder: QueryForwarder {
     }
 
     /// Applies a new `ndots` and new cache settings, except for the byte limit. Cached responses remain, up to the new
-    /// capacity.
+    /// capacity, unless their TTL exceeds the new maximum.
     package func use(_ configuration: ForwarderConfiguration) {
         sharedCache.ndots.store(configuration.ndots, ordering: .relaxed)
         state.withLock { $0.cache.use(configuration) }
     }
 
     /// Removes the cached responses and failures for `name` and all names below it, or for all names if it is nil.
-    /// The responses to queries that are in flight are not cached. O(cache size).
+    /// That includes the responses whose CNAME chain leads to such a name. The responses to queries that are in flight
+    /// are not cached. O(cache size).
     ///
     /// - Returns: The number of entries removed.
     @discardableResult

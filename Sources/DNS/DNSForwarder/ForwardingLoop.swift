@@ -138,7 +138,7 @@ final class ForwardingLoop {
 
     private func finish(_ query: ActiveQuery, with result: Resolution) {
         while let exchange = query.exchanges.last {
-            if query.round.attempts[exchange.attempt].status == .overdue { recordNoResponse(.timeout, of: exchange) }
+            if query.round.attempts[exchange.attempt].status == .overdue { recordTimeout(of: exchange) }
             close(exchange, response: [])
         }
         queries.swapAt(query.index, queries.count - 1)
@@ -170,7 +170,7 @@ final class ForwardingLoop {
     private func send(_ index: Int, of query: ActiveQuery, now: NIODeadline) {
         let attempt = query.round.attempts[index]
         let address = query.round.servers[attempt.server].address
-        var edns = UpstreamQuery.Extension.none
+        var edns = UpstreamQuery.EDNSContent.none
         if attempt.usesEDNS { edns = address.isEncrypted ? .padded : query.flight.key.zone == nil ? .plain : .stubLoop }
         let id = UInt16(truncatingIfNeeded: environment.random.next())
         let message = UpstreamQuery(query.flight.request, id: id, edns: edns)
@@ -209,7 +209,7 @@ final class ForwardingLoop {
         for other in queries where other === query || other.exchanges.count(where: \.hasSocket) > 1 {
             let overdue = other.exchanges.first { $0.hasSocket && other.round.attempts[$0.attempt].status == .overdue }
             guard let overdue else { continue }
-            recordNoResponse(.timeout, of: overdue)
+            recordTimeout(of: overdue)
             other.round.abandon(attempt: overdue.attempt)
             return close(overdue, response: [])
         }
@@ -252,7 +252,7 @@ final class ForwardingLoop {
     private func validate(_ packet: [UInt8], of exchange: Exchange) -> UpstreamReply? {
         let flight = exchange.query.flight
         let reply = exchange.message.validate(
-            packet, for: flight.request, bounds: flight.ttlBounds, preservesAA: flight.key.zone != nil)
+            packet, for: flight.request, ttlLimits: flight.ttlLimits, preservesAA: flight.key.zone != nil)
         if reply == nil {
             exchange.mismatches += 1
             exchange.query.round.counters.mismatches += 1
@@ -271,6 +271,10 @@ final class ForwardingLoop {
         }
         close(exchange, response: response)
         exchange.query.round.handle(reply, attempt: exchange.attempt)
+    }
+
+    private func recordTimeout(of exchange: Exchange) {
+        recordNoResponse(exchange.mismatches == 0 ? .timeout : .onlyMismatches, of: exchange)
     }
 
     private func recordNoResponse(_ failure: UpstreamFailure, of exchange: Exchange) {

@@ -12,12 +12,12 @@ struct RelevantRecords {
         /// NXDOMAIN or NODATA, with an SOA that gives the negative TTL.
         case negative
         /// A negative response without an SOA. It is passed on but must not be cached (RFC 2308 §5).
-        case unsupported
+        case uncacheable
         /// A referral or an unrelated answer, which means that the server does not provide recursion.
         case lame
     }
 
-    private(set) var meaning: ResponseKind
+    private(set) var kind: ResponseKind
     /// The relevant answer records, in upstream order.
     private(set) var answers: [ResourceRecord]
     /// The SOA of a negative response and, with DO, the proofs and their signatures.
@@ -38,15 +38,15 @@ struct RelevantRecords {
         authorities = soa.map { [$0] } ?? []
         if dnssecOK { authorities += Self.proofs(in: candidates, chain: chain, soa: soa) }
         if isFound {
-            meaning = .data
+            kind = .data
         } else if soa != nil {
-            meaning = .negative
+            kind = .negative
         } else if message.rcode == .noError, answers.isEmpty,
             !message.answers.isEmpty || candidates.contains(where: { $0.type == .ns })
         {
-            meaning = .lame
+            kind = .lame
         } else {
-            meaning = .unsupported
+            kind = .uncacheable
         }
     }
 

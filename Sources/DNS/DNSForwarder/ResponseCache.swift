@@ -10,8 +10,6 @@ struct ResponseCache {
         let server: UpstreamServer
         let storedAt: Int64
         let expiresAt: Int64
-        /// Until when the expired response may be served if no upstream responds.
-        let staleUntil: Int64
         /// From when a hit may start a prefetch. `max` if there is to be none.
         var prefetchAt: Int64
         /// Until when the expired response is served without querying upstream, after a recent failure.
@@ -23,9 +21,6 @@ struct ResponseCache {
             let seconds = UInt32(clamping: max(0, now &- storedAt) / 1000)
             return .answer(answer, now < expiresAt ? .seconds(seconds) : .stale(ttl: staleTTL), from: server)
         }
-
-        /// Whether the response is served without querying upstream.
-        func isServed(now: Int64) -> Bool { now < expiresAt || now < min(refreshAfter, staleUntil) }
     }
 
     private struct Failure {
@@ -51,7 +46,7 @@ struct ResponseCache {
     private var configuration: ForwarderConfiguration
     private let sharedCache: ForwardCache
     /// The configured minimum and maximum TTL.
-    private(set) var ttlBounds = ForwardedAnswer.TTLBounds()
+    private(set) var ttlLimits = ForwardedAnswer.TTLLimits()
 
     var count: Int { entries.count }
     var evictions: Int { entries.evictions }
@@ -65,22 +60,33 @@ struct ResponseCache {
         use(configuration)
     }
 
-    /// Applies new cache settings, except for the byte limit.
+    /// Applies new cache settings, except for the byte limit, and drops the responses that exceed a lower maximum TTL.
     mutating func use(_ configuration: ForwarderConfiguration) {
+        let maxTTL = configuration.cacheMaxTTL.ttlSeconds
+        if maxTTL < ttlLimits.upper { removeAll { _, answer in answer?.lifetime ?? 0 > maxTTL } }
         self.configuration = configuration
-        ttlBounds = ForwardedAnswer.TTLBounds(
-            lower: configuration.cacheMinTTL.ttlSeconds, upper: configuration.cacheMaxTTL.ttlSeconds)
+        ttlLimits = ForwardedAnswer.TTLLimits(lower: configuration.cacheMinTTL.ttlSeconds, upper: maxTTL)
         entries.setCapacity(configuration.cacheSize)
     }
 
     // MARK: Reading
+
+    /// Whether a response is served without querying upstream.
+    private func isServed(_ response: Response, now: Int64) -> Bool {
+        now < response.expiresAt || now < min(response.refreshAfter, staleDeadline(of: response))
+    }
+
+    /// Until when an expired response may be served if no upstream responds.
+    private func staleDeadline(of response: Response) -> Int64 {
+        response.expiresAt &+ configuration.serveStale.milliseconds
+    }
 
     /// Returns a fresh response or failure, or an expired response whose refresh is postponed.
     mutating func result(for key: QuestionKey, now: Int64) -> Resolution? {
         switch entries.value(for: key) {
         case .failure(let failure) where now < failure.expiresAt:
             return .failed(failure.rcode, failure.reason ?? .cachedError)
-        case .response(var response) where response.isServed(now: now):
+        case .response(var response) where isServed(response, now: now):
             response.hits += 1
             entries.replace(key, with: .response(response))
             return response.resolution(now: now, staleTTL: configuration.staleTTL.ttlSeconds)
@@ -93,7 +99,7 @@ struct ResponseCache {
         switch entries.peek(key) {
         case .failure(let failure) where now < failure.expiresAt:
             .cached(server: nil, seconds: max(0, now &- failure.storedAt) / 1000, isExpired: false)
-        case .response(let response) where response.isServed(now: now):
+        case .response(let response) where isServed(response, now: now):
             .cached(
                 server: response.server.address, seconds: max(0, now &- response.storedAt) / 1000,
                 isExpired: now >= response.expiresAt)
@@ -103,7 +109,7 @@ struct ResponseCache {
 
     /// Returns the response to use if upstream gives none. It may have expired.
     func fallback(for key: QuestionKey, now: Int64) -> Resolution? {
-        guard case .response(let response) = entries.peek(key), now < response.staleUntil else { return nil }
+        guard case .response(let response) = entries.peek(key), now < staleDeadline(of: response) else { return nil }
         return response.resolution(now: now, staleTTL: configuration.staleTTL.ttlSeconds)
     }
 
@@ -129,8 +135,7 @@ struct ResponseCache {
         let isPrefetched = configuration.prefetches && answer.lifetime >= Self.minPrefetchTTL
         let prefetchAt = isPrefetched ? expiresAt &- lifetime / Self.prefetchDivisor : .max
         let response = Response(
-            answer: answer, server: server, storedAt: now, expiresAt: expiresAt,
-            staleUntil: expiresAt &+ configuration.serveStale.milliseconds, prefetchAt: prefetchAt)
+            answer: answer, server: server, storedAt: now, expiresAt: expiresAt, prefetchAt: prefetchAt)
         guard entries.insert(.response(response), size: answer.cacheCost, for: key) else { return }
         // The workers' copy expires when a prefetch becomes due, so that the next query comes here and starts it.
         if let copy = answer.composed(for: key, since: now, until: min(prefetchAt, expiresAt)) {
@@ -169,10 +174,13 @@ struct ResponseCache {
         }
     }
 
-    /// Removes the matching entries and returns their number.
+    /// Removes the matching entries and returns their number. `matches` gets no answer for a cached failure.
     @discardableResult
-    mutating func removeAll(where matches: (QuestionKey) -> Bool) -> Int {
-        let keys = entries.keysByUse.filter(matches)
+    mutating func removeAll(where matches: (QuestionKey, ForwardedAnswer?) -> Bool) -> Int {
+        let keys = entries.keysByUse.filter { key in
+            guard case .response(let response) = entries.peek(key) else { return matches(key, nil) }
+            return matches(key, response.answer)
+        }
         for key in keys { entries.remove(key) }
         return keys.count
     }

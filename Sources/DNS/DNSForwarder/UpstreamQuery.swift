@@ -4,7 +4,7 @@ import DNSWire
 /// A query as it is sent upstream, and the validation of its response.
 struct UpstreamQuery: Sendable {
     /// The EDNS content of a query.
-    enum Extension {
+    enum EDNSContent {
         /// No OPT record.
         case none
         /// An OPT record without options.
@@ -27,7 +27,7 @@ struct UpstreamQuery: Sendable {
 
     /// RD is always set, because responses are shared between clients and a non-recursive one would be useless to the
     /// others.
-    init(_ request: ForwardRequest, id: UInt16, edns: Extension) {
+    init(_ request: ForwardRequest, id: UInt16, edns: EDNSContent) {
         hasEDNS = edns != .none
         let lengthWithOPT = Self.headerLength + request.questionBytes.count + OPTRecord.fixedLength
         var flags: MessageFlags = .recursionDesired
@@ -57,7 +57,7 @@ struct UpstreamQuery: Sendable {
     ///
     /// - Parameter preservesAA: Whether the server's AA flag is passed on to clients.
     func validate(
-        _ packet: [UInt8], for request: ForwardRequest, bounds: ForwardedAnswer.TTLBounds, preservesAA: Bool
+        _ packet: [UInt8], for request: ForwardRequest, ttlLimits: ForwardedAnswer.TTLLimits, preservesAA: Bool
     ) -> UpstreamReply? {
         guard packet.count >= Self.headerLength, packet[0] == bytes[0], packet[1] == bytes[1] else { return nil }
         let flags = MessageFlags(rawValue: packet.uint16(at: 2))
@@ -71,7 +71,7 @@ struct UpstreamQuery: Sendable {
         // A server may truncate at any byte, so none of the response is used.
         if flags.contains(.truncated) { return .truncated }
         if let response = SimpleResponse(packet, for: request) {
-            return .answer(ForwardedAnswer(response, bounds: bounds, preservesAA: preservesAA))
+            return .answer(ForwardedAnswer(response, ttlLimits: ttlLimits, preservesAA: preservesAA))
         }
         guard let message = Self.parse(packet) else { return error(flags.headerRCODE, reason: nil) }
         let reason = message.edns?.options.first { $0.code == .extendedError && $0.data.count >= 2 }
@@ -79,19 +79,24 @@ struct UpstreamQuery: Sendable {
         if let error = error(message.rcode, reason: reason) { return error }
         let question = request.question
         let relevant = RelevantRecords(message, question: question, dnssecOK: request.dnssecOK)
-        guard relevant.meaning != .lame else { return .rejected(.servFail, .noReachableAuthority) }
+        guard relevant.kind != .lame else { return .rejected(.servFail, .noReachableAuthority) }
         let answer = ForwardedAnswer(
-            message, relevant: relevant, question: question, bounds: bounds, preservesAA: preservesAA)
+            message, relevant: relevant, question: question, ttlLimits: ttlLimits, preservesAA: preservesAA)
         return answer.map { .answer($0) } ?? .rejected(.servFail, .other)
     }
 
-    /// Parses a message and ignores any bytes after its last record, which some routers and proxies leave there.
+    /// Parses a message, and tolerates two defects of routers and proxies, as Unbound does: bytes after the last
+    /// record, and a header that announces an OPT record that is missing.
     private static func parse(_ packet: [UInt8]) -> Message? {
         do {
             return try Message(reading: packet)
         } catch {
-            guard case .trailingOctets(let end) = error else { return nil }
-            return try? Message(reading: Array(packet.prefix(end)))
+            if case .trailingOctets(let end) = error { return try? Message(reading: Array(packet.prefix(end))) }
+            // ARCOUNT is at offset 10.
+            guard packet.uint16(at: 10) == 1 else { return nil }
+            var corrected = packet
+            corrected.put(0, at: 10)
+            return try? Message(reading: corrected)
         }
     }
 

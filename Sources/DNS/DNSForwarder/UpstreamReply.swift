@@ -33,6 +33,7 @@ enum UpstreamReply: Sendable {
 
 extension UpstreamFailure {
     static let timeout = UpstreamFailure(.timeout, "did not respond in time")
+    static let onlyMismatches = UpstreamFailure(.timeout, "sent only malformed responses or ones for another query")
 
     init(_ error: UpstreamError) {
         switch error.kind {

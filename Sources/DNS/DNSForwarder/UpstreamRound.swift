@@ -34,7 +34,7 @@ struct UpstreamRound {
             case failed
             /// The server is not tried again.
             case rejected
-            /// The attempt was answered or abandoned.
+            /// The attempt was answered or abandoned, or an earlier one was answered.
             case closed
         }
 
@@ -115,7 +115,8 @@ struct UpstreamRound {
         let attempt = attempts[index]
         switch reply {
         case .answer(let response):
-            attempts[index].status = .closed
+            // Later attempts have had less time than this one needed, so they have not timed out.
+            for later in index..<attempts.count where attempts[later].isOpen { attempts[later].status = .closed }
             answer = .answer(response, .seconds(0), from: servers[attempt.server])
         case .truncated where !attempt.usesStream, .spoofed:
             attempts[index].usesStream = true
