@@ -21,8 +21,9 @@ struct CacheCommand: AsyncParsableCommand {
             usage: "regdns cache flush [<options>] [<NAME>]",
             discussion: CommandHelp.discussion(
                 """
-                Removes the cached responses and failures for NAME and all names below it, or for all names. Each \
-                node of a cluster has its own cache; select the node with --server.
+                Removes the cached responses and failures for NAME and all names below it, and for aliases that lead \
+                to them. Without NAME, it removes everything. Each node of a cluster has its own cache; select the \
+                node with --server.
                 """,
                 examples: "regdns cache flush", "regdns cache flush example.com"))
 
