@@ -7,7 +7,7 @@ import RegistryStore
 // under callgrind and counts the instructions inside `measure` for each kind.
 
 /// Wire-format queries of one kind, stored `stride` bytes apart.
-@safe struct Questions {
+@safe struct Queries {
     static let stride = 128
     static let count = 100 * AnswerEngine.slots
     let memory = unsafe RawBlock.allocate((count + 1) * stride)
@@ -28,20 +28,20 @@ import RegistryStore
 
 /// Processes the queries in batches, as a UDP worker does. Returns the total size of the responses.
 @inline(never)
-func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
+func answer(_ questions: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
     var octets = 0
     let client = ClientAddress(octets: [127, 0, 0, 1])
-    for first in stride(from: 0, to: Questions.count, by: AnswerEngine.slots) {
+    for first in stride(from: 0, to: Queries.count, by: AnswerEngine.slots) {
         let batch = unsafe UnsafeRawPointer(
-            questions.memory.pointer(at: first * Questions.stride, count: AnswerEngine.slots * Questions.stride))
+            questions.memory.pointer(at: first * Queries.stride, count: AnswerEngine.slots * Queries.stride))
         engine.value.enter(now: now, unixSeconds: 1_700_000_000)
         for slot in 0..<AnswerEngine.slots {
-            unsafe engine.value.prepare(slot, batch + slot * Questions.stride, length: questions.lengths[first + slot])
+            unsafe engine.value.prepare(slot, batch + slot * Queries.stride, length: questions.lengths[first + slot])
         }
         engine.value.lookAhead(AnswerEngine.slots)
         for slot in 0..<AnswerEngine.slots {
             octets += unsafe engine.value.answerPrepared(
-                slot, batch + slot * Questions.stride, length: questions.lengths[first + slot],
+                slot, batch + slot * Queries.stride, length: questions.lengths[first + slot],
                 out: out.pointer(at: 0, count: 4096), capacity: 4096, transport: .udp, client: client
             ).length
         }
@@ -53,7 +53,7 @@ func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: I
 
 /// Callgrind looks for this function by name.
 @inline(never)
-func measure(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
+func measure(_ questions: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
     unsafe answer(questions, engine, out, now: now)
 }
 
@@ -126,21 +126,21 @@ func name(_ number: Int) -> String {
     let (id, service, tag) = instance(number * 7 % names)
     return "\(id).\(service).\(tag).skydns.local"
 }
-var kinds: [(String, Questions)] = [
-    ("A", try Questions(.a, edns: false, name: name)),
-    ("A, EDNS", try Questions(.a, edns: true, name: name)),
-    ("A, cookie", try Questions(.a, edns: true, options: [0, 10, 0, 8, 1, 2, 3, 4, 5, 6, 7, 8], name: name)),
-    ("SRV", try Questions(.srv, edns: false, name: name)),
-    ("SRV, EDNS", try Questions(.srv, edns: true, name: name)),
-    ("missing name, EDNS", try Questions(.a, edns: true) { "x" + name($0) }),
-    ("50 members, EDNS", try Questions(.a, edns: true) { _ in "fifty.skydns.local" }),
-    ("forwarded before, EDNS", try Questions(.a, edns: true) { "www.host\($0 % names).example.org" }),
+var kinds: [(String, Queries)] = [
+    ("A", try Queries(.a, edns: false, name: name)),
+    ("A, EDNS", try Queries(.a, edns: true, name: name)),
+    ("A, cookie", try Queries(.a, edns: true, options: [0, 10, 0, 8, 1, 2, 3, 4, 5, 6, 7, 8], name: name)),
+    ("SRV", try Queries(.srv, edns: false, name: name)),
+    ("SRV, EDNS", try Queries(.srv, edns: true, name: name)),
+    ("missing name, EDNS", try Queries(.a, edns: true) { "x" + name($0) }),
+    ("50 members, EDNS", try Queries(.a, edns: true) { _ in "fifty.skydns.local" }),
+    ("forwarded before, EDNS", try Queries(.a, edns: true) { "www.host\($0 % names).example.org" }),
 ]
 let firstPolicyKind = kinds.count
 for (index, policyCase) in PolicyCase.all.enumerated() {
     for hasPolicy in [false, true] {
         let service = PolicyCase.service(index, hasPolicy: hasPolicy)
-        let queries = try Questions(policyCase.type, edns: true) { _ in "\(service).skydns.local" }
+        let queries = try Queries(policyCase.type, edns: true) { _ in "\(service).skydns.local" }
         kinds.append(("\(policyCase.title), \(hasPolicy ? "policy" : "no policy")", queries))
     }
 }
@@ -152,5 +152,5 @@ for (position, (kind, questions)) in kinds.enumerated() {
     guard unsafe octets == measure(questions, engine, out, now: now) else {
         fatalError("the same queries got different responses")
     }
-    print("\(kind)\t\(Questions.count)\t\(octets / Questions.count)")
+    print("\(kind)\t\(Queries.count)\t\(octets / Queries.count)")
 }

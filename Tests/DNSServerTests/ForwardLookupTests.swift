@@ -22,16 +22,10 @@ import Testing
             record("host.example.net", .a, ttl: 20, "192.0.2.1"), record("host.example.net", .a, ttl: 900, "192.0.2.2"),
         ]
         try await Self.run({ [$0.message.reply(chain)] }) { forwarder, upstream in
-            let name = try DomainName("www.example.org")
-            #expect(forwarder.cachedLookup(name: name, type: .a) == nil)
-            let found = await forwarder.lookup(name: name, type: .a)
-            let expected = zip(chain, [60, 20, 60] as [UInt32]).map { pair in
-                var record = pair.0
-                record.ttl = pair.1
-                return record
-            }
-            #expect(found == .records(expected))
-            #expect(forwarder.cachedLookup(name: name, type: .a) == found)
+            let found = try await forwarder.lookup("www.example.org")
+            #expect(found.records.map(\.rdata) == chain.map(\.rdata))
+            #expect(found.records.map(\.ttl) == [60, 20, 60])
+            #expect(try await forwarder.lookup("www.example.org").records.count == 3)
             #expect(upstream.count == 1)
             #expect(upstream.seen[0].message.edns?.dnssecOK == false)
         }
@@ -40,28 +34,25 @@ import Testing
     @Test func cacheIsSharedWithClientQueries() async throws {
         try await Self.run({ [$0.message.address()] }) { forwarder, upstream in
             _ = try await forwarder.ask(ClientQuery("WWW.example.org"))
-            let found = forwarder.cachedLookup(name: try DomainName("www.EXAMPLE.org"), type: .a)
-            #expect(found == .records([record("WWW.example.org", .a, ttl: 60, "192.0.2.1")]))
+            #expect(try await forwarder.lookup("www.EXAMPLE.org").records.map(\.rdata) == [[192, 0, 2, 1]])
+            #expect(upstream.count == 1)
         }
     }
 
     @Test func cnameIsReturnedAloneIfItsTargetLacksTheType() async throws {
         let alias = record("www.example.org", .cname, ttl: 30, "host.example.net.")
         try await Self.run({ [$0.message.reply([alias], authorities: [soa("example.net")])] }) { forwarder, _ in
-            let found = await forwarder.lookup(name: try DomainName("www.example.org"), type: .aaaa)
-            #expect(found == .records([alias]))
+            let found = try await forwarder.lookup("www.example.org", .aaaa)
+            #expect(found.rcode == .noError && found.records.map(\.rdata) == [alias.rdata])
         }
     }
 
-    @Test(arguments: [
-        (RCODE.noError, ForwardedRRset.noData), (.nxDomain, .nxdomain), (.servFail, .failed), (.refused, .failed),
-        (.yxDomain, .failed),
-    ])
-    func negativeResultsAreReported(_ row: (rcode: RCODE, found: ForwardedRRset)) async throws {
-        try await Self.run({ [$0.message.reply(authorities: [soa("example.org")], rcode: row.rcode)] }) {
+    @Test(arguments: [RCODE.noError, .nxDomain, .servFail])
+    func negativeResultsAreReported(_ rcode: RCODE) async throws {
+        try await Self.run({ [$0.message.reply(authorities: [soa("example.org")], rcode: rcode)] }) {
             forwarder, _ in
-            let found = await forwarder.lookup(name: try DomainName("www.example.org"), type: .a)
-            #expect(found == row.found)
+            let found = try await forwarder.lookup("www.example.org")
+            #expect(found.rcode == rcode && found.records.isEmpty)
         }
     }
 
@@ -69,8 +60,8 @@ import Testing
         let alias = record("www.example.org", .cname, "gone.example.net.")
         try await Self.run({ [$0.message.reply([alias], authorities: [soa("example.net")], rcode: .nxDomain)] }) {
             forwarder, _ in
-            let found = await forwarder.lookup(name: try DomainName("www.example.org"), type: .a)
-            #expect(found == .nxdomain)
+            let found = try await forwarder.lookup("www.example.org")
+            #expect(found.rcode == .nxDomain)
         }
     }
 
@@ -79,8 +70,16 @@ import Testing
             [saw.transport == .tcp ? saw.message.address() : saw.message.reply(flags: [.response, .truncated])]
         }
         try await Self.run(script) { forwarder, upstream in
-            let found = await forwarder.lookup(name: try DomainName("big.example.org"), type: .a)
-            #expect(found == .records([record("big.example.org", .a, ttl: 60, "192.0.2.1")]))
+            let found = try await forwarder.lookup("big.example.org")
+            #expect(found.records.map(\.rdata) == [[192, 0, 2, 1]])
         }
+    }
+}
+
+extension Forwarder {
+    /// Resolves a name as `DeferredAnswers` does for the target of an alias.
+    func lookup(_ name: String, _ type: RRType = .a) async throws -> ExternalAnswer {
+        let (outcome, server) = await trace(ForwardRequest(lookup: try DomainName(name), type: type), to: nil)
+        return ExternalAnswer(outcome, server: server, maxTTL: ExternalAnswer.maxTargetTTL)
     }
 }

@@ -37,7 +37,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.ndots = 3 }
             #expect(await forwarder.forward(try ClientQuery("v4.example").request) == .failure(.nxDomain, nil))
-            #expect(await forwarder.lookup(name: try DomainName("v4.example"), type: .a) == .nxdomain)
+            #expect(try await forwarder.lookup("v4.example").rcode == .nxDomain)
             #expect(upstream.count == 0)
             try await forwarder.expectAddress(ClientQuery("v4.ext.example"))
         }

@@ -41,7 +41,7 @@ import Testing
             #expect(answer.authorities == [])
             #expect(answer.additionals == [])
             for name in ["victim.example.org", "ns.evil.test", "1.web.skydns.local"] {
-                #expect(forwarder.cachedLookup(name: try DomainName(name), type: .a) == nil)
+                #expect(forwarder.cachedAnswer(try ClientQuery(name).request) == nil)
             }
         }
     }

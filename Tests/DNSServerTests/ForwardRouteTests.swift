@@ -37,8 +37,7 @@ import Testing
                 #expect(try await forwarder.addresses(of: name) == Self.first, "\(name)")
             }
             #expect(await forwarder.forward(try ClientQuery("host").request) == .failure(.nxDomain, nil))
-            let looked = await forwarder.lookup(name: try DomainName("b.corp"), type: .a)
-            #expect(looked == .records([record("b.corp", .a, ttl: 60, "192.0.2.2")]))
+            #expect(try await forwarder.lookup("b.corp").records.map(\.rdata) == [[192, 0, 2, 2]])
             let expected = ForwardRoute(zone: try OwnerName("corp"), servers: [.plain(second.address)])
             #expect(forwarder.route(for: try OwnerName("a.corp")) == expected)
             #expect(await forwarder.trace(try ClientQuery("a.corp").request, to: nil).server == expected.servers[0])

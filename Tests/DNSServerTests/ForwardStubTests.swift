@@ -84,7 +84,7 @@ import Testing
             let query = ClientQuery("a.corp.example").with { $0.transport = transport }
             let outcome = await forwarder.forward(try query.request, to: zone)
             #expect(try outcome.message().addresses == ["192.0.2.1"])
-            #expect(upstream.seen.map(\.transport) == [.udp])
+            #expect(upstream.seen.map(\.transport) == [transport])
             #expect(forwarder.counters.networkErrors == 1)
         }
     }

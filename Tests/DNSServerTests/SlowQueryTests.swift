@@ -62,8 +62,7 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await service.run() }
             defer { group.cancelAll() }
-            guard case .records(let records) = await client.lookup(name: try DomainName("i7.*.skydns.local"), type: .a)
-            else { throw ViewHarness.HarnessError.silence }
+            let records = try await client.lookup("i7.*.skydns.local").records
             #expect(records.map(\.rdata) == [[10, 0, 0, 1]])
             #expect(service.transportCounts.first { $0.name == "slow_queries_total" }?.value == 1)
             await eventually("the query and its response are counted once") {

@@ -185,19 +185,15 @@ struct ForwardedAnswer: Sendable {
     func hasAlias(into domain: OwnerName) -> Bool {
         // Only the few responses with a CNAME are decoded. TYPE and CLASS precede the TTL.
         records.contains { bytes.uint16(at: $0.ttl - 4) == RRType.cname.rawValue }
-            && answers(age: .seconds(0), maxTTL: .max).contains {
+            && decodeAnswers().contains {
                 $0.type == .cname && (try? OwnerName(wire: $0.rdata))?.isSubdomain(of: domain) == true
             }
     }
 
-    /// Returns the answer records, with TTLs reduced by `age` and capped at `maxTTL`.
-    func answers(age: Age, maxTTL: UInt32) -> [ResourceRecord] {
+    private func decodeAnswers() -> [ResourceRecord] {
         guard var reader = try? MessageReader(bytes) else { return [] }
         var result: [ResourceRecord] = []
-        while result.count < answerCount, var record = (try? reader.nextRecord())?.record {
-            record.ttl = min(age.apply(to: record.ttl), maxTTL)
-            result.append(record)
-        }
+        while result.count < answerCount, let record = (try? reader.nextRecord())?.record { result.append(record) }
         return result
     }
 }

@@ -23,9 +23,6 @@ package final class Forwarder: QueryForwarder {
     private let state: Mutex<State>
     private let thread: ForwardingThread
 
-    /// The maximum TTL of the records that `lookup` returns, as in SkyDNS.
-    private static let maxLookupTTL: UInt32 = 60
-
     /// Starts the forwarding thread, which exits when the forwarder is released.
     ///
     /// - Parameters:
@@ -75,19 +72,13 @@ package final class Forwarder: QueryForwarder {
         return await forward(request)
     }
 
-    package func lookup(name: DomainName, type: RRType, in zone: StubZone?) async -> ForwardedRRset {
-        await resolve(ForwardRequest(lookup: name, type: type), in: zone).rrset(maxTTL: Self.maxLookupTTL)
-    }
-
     /// Returns the result if no upstream query is needed: a cached response or failure, or a name that is never
     /// forwarded. If the request has RD set, it may start a prefetch.
     package func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome? {
-        immediateResult(request, mayPrefetch: request.recursionDesired)?.outcome(for: request)
-    }
-
-    /// Like `lookup`, but never queries upstream. Returns nil if that would be necessary.
-    package func cachedLookup(name: DomainName, type: RRType) -> ForwardedRRset? {
-        immediateResult(ForwardRequest(lookup: name, type: type), mayPrefetch: false)?.rrset(maxTTL: Self.maxLookupTTL)
+        let time = now()
+        let admission = state.withLock { $0.immediateResult(request, mayPrefetch: request.recursionDesired, now: time) }
+        if let flight = admission?.flight { start(flight) }
+        return admission?.resolution?.outcome(for: request)
     }
 
     package func origin(of request: ForwardRequest) -> ForwardOrigin? {
@@ -141,13 +132,6 @@ package final class Forwarder: QueryForwarder {
     }
 
     // MARK: - Queries in flight
-
-    private func immediateResult(_ request: ForwardRequest, mayPrefetch: Bool) -> Resolution? {
-        let time = now()
-        let admission = state.withLock { $0.immediateResult(request, mayPrefetch: mayPrefetch, now: time) }
-        if let flight = admission?.flight { start(flight) }
-        return admission?.resolution
-    }
 
     private func resolve(_ request: ForwardRequest, in zone: StubZone?, waiter: @escaping State.Waiter) {
         let time = now()

@@ -37,7 +37,8 @@ final class ForwardingLoop {
             self.forwarder = forwarder
             self.index = index
             round = UpstreamRound(
-                servers: flight.servers, limits: flight.limits, isTCPClient: flight.request.transport == .tcp, now: now)
+                servers: flight.servers, limits: flight.limits, isTCPClient: flight.request.transport == .tcp,
+                isStubZone: flight.key.zone != nil, now: now)
             staleAt = flight.staleTimeout.map { now + $0 } ?? .distantFuture
         }
     }

@@ -15,17 +15,4 @@ enum Resolution: Sendable {
         case .failed(let rcode, let reason): .failure(rcode, reason)
         }
     }
-
-    func rrset(maxTTL: UInt32) -> ForwardedRRset {
-        switch self {
-        case .failed(.nxDomain, _): return .nxdomain
-        case .failed(.noError, _): return .noData
-        case .failed: return .failed
-        case .answer(let answer, let age, _):
-            if answer.rcode == .nxDomain { return .nxdomain }
-            guard answer.rcode == .noError else { return .failed }
-            let records = answer.answers(age: age, maxTTL: maxTTL)
-            return records.isEmpty ? .noData : .records(records)
-        }
-    }
 }

@@ -69,6 +69,7 @@ struct UpstreamRound {
     var counters = AttemptCounters()
     private let attemptTimeout: TimeAmount
     private let isTCPClient: Bool
+    private let isStubZone: Bool
     /// The regular attempts, which cycle through the servers. Skipped ones count as started.
     private let plannedCount: Int
     private var startedCount = 0
@@ -80,9 +81,10 @@ struct UpstreamRound {
     private var answer: Resolution?
     private var lastError: (rcode: RCODE, reason: ExtendedErrorCode?)?
 
-    init(servers: [UpstreamServer], limits: Limits, isTCPClient: Bool, now: NIODeadline) {
+    init(servers: [UpstreamServer], limits: Limits, isTCPClient: Bool, isStubZone: Bool = false, now: NIODeadline) {
         self.servers = servers
         self.isTCPClient = isTCPClient
+        self.isStubZone = isStubZone
         deadline = now + limits.totalTimeout
         attemptTimeout = limits.attemptTimeout
         plannedCount = servers.count * max(1, limits.attempts ?? 1)
@@ -168,13 +170,15 @@ struct UpstreamRound {
         return silent.server
     }
 
-    /// An encrypted server is only ever queried over its own transport. Any other is queried over UDP first, whatever
-    /// the client used. A retry uses TCP if there is a reason to think that only TCP works.
+    /// An encrypted server is only ever queried over its own transport. Any other is queried over UDP first, except
+    /// that a stub zone's server gets the client's transport, as in SkyDNS. A retry uses TCP if there is a reason to
+    /// think that only TCP works.
     private func makeAttempt(at server: Int, now: NIODeadline) -> Attempt {
         var attempt = Attempt(server: server, startedAt: now, usesStream: servers[server].address.isEncrypted)
-        guard let previous = attempts.last(where: { $0.server == server }), !previous.usesStream else { return attempt }
-        attempt.fallsBackToUDP = isTCPClient && previous.status == .overdue
-        attempt.usesStream = attempt.fallsBackToUDP || previous.status == .unreachable
+        let previous = attempts.last { $0.server == server }
+        guard !attempt.usesStream, previous?.usesStream != true else { return attempt }
+        attempt.fallsBackToUDP = isTCPClient && (previous == nil ? isStubZone : previous?.status == .overdue)
+        attempt.usesStream = attempt.fallsBackToUDP || previous?.status == .unreachable
         return attempt
     }
 

@@ -92,16 +92,3 @@ package enum ForwardOrigin: Sendable {
     /// The response has been in the cache for `seconds`.
     case cached(server: UpstreamAddress?, seconds: Int64, isExpired: Bool)
 }
-
-/// The result of an internal upstream lookup.
-package enum ForwardedRRset: Hashable, Sendable {
-    /// The CNAME chain and the records of the requested type, in response order. It holds only CNAMEs if the final name
-    /// lacks the type. TTLs are at most 60 seconds.
-    case records([ResourceRecord])
-    /// The name exists but has no records of the type.
-    case noData
-    /// The name, or the end of its CNAME chain, does not exist.
-    case nxdomain
-    /// No upstream gave a usable response, or the name may not be forwarded.
-    case failed
-}

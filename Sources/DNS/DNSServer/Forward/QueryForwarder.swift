@@ -25,8 +25,6 @@ package protocol QueryForwarder: AnyObject, Sendable {
     func trace(
         _ request: ForwardRequest, to zone: StubZone?
     ) async -> (outcome: ForwardOutcome, server: UpstreamAddress?)
-    /// Resolves an external target or CNAME for one of this server's own responses, in the same way as `forward`.
-    func lookup(name: DomainName, type: RRType, in zone: StubZone?) async -> ForwardedRRset
 }
 
 /// Where the queries for a name are forwarded.
@@ -51,11 +49,6 @@ extension QueryForwarder {
     /// Waits for the result of `forward(_:to:completion:)`. Cancellation is ignored.
     package func forward(_ request: ForwardRequest, to zone: StubZone? = nil) async -> ForwardOutcome {
         await trace(request, to: zone).outcome
-    }
-
-    /// Like `lookup(name:type:in:)` without a stub zone.
-    package func lookup(name: DomainName, type: RRType) async -> ForwardedRRset {
-        await lookup(name: name, type: type, in: nil)
     }
 
     /// Whether this is an address query for a name with fewer than `ndots` labels, which is probably local or mistyped.
