@@ -79,8 +79,8 @@ let dns: [Target] = [
     module(
         "DNS/EncryptedDNS",
         [
-            "APISupport", "Basics", "DNSServer", "DNSWire", "HTTPServer", "Metrics", "RegistryStore", "ServerRuntime",
-            "Settings", "TLS", "Logging", "NIOCore", "NIOHPACK", "NIOPosix", "ServiceLifecycle",
+            "APISupport", "Basics", "DNSServer", "DNSWire", "GRPC", "HTTPServer", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(
         "DNS/DNSHosts",
@@ -362,7 +362,7 @@ let testTargets: [Target] = [
             "NIOPosix",
         ]),
     tests(
-        "EncryptedDNSTests", ["Basics", "DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "NIOCore", "NIOHPACK"]),
+        "EncryptedDNSTests", ["DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "TLS", "NIOCore", "NIOEmbedded"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),

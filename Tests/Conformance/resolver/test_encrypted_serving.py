@@ -43,6 +43,10 @@ def framed(query):
     return struct.pack("!H", len(query)) + query
 
 
+def http2_frame(kind, flags, stream, payload=b""):
+    return struct.pack("!IBI", len(payload) << 8 | kind, flags, stream) + payload
+
+
 class EncryptedTest(ResolverTest):
     def start(self, *flags):
         """Starts a server with both encrypted listeners, a plain HTTP API and one instance of the service web."""
@@ -263,6 +267,23 @@ class HTTPS(EncryptedTest):
         path = get_path(dnsraw.query(WEB))
         self.assertEqual(self.curl(f"http://{self.node.http}{path}")[0], 404)
         self.assertEqual(self.curl(self.https + path)[0], 200)
+
+    def test_the_deferred_queries_of_reset_streams_are_limited(self):
+        self.start("--forward", self.upstream(lambda _: None).address)
+        headers, reset, settings, end_stream_and_headers, cancel = 1, 3, 4, 5, struct.pack("!I", 8)
+        path = get_path(dnsraw.query("slow.example.com")).encode()
+        # HPACK for GET, https, the path and the authority.
+        block = b"\x82\x87\x04" + bytes([len(path)]) + path + b"\x01\x08dns.test"
+        frames = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + http2_frame(settings, 0, 0)
+        for stream in range(1, 2 * 260, 2):
+            frames += http2_frame(headers, end_stream_and_headers, stream, block)
+            frames += http2_frame(reset, 0, stream, cancel)
+        self.context.set_alpn_protocols(["h2"])
+        self.connect_tls(address=self.https).sendall(frames)
+        refused = 'regdns_dns_https_errors_total{code="429"}'
+        wait_for(lambda: refused in self.node.call("GET", "/metrics"), "queries over the limit are refused")
+        self.assertEqual(self.node.metric('regdns_dns_stream_queries_total{transport="https"}'), 256)
+        self.assertEqual(self.curl(self.https + get_path(dnsraw.query(WEB)), "--http2")[0], 200)
 
     def test_shutdown_finishes_a_forwarded_query(self):
         def respond(query):

@@ -13,10 +13,12 @@ enum DoHError: Error {
     case notFound
     /// The query was deferred and got no response, for example because the server is shutting down.
     case noResponse
+    /// The connection has reached the `DeferredQueryLimit`.
+    case tooManyDeferred
     /// The HTTP listener rejected the request.
     case rejected(RequestRejection)
 
-    static let mediaType = "text/plain; charset=utf-8"
+    private static let mediaType = "text/plain; charset=utf-8"
 
     var status: HTTPStatus { details.status }
 
@@ -44,6 +46,11 @@ enum DoHError: Error {
         case .method(let method): (.methodNotAllowed, "the method is \(method.prefix(20)); expected GET or POST")
         case .notFound: (.notFound, "this port serves only \(DoHRequest.path)")
         case .noResponse: (.serviceUnavailable, "the DNS server did not respond")
+        case .tooManyDeferred:
+            (
+                .tooManyRequests,
+                "this connection has \(DeferredQueryLimit.perConnection) unanswered queries; try again later"
+            )
         case .rejected(let rejection): Self.details(of: rejection)
         }
     }

@@ -38,18 +38,4 @@ package enum DoHRequest {
         guard message.readableBytes >= headerBytes else { throw .tooShort(bytes: message.readableBytes) }
         return message
     }
-
-    /// Returns the query of a valid HTTP/2 request, or nil for any other request.
-    static func query(in request: BufferedRequest) -> ByteBuffer? {
-        if request.method == "POST" {
-            guard request.path == path, request.contentType == mediaType else { return nil }
-            return try? validated(request.body)
-        }
-        guard request.method == "GET", request.body.readableBytes == 0 else { return nil }
-        let target = Array(request.path.utf8)
-        guard target.starts(with: pathWithQuery) else { return nil }
-        return try? query(inParameters: target.dropFirst(pathWithQuery.count))
-    }
-
-    private static let pathWithQuery = Array("\(path)?".utf8)
 }

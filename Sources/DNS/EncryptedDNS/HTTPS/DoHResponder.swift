@@ -7,16 +7,23 @@ import NIOPosix
 /// because the access rules of the DNS apply instead.
 final class DoHResponder: HTTPResponder {
     let streams: TCPServer
-    let counters: DoHCounters
+    private let counters: DoHCounters
     private let clients: DNSClientPolicy
     /// Handles all other paths. Nil on the `--dns-https` port, which has none.
     private let api: (any HTTPResponder)?
+    private let deferredLimit = DeferredQueryLimit()
+    /// The resolver of each DNS event loop, which is created on first use.
+    private let resolvers: [ObjectIdentifier: NIOLoopBoundBox<MessageResolver?>]
 
     init(streams: TCPServer, clients: DNSClientPolicy, counters: DoHCounters, api: (any HTTPResponder)?) {
         self.streams = streams
         self.clients = clients
         self.counters = counters
         self.api = api
+        resolvers = Dictionary(
+            uniqueKeysWithValues: streams.group.makeIterator().map {
+                (ObjectIdentifier($0), .makeEmptyBox(eventLoop: $0))
+            })
     }
 
     func plan(_ head: HTTPCall) -> HTTPPlan {
@@ -60,32 +67,52 @@ final class DoHResponder: HTTPResponder {
         if let client { (direct.client, direct.clientPort) = (client, 0) }
         let (endpoints, isProxied) = (direct, client != nil)
 
-        guard let resolver = streams.makeResolver() else {
+        guard let resolver = currentResolver else {
             // The event loops of the HTTP port must not wait for a lock, as composing a response may. The DNS server
             // stops before that port, so the wait is cancelled on shutdown.
             let pending = PendingResponse()
-            streams.group.next().execute { [streams] in
-                guard let resolver = streams.makeResolver() else { return pending.finish(.failure(.noResponse)) }
-                var message = ByteBuffer()
-                let outcome = resolver.answer(query, endpoints: endpoints, into: &message) { pending.deliver }
-                if outcome != .deferred {
-                    pending.finish(outcome == .answered ? .success(message) : .failure(.notAQuery))
-                }
+            streams.group.next().execute { [self, connection = call.origin] in
+                guard let resolver = currentResolver else { return pending.finish(.failure(.noResponse)) }
+                let result = resolve(query, with: resolver, endpoints: endpoints, connection: connection) { pending }
+                if let result { pending.finish(result) }
             }
             return .longPoll { self.response(with: await pending.result, isProxied: isProxied) }
         }
+        lazy var pending = PendingResponse()
+        let result = resolve(query, with: resolver, endpoints: endpoints, connection: call.origin) { pending }
+        if let result { return .now(response(with: result, isProxied: isProxied)) }
+        return .cancelOnDisconnect { [pending] in self.response(with: await pending.result, isProxied: isProxied) }
+    }
+
+    /// Nil unless the caller runs on a DNS event loop.
+    private var currentResolver: MessageResolver? {
+        guard let loop = MultiThreadedEventLoopGroup.currentEventLoop, let box = resolvers[ObjectIdentifier(loop)]
+        else { return nil }
+        if box.value == nil { box.value = streams.makeResolver() }
+        return box.value
+    }
+
+    /// Returns the immediate result of a query, or nil if the query is deferred.
+    ///
+    /// - Parameter makePending: Returns the destination of a deferred query's response. Not called otherwise.
+    private func resolve(
+        _ query: ByteBuffer, with resolver: MessageResolver, endpoints: MessageEndpoints, connection: HTTPCall.Origin,
+        makePending: () -> PendingResponse
+    ) -> Result<ByteBuffer, DoHError>? {
+        guard !deferredLimit.isReached(by: connection) else { return .failure(.tooManyDeferred) }
         var message = ByteBuffer()
-        var pending: PendingResponse?
         let outcome = resolver.answer(query, endpoints: endpoints, into: &message) {
-            let response = PendingResponse()
-            pending = response
-            return response.deliver
+            deferredLimit.add(to: connection)
+            return { [deferredLimit, pending = makePending()] bytes in
+                deferredLimit.remove(from: connection)
+                pending.deliver(bytes)
+            }
         }
-        if let pending {
-            return .cancelOnDisconnect { self.response(with: await pending.result, isProxied: isProxied) }
+        return switch outcome {
+        case .answered: .success(message)
+        case .dropped: .failure(.notAQuery)
+        case .deferred: nil
         }
-        return .now(
-            response(with: outcome == .answered ? .success(message) : .failure(.notAQuery), isProxied: isProxied))
     }
 
     private func response(with result: Result<ByteBuffer, DoHError>, isProxied: Bool) -> HTTPResponse {

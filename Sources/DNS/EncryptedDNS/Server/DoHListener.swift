@@ -1,6 +1,7 @@
 import APISupport
 import Basics
 import DNSServer
+import GRPC
 import HTTPServer
 import Logging
 import Metrics
@@ -16,7 +17,8 @@ struct DoHListener: Sendable {
     let listener: HTTPListener
     /// The bound addresses, with the scheme and the actual port numbers.
     let addresses: [String]
-    private let counters: DoHCounters
+    /// Serves the HTTP/2 connections. It has no gRPC routes.
+    private let http2: GRPCServer
 
     /// Opens the sockets. Returns nil if there are no addresses.
     ///
@@ -26,20 +28,21 @@ struct DoHListener: Sendable {
         browserGuard: BrowserGuard, context: ServerContext
     ) async throws(UserError) {
         guard !endpoints.isEmpty else { return nil }
-        let (streams, counters) = (responder.streams, responder.counters)
+        let streams = responder.streams
         var limits = HTTPLimits()
         limits.bodyBytes = DoHRequest.maxMessageBytes
         limits.heldBytes = 64 << 20
+        limits.connectionBodyBytes = 256 << 10
         let budget = MemoryBudget(limit: limits.heldBytes)
-        let idleTimeout = TimeAmount(limits.idleTimeout)
-        let http2: HTTP2Setup = { channel, requests, closeGracefully in
-            // Without TLS, every request needs the listener's Host check.
-            let connection = DoHConnection(
-                session: HTTP2Session(budget: budget, counters: counters),
-                resolver: certificates == nil ? nil : streams.makeResolver(),
-                endpoints: .https(client: channel.remoteAddress, server: channel.localAddress), listener: requests,
-                idleTimeout: idleTimeout, closeGracefully: closeGracefully)
-            try channel.pipeline.syncOperations.addHandler(connection)
+        var configuration = GRPCServerConfiguration()
+        configuration.maxStreams = 128
+        configuration.maxConnectionBytes = 1 << 20
+        configuration.idleDeadline = limits.idleTimeout
+        configuration.sendingDeadline = limits.writeTimeout
+        let http2 = GRPCServer(routes: GRPCRoutes(), configuration: configuration, memoryBudget: budget)
+        let setup: HTTP2Setup = { channel, requests, closeGracefully in
+            if certificates != nil { try channel.pipeline.syncOperations.addHandler(ResponseRecordSplitter()) }
+            try http2.configure(channel, requests: requests, closeGracefully: closeGracefully)
         }
         let tls = certificates.map { certificates in
             TLSHooks(flag: "--dns-https", logger: context.logs.loggerForEventLoops("dns")) {
@@ -49,18 +52,19 @@ struct DoHListener: Sendable {
         do throws(ListenError) {
             listener = try await HTTPListener.bind(
                 context.sockets.addresses(endpoints, .dnsOverHTTPS), responder: responder, limits: limits,
-                counters: HTTPCounters(), budget: budget, tls: tls, http2: http2, browserGuard: browserGuard,
+                counters: HTTPCounters(), budget: budget, tls: tls, http2: setup, browserGuard: browserGuard,
                 admit: { streams.clientLimit.admit($0) }, eventLoopGroup: streams.group)
         } catch {
             throw .listener("--dns-https", "\(error.address)", error.reason)
         }
         for socket in listener.sockets { await context.connectionLimiter.manage(for: socket, "--dns-https") }
         addresses = listener.addresses.map { "\(tls == nil ? "http" : "https")://\($0)" }
-        self.counters = counters
+        self.http2 = http2
     }
 
     func metrics() -> [MetricFamily] {
         let snapshot = listener.counters.snapshot
+        let http2 = http2.metrics.snapshot
         let events = HTTPCounters.Event.allCases.filter { $0 != .streamRefused }
         return [
             .gauge(
@@ -70,7 +74,14 @@ struct DoHListener: Sendable {
                 "regdns_dns_https_events_total", .counter,
                 help: "Connections, TLS handshakes, timeouts and exceeded limits on the --dns-https port, by event.",
                 samples: events.map { MetricSample(snapshot.events[$0] ?? 0, labels: [("event", $0.rawValue)]) }),
-            counters.eventMetric,
+            MetricFamily(
+                "regdns_dns_https_http2_connections_closed_total", .counter,
+                help: "HTTP/2 connections to the --dns-https port that the server closed, by reason.",
+                samples: http2.forcedCloses.map { MetricSample($0.count, labels: [("reason", $0.reason)]) }),
+            .counter(
+                "regdns_dns_https_http2_streams_reset_total",
+                "HTTP/2 streams on the --dns-https port that the server refused or reset with an error.",
+                http2.streamsReset),
         ]
     }
 }
