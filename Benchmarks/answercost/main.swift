@@ -28,33 +28,33 @@ import RegistryStore
 
 /// Processes the queries in batches, as a UDP worker does. Returns the total size of the responses.
 @inline(never)
-func answer(_ questions: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
-    var octets = 0
+func answer(_ queries: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
+    var bytes = 0
     let client = ClientAddress(octets: [127, 0, 0, 1])
     for first in stride(from: 0, to: Queries.count, by: AnswerEngine.slots) {
         let batch = unsafe UnsafeRawPointer(
-            questions.memory.pointer(at: first * Queries.stride, count: AnswerEngine.slots * Queries.stride))
+            queries.memory.pointer(at: first * Queries.stride, count: AnswerEngine.slots * Queries.stride))
         engine.value.enter(now: now, unixSeconds: 1_700_000_000)
         for slot in 0..<AnswerEngine.slots {
-            unsafe engine.value.prepare(slot, batch + slot * Queries.stride, length: questions.lengths[first + slot])
+            unsafe engine.value.prepare(slot, batch + slot * Queries.stride, length: queries.lengths[first + slot])
         }
         engine.value.lookAhead(AnswerEngine.slots)
         for slot in 0..<AnswerEngine.slots {
-            octets += unsafe engine.value.answerPrepared(
-                slot, batch + slot * Queries.stride, length: questions.lengths[first + slot],
+            bytes += unsafe engine.value.answerPrepared(
+                slot, batch + slot * Queries.stride, length: queries.lengths[first + slot],
                 out: out.pointer(at: 0, count: 4096), capacity: 4096, transport: .udp, client: client
             ).length
         }
         engine.value.leave()
         engine.flush(to: totals)
     }
-    return octets
+    return bytes
 }
 
 /// Callgrind looks for this function by name.
 @inline(never)
-func measure(_ questions: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
-    unsafe answer(questions, engine, out, now: now)
+func measure(_ queries: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
+    unsafe answer(queries, engine, out, now: now)
 }
 
 let names = 1_000
@@ -144,13 +144,13 @@ for (index, policyCase) in PolicyCase.all.enumerated() {
         kinds.append(("\(policyCase.title), \(hasPolicy ? "policy" : "no policy")", queries))
     }
 }
-for (position, (kind, questions)) in kinds.enumerated() {
+for (position, (kind, queries)) in kinds.enumerated() {
     // More names would change the probe lengths in the hash table, and with them the counts of the earlier kinds.
     if position == firstPolicyKind { try PolicyCase.register(in: registry) }
     // Warm up: the first pass composes and caches the responses.
-    let octets = unsafe answer(questions, engine, out, now: now)
-    guard unsafe octets == measure(questions, engine, out, now: now) else {
+    let bytes = unsafe answer(queries, engine, out, now: now)
+    guard unsafe bytes == measure(queries, engine, out, now: now) else {
         fatalError("the same queries got different responses")
     }
-    print("\(kind)\t\(Queries.count)\t\(octets / Queries.count)")
+    print("\(kind)\t\(Queries.count)\t\(bytes / Queries.count)")
 }

@@ -428,29 +428,29 @@ extension DescriptionText {
         ents/responses/Unavailable"}}}},"/api/v1/cache":{"delete":{"operationId":"FlushCache","tags":["operations"],"s\#
         ummary":"Flush the forwarding cache","description":"Removes cached upstream responses and failures from this n\#
         ode. Other nodes have their own caches.","security":[{},{"operators":[]}],"parameters":[{"name":"name","in":"q\#
-        uery","description":"Flush only this name and the names below it. An IP address stands for its reverse name","\#
-        schema":{"type":"string","maxLength":253,"pattern":"^(\\.|([^.\\\\]|\\\\[^0-9]|\\\\[01][0-9]{2}|\\\\2[0-4][0-9\#
-        ]|\\\\25[0-5]){1,63}(\\.([^.\\\\]|\\\\[^0-9]|\\\\[01][0-9]{2}|\\\\2[0-4][0-9]|\\\\25[0-5]){1,63})*\\.?)$"},"ex\#
-        ample":"example.com"}],"responses":{"200":{"description":"The responses were removed","content":{"application/\#
-        json":{"schema":{"type":"object","additionalProperties":false,"required":["node","name","flushed"],"properties\#
-        ":{"node":{"type":"string"},"name":{"type":"string","description":"The flushed name, or . for all names"},"flu\#
-        shed":{"type":"integer","description":"Number of cached responses that were removed"}}}}}},"301":{"$ref":"#/co\#
-        mponents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/r\#
-        esponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/resp\#
-        onses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentT\#
-        ype"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431"\#
-        :{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1\#
-        /sources":{"get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","security":[{}\#
-        ,{"operators":[]}],"responses":{"200":{"description":"The state of each source","content":{"application/json":\#
-        {"schema":{"type":"object","additionalProperties":false,"required":["sources"],"properties":{"sources":{"type"\#
-        :"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"\#
-        },"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403"\#
-        :{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref"\#
-        :"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/compon\#
-        ents/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/respon\#
-        ses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns":{"descrip\#
-        tion":"Available only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"summary":"List\#
-         the URNs of the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"description":\#
-        "The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref
+        uery","description":"Flush only this name, the names below it and aliases to them. An IP address means its rev\#
+        erse name","schema":{"type":"string","maxLength":253,"pattern":"^(\\.|([^.\\\\]|\\\\[^0-9]|\\\\[01][0-9]{2}|\\\#
+        \\2[0-4][0-9]|\\\\25[0-5]){1,63}(\\.([^.\\\\]|\\\\[^0-9]|\\\\[01][0-9]{2}|\\\\2[0-4][0-9]|\\\\25[0-5]){1,63})*\#
+        \\.?)$"},"example":"example.com"}],"responses":{"200":{"description":"The responses were removed","content":{"\#
+        application/json":{"schema":{"type":"object","additionalProperties":false,"required":["node","name","flushed"]\#
+        ,"properties":{"node":{"type":"string"},"name":{"type":"string","description":"The flushed name, or . for all \#
+        names"},"flushed":{"type":"integer","description":"Number of cached responses that were removed"}}}}}},"301":{\#
+        "$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/\#
+        components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/com\#
+        ponents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/respon\#
+        ses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/Too\#
+        Many"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}\#
+        }}},"/api/v1/sources":{"get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","s\#
+        ecurity":[{},{"operators":[]}],"responses":{"200":{"description":"The state of each source","content":{"applic\#
+        ation/json":{"schema":{"type":"object","additionalProperties":false,"required":["sources"],"properties":{"sour\#
+        ces":{"type":"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/response\#
+        s/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthor\#
+        ized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"\#
+        413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$re\#
+        f":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/compo\#
+        nents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urn\#
+        s":{"description":"Available only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"su\#
+        mmary":"List the URNs of the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"d\#
+        escription":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},
         """#
 }

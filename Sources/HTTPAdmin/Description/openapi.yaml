@@ -703,7 +703,7 @@ paths:
       parameters:
         - name: name
           in: query
-          description: Flush only this name and the names below it. An IP address stands for its reverse name
+          description: Flush only this name, the names below it and aliases to them. An IP address means its reverse name
           schema: *domain-name
           example: example.com
       responses:
