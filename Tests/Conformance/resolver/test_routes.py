@@ -51,16 +51,16 @@ def add_stub_zone(server, zone, address, domain="skydns.local"):
     urllib.request.urlopen(request, timeout=20).close()
 
 
-def explain(server, name):
-    document = server.call("GET", f"/api/v1/lookup?name={name}")
+def explain(server, name, record_type="A"):
+    document = server.call("GET", f"/api/v1/lookup?name={name}&type={record_type}")
     return document, " ".join(reason["text"] for reason in document["why"])
 
 
 class RouteTest(ResolverTest):
-    def zone(self, records):
+    def zone(self, records, apex="corp.test"):
         path = self.directory() / "corp.zone"
         path.write_text(f"$TTL 60\n@ SOA ns1 h 1 1h 30m 2w 30\n@ NS ns1\nns1 A 127.0.0.1\n{records}\n")
-        return "--zone", f"corp.test={path}"
+        return "--zone", f"{apex}={path}"
 
     def test_every_route_leads_to_every_other(self):
         targets = {
@@ -229,3 +229,92 @@ class RouteTest(ResolverTest):
         self.assertIn("The query was forwarded to 127.0.0.1", first)
         self.assertNotIn("did not forward", first + second)
         self.assertIn("cached", second)
+
+    def test_a_forward_zone_at_a_delegation_keeps_the_referral(self):
+        directory = self.upstream("192.0.2.8")
+        server = self.server(
+            *("--forward-zone", f"ad.corp.test={directory.address}", "--allow-recursion", f"{INSIDER}/32"),
+            *self.zone("ad NS dc.ad\ndc.ad A 127.0.0.9\npc CNAME pc.ad"),
+        )
+        for name in ("ad.corp.test", "pc.ad.corp.test", "pc.corp.test"):
+            self.assertEqual(addresses(query_from(INSIDER, server, name)), ["192.0.2.8"], name)
+            self.assertEqual(owners(server.query(name), "ns"), ["ad.corp.test"], name)
+        # The parent zone is authoritative for the DS record.
+        self.assertEqual(owners(query_from(INSIDER, server, "ad.corp.test", "DS"), "ns"), ["corp.test"])
+
+    def test_aliases_to_the_reverse_names_of_a_restricted_namespace(self):
+        aliases = "inside CNAME 7.0.0.10.in-addr.arpa.\noutside CNAME 7.2.0.192.in-addr.arpa."
+        zones = (*self.zone(aliases), *self.zone("", "10.in-addr.arpa"))
+        server = self.server("--namespace-clients", f"default={INSIDER}/32", *zones)
+        for address in ("10.0.0.7", "192.0.2.7"):
+            server.register("nas", f"{address}:80")
+        for name in ("inside.corp.test", "outside.corp.test"):
+            with self.subTest(name):
+                # Neither client gets a response that was cached for the other.
+                for _ in range(2):
+                    self.assertEqual(len(server.query(name, "PTR")["an"]), 1)
+                    self.assertEqual(len(query_from(INSIDER, server, name, "PTR")["an"]), 2)
+            with self.subTest(f"explain {name}"):
+                self.assertEqual(len(explain(server, name, "PTR")[0]["answers"]), 2)
+        self.assertEqual(server.query("inside.corp.test", "TXT")["rcode_name"], "NXDOMAIN")
+        self.assertEqual(query_from(INSIDER, server, "inside.corp.test", "TXT")["rcode_name"], "NOERROR")
+
+    def test_a_forwarded_alias_to_a_registered_address(self):
+        target = "7.2.0.192.in-addr.arpa"
+
+        def respond(query):
+            return response(query, record(query["qs"][0][0], "CNAME", target), record(target, "PTR", "isp.test"))
+
+        server = self.server("--forward", self.upstream(respond).address)
+        self.assertEqual(server.query("gate.public.test", "PTR")["an"][-1][4], "isp.test.")
+        server.register("nas", "192.0.2.7:80")
+        self.assertIn(".nas.skydns.local", server.query("gate.public.test", "PTR")["an"][-1][4])
+
+    def test_a_hidden_hosts_entry_is_like_none(self):
+        hosts = self.directory() / "hosts"
+        hosts.write_text("192.0.2.7 files.office.test\n10.0.0.7 nas.skydns.local\n")
+        server = self.server(
+            *("--hosts", hosts, "--stubzones", "true", "--etcd", "127.0.0.1:0", "--allow-recursion", f"{INSIDER}/32"),
+            *self.zone("files CNAME files.office.test."),
+        )
+        add_stub_zone(server, "office.test", self.upstream("192.0.2.4").address)
+        for name in ("files.office.test", "files.corp.test"):
+            with self.subTest(name):
+                self.assertEqual(addresses(server.query(name)), ["192.0.2.4"])
+                self.assertEqual(addresses(query_from(INSIDER, server, name)), ["192.0.2.7"])
+        server = self.server(
+            "--hosts", hosts, "--namespace-clients", f"default={INSIDER}/32", *self.zone("", "10.in-addr.arpa")
+        )
+        for record_type in ("PTR", "TXT"):
+            self.assertEqual(server.query("7.0.0.10.in-addr.arpa", record_type)["rcode_name"], "NXDOMAIN")
+            self.assertEqual(query_from(INSIDER, server, "7.0.0.10.in-addr.arpa", record_type)["rcode"], 0)
+
+    def test_no_chain_leads_from_one_namespace_into_another(self):
+        names = {"wiki.public.test": "web.team.test", "via.public.test": "zone.skydns.local"}
+        public, lab = self.upstream(serving(names)), self.upstream("192.0.2.6")
+        hosts = self.directory() / "hosts"
+        hosts.write_text("192.0.2.6 nas.team.test\n")
+        server = self.server(
+            *("--forward", public.address, "--forward-zone", f"lab.team.test={lab.address}", "--hosts", hosts),
+            *("--auth", "trusted", "--namespace-domain", "team=team.test"),
+            *("--namespace-clients", f"team={INSIDER}/32"),
+            *self.zone("web CNAME web.team.test.\n@ MX 10 web.team.test.\n@ MX 20 nas.team.test."),
+        )
+
+        def register(namespace, service, host):
+            body = {"service_name": service, "endpoint": {"type": "tcp", "value": f"{host}:80"}}
+            server.call("POST", "/api/v1/instances", body, {"Authorization": f"Bearer {namespace}"})
+
+        register("team", "web", "192.0.2.6")
+        targets = {"direct": "web.team.test", "pattern": "any.web.team.test", "hosts": "nas.team.test"}
+        targets |= {"lab": "x.lab.team.test", "public": "wiki.public.test", "zone": "web.corp.test"}
+        for service, target in targets.items():
+            register("default", service, target)
+            register("team", service, target)
+        for service in targets:
+            with self.subTest(service):
+                self.assertEqual(addresses(query_from(INSIDER, server, f"{service}.team.test")), ["192.0.2.6"])
+                self.assertEqual({entry[1] for entry in server.query(f"{service}.skydns.local")["an"]}, {5})
+                self.assertNotIn(1, [entry[1] for entry in server.query(f"{service}.skydns.local", "SRV")["ar"]])
+        self.assertEqual(addresses(server.query("via.public.test")), [])
+        self.assertEqual(server.query("corp.test", "MX")["ar"], [])

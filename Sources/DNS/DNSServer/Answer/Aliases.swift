@@ -58,9 +58,7 @@ extension Resolver {
         guard isShown else { return Sections(end: .notQueried) }
         let route = route(of: folded, types: types, &lookup)
         if route == .hosts { return hostsSections(of: target, types: types, &lookup) ?? Sections(end: .notQueried) }
-        if types == [.ptr], route.stubZone == nil, zone(of: folded) == nil,
-            let pointers = sections(asQueryFor: folded, types: types, chain: chain, &lookup)
-        {
+        if let pointers = registeredPointers(at: folded, route: route, types: types, chain: chain, &lookup) {
             return pointers
         }
         if !hidesLocalData(route, of: folded),
@@ -87,8 +85,9 @@ extension Resolver {
         }
         let exact = zone == nil && lookup.tenant != Domains.defaultTenant ? nil : exactLocation(of: folded)
         let hasOwnData = exact?.node != nil || exact?.file?.hasRecords == true
-        let isPointer = zone != nil && types == [.ptr] && ReverseName.isReverse(folded)
-        if isPointer || (!hasOwnData && isSynthesized(folded, &lookup)) {
+        // An instance's address adds PTR records to its reverse name, and makes that name exist for all other types.
+        let dependsOnAddresses = zone != nil && (types == [.ptr] || exact == nil) && ReverseName.isReverse(folded)
+        if dependsOnAddresses || (!hasOwnData && isSynthesized(folded, &lookup)) {
             return sections(asQueryFor: folded, types: types, chain: chain, &lookup)
         }
         guard let location = exact ?? coveringWildcard(folded) else {

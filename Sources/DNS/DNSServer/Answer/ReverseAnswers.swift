@@ -136,7 +136,7 @@ extension Resolver {
     private func isVisible(_ entry: Entry, _ lookup: Lookup) -> Bool {
         if domains.isOpenToAll { return true }
         guard let tenant = domains.number(of: entry.namespace) else { return false }
-        return lookup.notes?.mayQuery(tenant) ?? domains.clients.allow(lookup.client, tenant)
+        return mayQuery(tenant, lookup)
     }
 
     /// Returns the host of a reverse key as a name. As in SkyDNS, this applies even to an IPv4 address.

@@ -4,10 +4,11 @@ import DNSWire
 extension Resolver {
     /// Returns the route of a lowercased name for the client of `lookup`. See `mayUse` for whether it may be taken.
     func route(of name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) -> Route {
-        let route = router.route(of: name, types: types)
+        let usesHosts = isListedForClient(name, &lookup)
+        let route = router.route(of: name, types: types, usesHosts: usesHosts)
         guard route.stubZone != nil, !mayQuery(Domains.defaultTenant, lookup) else { return route }
         lookup.isCacheable = false
-        return router.route(of: name, types: types, usesDefaultStubZones: false)
+        return router.route(of: name, types: types, usesHosts: usesHosts, usesDefaultStubZones: false)
     }
 
     /// Whether an external route takes a name away from the registrations that spell it. The default upstreams do not:
@@ -125,9 +126,9 @@ extension Resolver {
     /// route for the name, it gets the records that the first server sent.
     private func leaves(_ origin: Route, at name: [UInt8], _ type: RRType, _ lookup: inout Lookup) -> Bool {
         let route = route(of: name, types: [type], &lookup)
+        if registeredPointers(at: name, route: route, types: [type], chain: [], &lookup) != nil { return true }
         switch route {
-        case .zone: return true
-        case .hosts: return mayUseHosts(at: name, &lookup)
+        case .zone, .hosts: return true
         case .stubZone, .forwardZone, .upstreams: return route != origin && mayUse(route, &lookup)
         case .unavailable: return false
         }

@@ -30,6 +30,15 @@ extension Resolver {
         return found.end.hasRecords ? found.answers : []
     }
 
+    /// Returns the registry's PTR records for an alias target outside our zones, or nil if it has none. They override
+    /// forward zones and the upstreams.
+    func registeredPointers(
+        at name: [UInt8], route: Route, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+    ) -> Sections? {
+        guard types == [.ptr], route.stubZone == nil, zone(of: name) == nil else { return nil }
+        return sections(asQueryFor: name, types: types, chain: chain, &lookup)
+    }
+
     /// Resolves an alias target that has no node of its own, such as a wildcard pattern, a Consul name or the reverse
     /// name of an instance, exactly as if it were the query name. Returns nil if such a query would be forwarded.
     ///
@@ -44,6 +53,8 @@ extension Resolver {
             (lookup.question, lookup.type, lookup.outerChain) = outer
             lookup.notes = notes
         }
+        // With client restrictions, another client may get PTR records that this one does not.
+        if !domains.isOpenToAll, ReverseName.isReverse(name) { lookup.isCacheable = false }
         lookup.question = name
         lookup.outerChain += chain
         var combined: Sections?
@@ -77,6 +88,8 @@ extension Resolver {
     /// Whether a name that is missing from our zone exists nevertheless, because a forward zone or a name from the
     /// hosts files lies below it (RFC 8020).
     func isAboveOtherRoute(_ name: [UInt8]) -> Bool {
-        zones.isAboveForwardZone(name, table) || zones.hosts?.hasNames(atOrBelow: name.span) == true
+        if zones.isAboveForwardZone(name, table) { return true }
+        // A listed name gets here only if it is hidden from the client.
+        return zones.hosts.map { $0.hasNames(atOrBelow: name.span) && !$0.contains(name) } ?? false
     }
 }

@@ -48,9 +48,13 @@ struct Router: Sendable {
 
     /// Returns the route of a lowercased name. A delegated name has an external route if there is a server for it.
     ///
-    /// - Parameter usesDefaultStubZones: False for a client that may not query the default namespace.
-    func route(of name: [UInt8], types: Set<RRType>, usesDefaultStubZones: Bool = true) -> Route {
-        if zones.hostsAnswer(for: name, types: types, table) != nil { return .hosts }
+    /// - Parameters:
+    ///   - usesHosts: False for a client that may not see the name in the hosts files.
+    ///   - usesDefaultStubZones: False for a client that may not query the default namespace.
+    func route(
+        of name: [UInt8], types: Set<RRType>, usesHosts: Bool = true, usesDefaultStubZones: Bool = true
+    ) -> Route {
+        if usesHosts, zones.hostsAnswer(for: name, types: types, table) != nil { return .hosts }
         if let zone = stubs?.zone(for: name, includingDefault: usesDefaultStubZones) { return .stubZone(zone) }
         // The zone table omits the names that a closer forward zone takes from one of our zones.
         guard let zone = zones.number(of: name, table).flatMap({ zones.zones[$0] }) else {
@@ -67,13 +71,15 @@ struct Router: Sendable {
         return hasUpstreams ? .upstreams : .unavailable
     }
 
-    /// Whether the servers that responded for `name` are not responsible for one of the CNAME targets in their
+    /// Whether the servers that responded for `name` may not be responsible for one of the CNAME targets in their
     /// response. The rest of the chain must then be resolved again (RFC 1034 section 4.3.2, RFC 2181 section 5.4.1).
     func divertsChain(from name: [UInt8], through targets: [[UInt8]], type: RRType) -> Bool {
         // These queries end at the first CNAME.
         guard type != .cname, type != .any else { return false }
         let origin = route(of: name, types: [type])
         return targets.contains { target in
+            // Only the resolver knows whether an address is registered.
+            if type == .ptr, ReverseName.address(target) != nil { return true }
             let route = route(of: target, types: [type])
             return route != origin && route != .unavailable
         }

@@ -73,10 +73,13 @@ package final class StubMatcher: RegistryObserver, Sendable {
             guard let tenant = domains.number(of: change.namespace), let zone = zone(ofKey: change.key, tenant) else {
                 continue
             }
-            hasChanged = true
+            let address = change.current?.registration.flatMap(Self.address)
             state.withLock { state in
+                // The observers check all cached CNAME chains, which a key that is merely rewritten must not cause.
+                guard state.servers[tenant]?[zone]?[change.key] != address else { return }
+                hasChanged = true
                 var zones = state.servers.removeValue(forKey: tenant) ?? [:]
-                zones[zone, default: [:]][change.key] = change.current?.registration.flatMap(Self.address)
+                zones[zone, default: [:]][change.key] = address
                 if zones[zone]?.isEmpty == true { zones[zone] = nil }
                 state.tables[tenant] = zones.isEmpty ? nil : StubZones(zones.mapValues(Self.inOrder))
                 if !zones.isEmpty { state.servers[tenant] = zones }

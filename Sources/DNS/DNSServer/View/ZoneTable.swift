@@ -4,7 +4,8 @@
 /// number and stamp, and is valid while they match. A zone gets a fresh stamp when its file changes or a child zone is
 /// added or removed.
 ///
-/// A forward zone inside one of our zones takes its names away from that zone, just as a child zone does.
+/// A forward zone inside one of our zones takes its names away from that zone, just as a child zone does. If
+/// the zone delegates those names, it keeps them, so that clients without recursion still get the referral.
 final class ZoneTable: Sendable {
     /// The number that marks the apex of such a forward zone in `ZoneReader.apexes`.
     static var forwardZone: UInt32 { .max }
@@ -80,7 +81,7 @@ final class ZoneTable: Sendable {
         self.apexes = apexes
         self.lastStamp = lastStamp
         enclosers = Self.enclosers(of: served.map(\.authority.apex) + forwarding.zones)
-        boundaries = Self.boundaries(apexes, forwarding, names)
+        boundaries = Self.boundaries(apexes, zones, forwarding, names)
         reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts)
     }
 
@@ -89,9 +90,12 @@ final class ZoneTable: Sendable {
 
     /// Adds the marks of the forward zones that lie inside our zones. If both have the same apex, ours wins.
     private static func boundaries(
-        _ apexes: FixedNames, _ forwarding: ForwardingRules, _ names: NameTable
+        _ apexes: FixedNames, _ zones: [ServedZone?], _ forwarding: ForwardingRules, _ names: NameTable
     ) -> FixedNames {
-        let inner = forwarding.zones.filter { apexes.closest(to: $0, names) != nil }
+        let inner = forwarding.zones.filter { apex in
+            guard let own = apexes.closest(to: apex, names) else { return false }
+            return zones[Int(own.number)]?.cut(above: apex, names)?.isDelegation != true
+        }
         guard !inner.isEmpty else { return apexes }
         // The builder ignores a name that it already has.
         var builder = FixedNames.Builder(table: names, expected: apexes.count + 2 * inner.count)
