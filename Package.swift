@@ -44,7 +44,10 @@ let runtime: [Target] = [
 let networking: [Target] = [
     module(
         "Networking/DNSConnections",
-        ["Basics", "DNSClient", "DNSWire", "TLS", "DequeModule", "NIOCore", "NIOHTTP1", "NIOHTTP2", "NIOPosix"]),
+        [
+            "Basics", "DNSClient", "DNSWire", "TLS", "DequeModule", "NIOCore", "NIOHPACK", "NIOHTTP1", "NIOHTTP2",
+            "NIOPosix",
+        ]),
     module("Networking/DNSClient", ["Basics", "DNSWire", "Settings", "TLS", "NIOCore", "NIOPosix"]),
     module("Networking/GRPC", ["Basics", "NIOCore", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),
     module("Networking/HTTPClient", ["Basics", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix"]),

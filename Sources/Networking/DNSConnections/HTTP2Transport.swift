@@ -53,7 +53,8 @@ final class HTTP2Transport: QueryTransport, ChannelInboundHandler {
         guard query.connection === connection else { return stream.close(promise: nil) }
         let exchange = HTTPExchange(query)
         try stream.pipeline.syncOperations.addHandlers(
-            HTTP2FramePayloadToHTTP1ClientCodec(httpProtocol: .https), StreamHandler(exchange, transport: self))
+            HTTP2StatusValidator(), HTTP2FramePayloadToHTTP1ClientCodec(httpProtocol: .https),
+            StreamHandler(exchange, transport: self))
         streams[query.number] = stream
         exchange.writeRequest(to: stream, endpoint: endpoint)
         stream.flush()
@@ -64,7 +65,7 @@ final class HTTP2Transport: QueryTransport, ChannelInboundHandler {
     /// Receives the frames that belong to no stream.
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch unwrapInboundIn(data).payload {
-        case .goAway: connection.drain()
+        case .goAway: connection.drain(reason: .closed)
         case .settings(.settings(let settings)):
             guard let limit = settings.last(where: { $0.parameter == .maxConcurrentStreams }) else { return }
             capacity = max(1, min(limit.value, Self.maxStreams))

@@ -38,6 +38,8 @@ final class UpstreamConnection {
     private var lastUsed = NIODeadline.distantPast
     /// The number of responses so far.
     private var receivedCount = 0
+    /// True from the end of the setup until the waiting queries have been dispatched.
+    private var hasJustOpened = false
 
     init(server: ServerPool) {
         self.server = server
@@ -130,6 +132,8 @@ final class UpstreamConnection {
         lastUsed = loop.now
         closeIfIdle()
         server.connectionEstablished(capacity: transport.capacity)
+        hasJustOpened = true
+        loop.assumeIsolated().execute { self.hasJustOpened = false }
     }
 
     // MARK: Queries
@@ -176,14 +180,16 @@ final class UpstreamConnection {
     // MARK: Closing
 
     /// Takes no more queries, and closes when those in flight have completed.
-    func drain() {
+    ///
+    /// - Parameter reason: The error to close with if no query is in flight.
+    func drain(reason: UpstreamError = .cancelled) {
         switch phase {
         // These have not used the CA bundle yet.
         case .resolving, .connecting, .closed: return
         case .handshaking: close(.cancelled)
         case .usable, .draining:
             phase = .draining
-            if inFlight.isEmpty { close(.cancelled) } else { server.dispatchSoon() }
+            if inFlight.isEmpty { close(reason) } else { server.dispatchSoon() }
         }
     }
 
@@ -191,7 +197,9 @@ final class UpstreamConnection {
     /// (RFC 7766 §6.2.4). If it has never responded on this one, only a plain close is retried, and only once.
     func close(_ error: UpstreamError) {
         guard phase != .closed else { return }
-        let setupError = isEstablished || error.kind == .cancelled ? nil : error
+        // If the server closes each connection before a query can be sent, reconnecting would be a busy loop.
+        let isSetupFailure = !isEstablished || hasJustOpened && inFlight.isEmpty
+        let setupError = isSetupFailure && error.kind != .cancelled ? error : nil
         phase = .closed
         timer?.cancel()
         let lost = inFlight.values.sorted { $0.number > $1.number }
