@@ -164,8 +164,10 @@ import Testing
                 #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)])
                 _ = try await forwarder.ask(ClientQuery("b.example.org"))
                 #expect(silent.count == 1, "not asked again")
+                #expect(forwarder.upstreamStatistics.map { $0.isHeldDown } == [true, false])
                 clock.advance(milliseconds: 10000)
-                #expect(forwarder.unresponsiveUpstreams == [])
+                #expect(forwarder.upstreamStatistics.map { $0.isHeldDown } == [false, false])
+                #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)], "until it responds")
                 _ = try await forwarder.ask(ClientQuery("c.example.org"))
                 #expect(silent.count == 2)
             }

@@ -18,7 +18,7 @@ final class UpstreamServer: Sendable {
         var lastResponse = NIODeadline.distantPast
         /// Until when a recent response other than REFUSED shows that the server accepts queries from this host.
         var acceptsUntil = Int64.min
-        /// The reason for the hold-down, and its end.
+        /// The health since the last failure, which only a response resets, and the end of the hold-down.
         var problem: (health: UpstreamStatistics.Health, until: Int64)?
     }
 
@@ -80,7 +80,9 @@ final class UpstreamServer: Sendable {
     func statistics(now: Int64) -> UpstreamStatistics {
         state.withLock { state in
             var result = UpstreamStatistics(address: address)
-            if let problem = state.problem, now < problem.until { result.health = problem.health }
+            if let problem = state.problem {
+                (result.health, result.isHeldDown) = (problem.health, now < problem.until)
+            }
             if state.responses > 0 { result.smoothedLatency = .microseconds(state.smoothedMicroseconds) }
             result.latencySum = .microseconds(state.latencySumMicroseconds)
             result.latencyCount = state.responses

@@ -5,7 +5,7 @@ package import DNSWire
 package struct UpstreamStatistics: Hashable, Sendable {
     /// The state of a server, judged by its most recent queries.
     package enum Health: String, CaseIterable, Sendable {
-        /// The server has not failed recently, or has not been queried yet.
+        /// The server responded to its last query, or has not been queried yet.
         case healthy
         /// The last query timed out or could not be sent. The server is tried last for a while.
         case unresponsive
@@ -21,6 +21,8 @@ package struct UpstreamStatistics: Hashable, Sendable {
     /// The forward zones that use the server, ordered by name.
     package var zones: [OwnerName] = []
     package var health = Health.healthy
+    /// Whether the server failed recently and is tried last. Unlike `health`, this expires without a new query.
+    package var isHeldDown = false
     /// The moving average of the response time, or nil before the first response.
     package var smoothedLatency: Duration?
     /// The total response time of `latencyCount` responses.

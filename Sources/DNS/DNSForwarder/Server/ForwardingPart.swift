@@ -127,7 +127,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     }
 
     package var degradations: [Degradation] {
-        let failures = upstreams.compactMap { upstream -> String? in
+        // A backup server may never be queried again, so an old failure must not leave this node degraded.
+        let failures = upstreams.filter(\.isHeldDown).compactMap { upstream -> String? in
             switch upstream.health {
             case .unresponsive: "upstream \(upstream.address) is not responding"
             case .refusing: "upstream \(upstream.address) responds with REFUSED"
