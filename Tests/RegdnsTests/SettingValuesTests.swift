@@ -1,4 +1,5 @@
 import APISupport
+import DNSClient
 import DNSWire
 import EtcdStore
 import Logging
