@@ -77,12 +77,15 @@ class BrokenUpstreamTests(ResolverTest):
         for status in (b"-1", b"-20", b""):
 
             def respond(session, status=status):
-                request = b""
-                while b"\x07example" not in request:
-                    request += session.complete(session.tls.read)
                 # A literal header whose name is entry 8 of the static table, ":status" (RFC 7541).
                 block = bytes([8, len(status)]) + status
-                session.tls.write(frame(SETTINGS) + frame(HEADERS, block, END_STREAM | END_HEADERS, stream=1))
+                session.tls.write(frame(SETTINGS))
+                # The forwarder retries once, on the next stream.
+                for stream in (1, 3):
+                    request = b""
+                    while b"\x07example" not in request:
+                        request += session.complete(session.tls.read)
+                    session.tls.write(frame(HEADERS, block, END_STREAM | END_HEADERS, stream))
 
             with self.subTest(status):
-                self.assert_fails("https", respond, "HTTP")
+                self.assert_fails("https", respond, "invalid HTTP status")
