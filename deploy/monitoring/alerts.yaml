@@ -147,7 +147,9 @@ groups:
           runbook: docs/guides/monitoring.md#regdnshealthstale
 
       - alert: RegdnsCertificateEnds
-        expr: regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
+        expr: >-
+          regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
+          or regdns_dns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: The TLS certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}

@@ -171,6 +171,16 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsSourceLost", alertstate="firing", job="regdns", instance="a", source="consul", severity="warning"}', value: 1}
 
+  - name: the DNS certificate expires
+    interval: 1m
+    input_series:
+      - {series: 'regdns_dns_tls_certificate_end_timestamp_seconds{job="regdns", instance="a"}', values: 864000x5}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsCertificateEnds", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+
   - name: a certificate ends
     interval: 1m
     input_series:
