@@ -10,8 +10,8 @@ source scripts/lanes.sh
 skip='^TidyTests\.'
 if [ "${2:-}" != long ]; then
     skip+='|/planted(Bugs|Faults)\(|ClusterSimulationTests/shrinking|ViewFillingTests/filling|OrderedTreeTests/runs'
-    skip+='|SerfTests'
-    export REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-20000}
+    skip+='|SerfTests|ConcurrencyTests/filling'
+    export REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-10000}
     if [ -z "${REGDNS_SEED:-}" ]; then export REGDNS_SIM_SEEDS=${REGDNS_SIM_SEEDS:-10}; fi
 fi
 # The split gives the lanes about the same duration. A test target that is not named here runs in the last lane.
