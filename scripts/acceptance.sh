@@ -12,7 +12,7 @@ export HEALTH_TESTS='test_api test_backup test_cli test_consul test_etcd_watch t
 start_lane conformance-1 env FREE_PORTS=11000-21000 scripts/conformance.sh "$lane_counts/conformance-1" \
     released skydns malformed manual health monitoring xdp archive
 start_lane conformance-2 env FREE_PORTS=21500-32000 scripts/conformance.sh "$lane_counts/conformance-2" \
-    amalgam8 openapi redis eureka consul kubernetes compliance resolver crash docker
+    amalgam8 openapi redis eureka consul kubernetes compliance resolver authoritative crash docker
 # The budget needs a release build. Instruction counts do not depend on load, so it uses the CPU time that is left over.
 start_lane cost nice -n 19 scripts/answer-cost.sh "$lane_counts/cost"
 finish_lanes "$1"

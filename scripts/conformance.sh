@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # in $CONFIGURATION). Suites: skydns, amalgam8, openapi, redis, eureka, consul, docker, kubernetes, malformed, compliance,
-# etcd, cluster, crash, health, resolver, released, dashboard, monitoring, xdp, lab, manual and archive. Others run only
-# when named: images, container and engine, which start a Docker engine, and ssdp, which needs root.
+# etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab, manual and archive.
+# Others run only when named: images, container and engine, which start a Docker engine, and ssdp, which needs root.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -12,7 +12,7 @@ counts=${1:--}
 suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 openapi redis eureka consul docker kubernetes malformed compliance etcd cluster crash
-        health resolver released dashboard monitoring xdp lab manual archive)
+        health resolver authoritative released dashboard monitoring xdp lab manual archive)
 scripts/install-test.sh || exit 2
 if [ -z "${REGDNS:-}" ]; then
     scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
@@ -72,7 +72,7 @@ play_skydns() {
     export REGDNS_CASE_ETCD
     if [ -n "$store" ]; then export REGDNS_CASE_STORE=$store; else unset REGDNS_CASE_STORE; fi
     suite "$title" 900 "$python" "$cases/skydns/run_cases.py" --dns "127.0.0.1:$dns" --put "$put" "${where[@]}" \
-        --dialect recommended --skip-requires coredns,dnssec \
+        --dialect recommended --skip-requires coredns \
         --upstream-port "$upstream" \
         --server-cmd "$python $cases/skydns/start_regdns.py {config} {dns} {cases}" "$@"
 }
@@ -93,7 +93,7 @@ print("\n".join(sorted(random.Random(sys.argv[1]).sample(files, (len(files) + 2)
 
 run_skydns() {
     local chosen
-    echo 'left out: coredns (ways of CoreDNS that differ) and dnssec (not in this version)'
+    echo 'left out: coredns (ways of CoreDNS that differ)'
     play_skydns skydns etcd-v2 '' "$cases"/skydns/cases/*.json
     choose_files "$seed v3"
     play_skydns "skydns by etcd v3 (REGDNS_SEED=$seed)" etcd-v3 '' "${chosen[@]}"
@@ -396,6 +396,9 @@ run_health() {
 
 # Forwarding, hosts files, encrypted transports and rate limits, with kdig, curl and Unbound.
 run_resolver() { suite resolver 600 "$python" -B "$cases/run_unittests.py" resolver; }
+
+# DNSSEC, dynamic updates and zone transfers, with Unbound, delv, nsupdate, Kea, Knot, NSD and BIND.
+run_authoritative() { suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative; }
 
 # What users of released versions have stored, and programs that were written against them.
 run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }

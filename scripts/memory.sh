@@ -21,7 +21,7 @@ case $what in
     server)
         scripts/build.sh --product regdns "${options[@]}"
         REGDNS=$PWD/.build/memory/debug/regdns FLOOD=2000000 REGDNS_ALL_CASES=1 CRASH_ROUNDS=20 \
-            scripts/conformance.sh "$counts" skydns amalgam8 malformed compliance etcd cluster crash
+            scripts/conformance.sh "$counts" skydns amalgam8 malformed compliance etcd cluster crash resolver authoritative
         ;;
     *)
         echo "regdns: memory.sh: '$what' is neither view nor server" >&2
