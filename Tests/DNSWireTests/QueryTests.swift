@@ -93,7 +93,7 @@ import Testing
         let count = ErrorResponse.write(
             query, message: octets.span.octets, rcode: query.disposition.rcode, into: &bytes)
         let expected =
-            "1234" + "8100" + "0001000000000001" + "03576562047465737400" + "00010001" + "00002904d0010080000000"
+            "1234" + "8110" + "0001000000000001" + "03576562047465737400" + "00010001" + "00002904d0010080000000"
         #expect(hex(Array(out[..<count])) == expected)
     }
 

@@ -8,8 +8,8 @@ public enum ErrorResponse {
 
     /// Writes an error response to `query`, which was parsed from `message`, at the start of `out`.
     ///
-    /// Copies the ID, opcode, RD and question. Sets QR, and RA if `recursionAvailable` is true; AA stays clear. Does
-    /// not allocate.
+    /// Copies the ID, opcode, RD, CD (RFC 4035 §3.2.2) and question. Sets QR, and RA if `recursionAvailable` is true;
+    /// AA stays clear. Does not allocate.
     ///
     /// - Returns: The number of octets written, or 0 if `out` is too small.
     public static func write(
@@ -22,6 +22,7 @@ public enum ErrorResponse {
         guard questionEnd &+ optLength <= out.byteCount, questionEnd <= message.byteCount else { return 0 }
         var flags: MessageFlags = .response
         if query.recursionDesired { flags.insert(.recursionDesired) }
+        if query.checkingDisabled, query.opcode == .query { flags.insert(.checkingDisabled) }
         if recursionAvailable { flags.insert(.recursionAvailable) }
         flags = flags.with(opcode: query.opcode, rcode: rcode)
         // The header: ID, flags, QDCOUNT, ANCOUNT and NSCOUNT (both 0), and ARCOUNT.
