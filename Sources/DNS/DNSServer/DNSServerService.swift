@@ -20,6 +20,7 @@ package final class DNSServerService: Service {
     private let forwarder: any QueryForwarder
     private let stubs: StubMatcher?
     private let logger: Logger
+    private let handlers: HandlerTable
     private let resources: Mutex<Resources?> = Mutex(nil)
     /// One histogram per thread and event loop.
     private let latencies: Mutex<[LatencyHistogram]> = Mutex([])
@@ -45,6 +46,7 @@ package final class DNSServerService: Service {
         self.forwarder = forwarder
         self.stubs = stubs
         self.logger = logger
+        handlers = HandlerTable(configuration.handlers)
         protection = ResponseProtection(
             configuration.protection,
             server: ResponseProtection.Server(
@@ -68,6 +70,9 @@ package final class DNSServerService: Service {
         view.use(configuration)
         resources.withLock { $0?.deferred }?.allow(allowRecursion)
     }
+
+    /// Adds a handler after the existing ones. Call this before or after `bind`.
+    package func add(_ handler: any MessageHandler) { handlers.add(handler) }
 
     /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
     package func bind() async throws -> [SocketAddress] {
@@ -225,7 +230,7 @@ package final class DNSServerService: Service {
         }
         let box = EngineBox(engine, taps: configuration.taps.map { $0.makeRing() })
         box.value.stepBudget = stepBudget
-        box.value.handlers = configuration.handlers
+        box.value.handlers = [handlers]
         latencies.withLock { $0.append(box.latency) }
         return box
     }

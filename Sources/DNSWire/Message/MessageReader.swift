@@ -64,15 +64,7 @@ public struct MessageReader: Sendable {
 
     /// Returns the next record of any section, or nil after the last. Throws if octets follow the last record.
     public mutating func nextRecord() throws(WireError) -> LocatedRecord? {
-        while questionsRead < questionCount { _ = try nextQuestion() }
-        while recordsRead == count(of: section) {
-            guard let next = MessageSection(rawValue: section.rawValue + 1) else {
-                guard at == octets.count else { throw .trailingOctets(offset: at) }
-                return nil
-            }
-            section = next
-            recordsRead = 0
-        }
+        guard try advanceToRecord() else { return nil }
         let octets = self.octets
         let span = octets.span.octets
         var owner: [UInt8] = []
@@ -80,9 +72,12 @@ public struct MessageReader: Sendable {
             throw .badName(offset: at)
         }
         guard let header = RecordHeader(span, at: at, length: octets.count) else { throw .truncated(offset: at) }
+        // In an update, these classes stand for a whole RRset, and have no RDATA (RFC 2136 §2.4, §2.5).
+        let isRRset =
+            header.rdataLength == 0 && flags.opcode == .update && (header.rrClass == .any || header.rrClass == .none)
         guard
-            let rdata = RDATAForm.selfContained(
-                type: header.type, in: span, at: header.rdataOffset, end: header.end)
+            let rdata = isRRset
+                ? [] : RDATAForm.selfContained(type: header.type, in: span, at: header.rdataOffset, end: header.end)
         else { throw .badRDATA(type: header.type, offset: header.rdataOffset) }
         at = header.end
         recordsRead += 1
@@ -93,5 +88,31 @@ public struct MessageReader: Sendable {
             record: ResourceRecord(
                 owner: DomainName(trusted: owner), type: header.type, rrClass: header.rrClass, ttl: ttl, rdata: rdata),
             ttlOffset: header.typeOffset + 4, rdataRange: header.rdataOffset..<header.end)
+    }
+
+    /// Skips the next record without reading its RDATA. Returns its type and offset, or nil after the last record.
+    package mutating func skipRecord() throws(WireError) -> (type: RRType, offset: Int)? {
+        guard try advanceToRecord() else { return nil }
+        let octets = self.octets
+        guard let header = RecordHeader(octets.span.octets, at: at, length: octets.count) else {
+            throw .truncated(offset: at)
+        }
+        at = header.end
+        recordsRead += 1
+        return (header.type, header.nameOffset)
+    }
+
+    /// Skips the remaining questions and the sections that have been read. Returns false if no record is left.
+    private mutating func advanceToRecord() throws(WireError) -> Bool {
+        while questionsRead < questionCount { _ = try nextQuestion() }
+        while recordsRead == count(of: section) {
+            guard let next = MessageSection(rawValue: section.rawValue + 1) else {
+                guard at == octets.count else { throw .trailingOctets(offset: at) }
+                return false
+            }
+            section = next
+            recordsRead = 0
+        }
+        return true
     }
 }

@@ -12,7 +12,7 @@ public enum QueryDisposition: UInt8, Sendable, BitwiseCopyable {
     case notImp
     /// An EDNS version above 0 (RFC 6891 §6.1.3).
     case badVers
-    /// The query has a TSIG signature, and regdns has no TSIG keys (RFC 8945 §5.2).
+    /// The query has a TSIG signature, and is rejected unless the server can verify it (RFC 8945 §5.2).
     case notAuth
     /// The class or query type is never served.
     case refused

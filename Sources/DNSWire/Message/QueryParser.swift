@@ -164,7 +164,7 @@ public enum QueryParser {
         query.extras |= ParsedQuery.Extra.cookieOnly
     }
 
-    /// The maximum number of records after the question. Messages with more are rejected as abusive.
+    /// The maximum number of records after the question. Only an update may have more.
     private static let maxRecords = 16
 
     /// Validates all records after the question. Returns false if one is malformed, misplaced or duplicated, or if
@@ -177,7 +177,7 @@ public enum QueryParser {
         let answers = Int(message.uint16(at: 6))
         let authorities = Int(message.uint16(at: 8))
         let additionals = Int(message.uint16(at: 10))
-        guard answers &+ authorities &+ additionals <= maxRecords else { return false }
+        guard answers &+ authorities &+ additionals <= maxRecords || query.opcode == .update else { return false }
         if query.opcode == .query {
             guard answers == 0, authorities == 0 || query.qtype == .ixfr else { return false }
         }

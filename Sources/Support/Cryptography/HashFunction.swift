@@ -9,12 +9,13 @@ import COpenSSL
 package enum HashFunction: Sendable, CaseIterable {
     /// Not collision-resistant. Use it only where a protocol requires it.
     case sha1
-    case sha256, sha384, sha512
+    case sha224, sha256, sha384, sha512
 
     /// The digest length in bytes.
     package var digestByteCount: Int {
         switch self {
         case .sha1: 20
+        case .sha224: 28
         case .sha256: 32
         case .sha384: 48
         case .sha512: 64
@@ -52,6 +53,7 @@ package enum HashFunction: Sendable, CaseIterable {
         }
 
         static let sha1 = Algorithm("SHA1")
+        static let sha224 = Algorithm("SHA224")
         static let sha256 = Algorithm("SHA256")
         static let sha384 = Algorithm("SHA384")
         static let sha512 = Algorithm("SHA512")
@@ -60,6 +62,7 @@ package enum HashFunction: Sendable, CaseIterable {
     var algorithm: Algorithm {
         switch self {
         case .sha1: .sha1
+        case .sha224: .sha224
         case .sha256: .sha256
         case .sha384: .sha384
         case .sha512: .sha512

@@ -75,8 +75,11 @@ package final class ResponseProtection: Sendable {
     }
 
     /// Returns the bytes to send for the response to a deferred query, or an empty array if nothing is to be sent.
+    ///
+    /// - Parameter reserved: The number of bytes to leave free for a signature.
     func finish(
-        _ response: [UInt8], for query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress
+        _ response: [UInt8], for query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress,
+        reserving reserved: Int = 0
     ) -> [UInt8] {
         guard !response.isEmpty else { return response }
         let parsed = QueryParser.parse(query.span.octets, length: query.count)
@@ -87,7 +90,7 @@ package final class ResponseProtection: Sendable {
                 parsed.wantsResponseOptions
                 || finisher.mayLimit(responseLength: response.count, queryLength: query.count, transport: transport)
             let finished =
-                isNeeded ? finish(response, for: parsed, query, transport, client, with: finisher) : response
+                isNeeded ? finish(response, for: parsed, query, transport, client, reserved, with: finisher) : response
             shared = consume finisher
             return finished
         }
@@ -95,7 +98,7 @@ package final class ResponseProtection: Sendable {
 
     private func finish(
         _ response: [UInt8], for parsed: ParsedQuery, _ query: [UInt8], _ transport: AnswerEngine.Transport,
-        _ client: ClientAddress, with finisher: borrowing ResponseFinisher
+        _ client: ClientAddress, _ reserved: Int, with finisher: borrowing ResponseFinisher
     ) -> [UInt8] {
         let request = ResponseFinisher.Request(
             parsed: parsed, length: query.count, transport: transport, client: client,
@@ -104,9 +107,10 @@ package final class ResponseProtection: Sendable {
         var buffer = response + repeatElement(0, count: room)
         var span = buffer.mutableSpan
         var bytes = span.octets
+        let maxLength = transport.isStream ? WireFormat.maxTCPSize : server.udpSizes.maxLength(parsed, client: client)
         let length = finisher.finish(
             &bytes, length: response.count, for: request, query: query.span.octets,
-            maxLength: transport.isStream ? WireFormat.maxTCPSize : server.udpSizes.maxLength(parsed, client: client))
+            maxLength: maxLength - reserved)
         buffer.removeLast(buffer.count - length)
         return buffer
     }

@@ -44,7 +44,7 @@ final class DeferredAnswers: Sendable {
     let stubs: StubMatcher?
     private let clock: RegistryClock
     private let udpSizes: UDPSizes
-    private let protection: ResponseProtection
+    let protection: ResponseProtection
     /// Whether the engine has any query taps.
     private let isTapped: Bool
     /// The same box as `engine`, of which only the tap rings are used. They have their own lock, so that a worker
@@ -164,17 +164,7 @@ final class DeferredAnswers: Sendable {
         guard case .handler(let handler) = job.query.deferral else {
             return complete(job.query, with: await compose(job))
         }
-        let query = job.query
-        let request = HandlerRequest(
-            bytes: query.bytes, parsed: query.parsed, client: query.client, isTCP: query.transport.isStream)
-        var responses = ResponseStream(maxMessageSize: limit(query), writer: query.streamWriter)
-        do {
-            try await handler.respond(to: request, on: &responses)
-        } catch {
-            // SERVFAIL also ends a stream that has already begun (RFC 5936 §2.2).
-            return complete(query, with: failure(.servFail, nil, query))
-        }
-        complete(query, with: responses.first ?? [], isWritten: query.streamWriter != nil)
+        await serve(job.query, with: handler)
     }
 
     /// Calls one of an engine's `answer` methods inside an epoch.
@@ -209,7 +199,9 @@ final class DeferredAnswers: Sendable {
 
     /// Adds the EDNS options, applies the rate limits and sends the response.
     private func send(_ response: [UInt8], to query: DeferredQuery) {
-        let response = protection.finish(response, for: query.bytes, transport: query.transport, client: query.client)
+        let response =
+            query.origin == .client
+            ? protection.finish(response, for: query.bytes, transport: query.transport, client: query.client) : response
         switch query.path {
         case .udp(let path): if !response.isEmpty { path.send(response) }
         case .tcp(_, let deliver): deliver(response)
@@ -218,7 +210,7 @@ final class DeferredAnswers: Sendable {
 
     /// Passes a query and its response to the query taps.
     private func record(_ query: DeferredQuery, _ response: [UInt8]) {
-        guard isTapped else { return }
+        guard isTapped, query.origin != .handler else { return }
         let now = SystemTime.unixNanoseconds()
         let metadata = QueryMetadata(
             endpoints: query.path.endpoints, isTCP: query.transport.isStream,

@@ -15,6 +15,16 @@ struct DeferredQuery: Sendable {
         }
     }
 
+    /// Decides which of the last steps are applied to the response.
+    enum Origin: Sendable {
+        /// The response is finished (see `ResponseProtection`) and passed to the query taps.
+        case client
+        /// A `ResponseStream` has already finished the response, which may be signed and must not change.
+        case responseStream
+        /// A `MessageHandler` made the query, and finishes its own response. The query taps see only that one.
+        case handler
+    }
+
     let bytes: [UInt8]
     let parsed: ParsedQuery
     var deferral: AnswerEngine.Deferral
@@ -25,6 +35,7 @@ struct DeferredQuery: Sendable {
     var slowPriority: SlowQueryQueue.Priority?
     /// Writes the messages of a `MessageHandler` to the TCP connection. Nil for other queries.
     var streamWriter: ResponseStream.Writer?
+    var origin = Origin.client
     private let start = ContinuousClock.now
 
     init(bytes: [UInt8], deferral: AnswerEngine.Deferral, transport: AnswerEngine.Transport, path: Path) {

@@ -2,8 +2,8 @@ package import DNSWire
 
 /// Serves messages that the engine would otherwise reject, such as zone transfers and dynamic updates.
 ///
-/// Handlers are registered in `DNSServerConfiguration.handlers`. They are offered the messages that would get NOTIMP,
-/// NOTAUTH or REFUSED because of their opcode, signature, type or class. A handler must authorize the client itself.
+/// Handlers are registered with `DNSServerService.add`. They are offered the messages that would get NOTIMP, NOTAUTH or
+/// REFUSED because of their opcode, signature, type or class. A handler must authorize the client itself.
 package protocol MessageHandler: Sendable {
     /// Returns whether this handler serves a message. It runs on a UDP thread or an event loop and must not block.
     func accepts(_ query: ParsedQuery) -> Bool
@@ -19,37 +19,28 @@ package struct HandlerRequest: Sendable {
     package let parsed: ParsedQuery
     package let client: ClientAddress
     package let isTCP: Bool
-}
+    /// Answers an unsigned query as if this client had sent it over the same transport. Returns an empty array if the
+    /// query gets no response.
+    package let resolve: @Sendable (_ query: [UInt8]) async -> [UInt8]
 
-/// Sends a handler's responses to the client, in order.
-package struct ResponseStream: ~Copyable {
-    package enum SendError: Error {
-        /// The message is shorter than a header or longer than `maxMessageSize`.
-        case invalidSize
-        /// A UDP request can have only one response.
-        case tooManyMessages
+    package init(
+        bytes: [UInt8], client: ClientAddress, isTCP: Bool,
+        resolve: @escaping @Sendable (_ query: [UInt8]) async -> [UInt8] = { _ in [] }
+    ) {
+        self.bytes = bytes
+        parsed = QueryParser.parse(bytes.span.octets, length: bytes.count)
+        self.client = client
+        self.isTCP = isTCP
+        self.resolve = resolve
     }
 
-    /// Writes one message to a TCP connection and returns when the kernel has accepted it.
-    typealias Writer = @Sendable ([UInt8]) async throws -> Void
-
-    /// The size in bytes of the largest message that the client accepts.
-    package let maxMessageSize: Int
-    /// Nil for UDP.
-    private let writer: Writer?
-    /// The first message. Over UDP it is sent after the handler returns.
-    private(set) var first: [UInt8]?
-
-    init(maxMessageSize: Int, writer: Writer?) {
-        self.maxMessageSize = maxMessageSize
-        self.writer = writer
-    }
-
-    /// Sends one message. Over TCP it suspends while the client is not reading, and throws if the connection closes.
-    package mutating func send(_ message: [UInt8]) async throws {
-        guard (WireFormat.headerSize...maxMessageSize).contains(message.count) else { throw SendError.invalidSize }
-        guard writer != nil || first == nil else { throw SendError.tooManyMessages }
-        if first == nil { first = message }
-        try await writer?(message)
+    /// Returns a response without records: the header, the question, and an OPT record if the request has one.
+    package func emptyResponse(_ rcode: RCODE, extended: ExtendedErrorCode? = nil) -> [UInt8] {
+        var buffer = [UInt8](repeating: 0, count: ErrorResponse.maxLength)
+        var span = buffer.mutableSpan
+        var output = span.octets
+        let length = ErrorResponse.write(
+            parsed, message: bytes.span.octets, rcode: rcode, extendedError: extended, into: &output)
+        return Array(buffer.prefix(length))
     }
 }

@@ -1,0 +1,25 @@
+import DNSWire
+import Synchronization
+
+/// The handlers that all engines of a server share. The first one that accepts a message serves it.
+final class HandlerTable: MessageHandler {
+    private let handlers: Mutex<[any MessageHandler]>
+
+    init(_ handlers: [any MessageHandler]) { self.handlers = Mutex(handlers) }
+
+    func add(_ handler: any MessageHandler) { handlers.withLock { $0.append(handler) } }
+
+    func accepts(_ query: ParsedQuery) -> Bool { handler(for: query) != nil }
+
+    func respond(to request: HandlerRequest, on responses: inout ResponseStream) async throws {
+        // A reload may have turned the handler off since it accepted the message.
+        guard let handler = handler(for: request.parsed) else {
+            return try await responses.send(request.emptyResponse(request.parsed.disposition.rcode))
+        }
+        try await handler.respond(to: request, on: &responses)
+    }
+
+    private func handler(for query: ParsedQuery) -> (any MessageHandler)? {
+        handlers.withLock { $0 }.first { $0.accepts(query) }
+    }
+}
