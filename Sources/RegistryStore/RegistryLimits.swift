@@ -32,8 +32,8 @@ package struct RegistryLimits: Sendable {
     package var maxWritesPerTransaction = 1_024
     /// `transaction_reads`: the number of entries that one transaction's conditions and ranges read, counting repeats.
     package var maxReadsPerTransaction = 1_000_000
-    /// `namespace_capacity`: the most instances, plain keys and service definitions of one tenant, each counted
-    /// separately; -1 for no limit. Existing entries can always be overwritten.
+    /// `namespace_capacity`: the most instances, plain keys, service definitions and dynamic records of one tenant,
+    /// each counted separately; -1 for no limit. Existing entries can always be overwritten.
     package var namespaceCapacity = -1
     /// Whether requests can act for more than one tenant. Each tenant is then limited to a share of the node-wide
     /// limits: `namespace_memory_bytes`, `namespace_entries`, `namespace_leases`, and every `TenantShare`.

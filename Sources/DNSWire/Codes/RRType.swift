@@ -50,6 +50,8 @@ extension RRType {
     public static let nsec = RRType(rawValue: 47)
     /// Zone key (RFC 4034 §2).
     public static let dnskey = RRType(rawValue: 48)
+    /// DHCP client identifier (RFC 4701).
+    public static let dhcid = RRType(rawValue: 49)
     /// Hashed authenticated denial of existence (RFC 5155 §3).
     public static let nsec3 = RRType(rawValue: 50)
     /// NSEC3 parameters (RFC 5155 §4).

@@ -67,7 +67,7 @@ extension StoreCore {
         }
         if let previous, !previous.isVisibleInstance { return nil }
         switch index.namespace.kind {
-        case .definitions: return index.byKey.count
+        case .definitions, .records: return index.byKey.count
         case .registrations: return plainKeyCount(of: index.namespace)
         case .consul: return Self.paths.contains(current.key) ? plainKeyCount(of: index.namespace) : nil
         default: return nil

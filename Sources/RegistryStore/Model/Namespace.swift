@@ -20,6 +20,8 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case health = 0x68
         /// Routing policies, keyed by service name.
         case policies = 0x70
+        /// DNS records from dynamic updates (`DynamicRecord`).
+        case records = 0x75
     }
 
     /// The unique encoding of the namespace on disk and between nodes.
@@ -45,7 +47,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
                 return
             }
             needsMark = true
-        case .definitions, .consul, .settings, .leaseAliases, .health, .policies: needsMark = true
+        case .definitions, .consul, .settings, .leaseAliases, .health, .policies, .records: needsMark = true
         }
         text = needsMark ? String(decoding: [Self.mark, kind.rawValue], as: UTF8.self) + tenant : tenant
     }

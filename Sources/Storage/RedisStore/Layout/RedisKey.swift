@@ -3,8 +3,8 @@ import RegistryStore
 /// A Redis key: `reg:ns:<tenant>:inst:<id>` for an instance, as in Amalgam8, or `reg:ns:<tenant>:def:<registry key>`
 /// for a service definition, which Amalgam8 ignores.
 ///
-/// A record is at `regdns:<tenant>:health:<registry key>` or `regdns:<tenant>:policies:<registry key>`, with the tenant
-/// percent-encoded. Amalgam8 and earlier versions of regdns do not read those keys.
+/// A record is at `regdns:<tenant>:<kind>:<registry key>`, where the kind is `health`, `policies` or `records` and the
+/// tenant is percent-encoded. Amalgam8 and earlier versions of regdns do not read those keys.
 struct RedisKey: Hashable, Sendable {
     let namespace: Namespace
     /// The instance ID, or the registry key for other kinds.
@@ -17,12 +17,14 @@ struct RedisKey: Hashable, Sendable {
     private static let definitions = Array(":def:".utf8)
 
     private static let recordStart = Array("regdns:".utf8)
-    private static let recordKinds: [Namespace.Kind: String] = [.health: "health", .policies: "policies"]
+    private static let recordKinds: [Namespace.Kind: String] = [
+        .health: "health", .policies: "policies", .records: "records",
+    ]
 
     /// The pattern that matches both `reg:ns:*` and `regdns:*`.
     static let pattern = Array("reg[:d]ns:*".utf8)
 
-    /// Returns whether a namespace holds records: health records or routing policies.
+    /// Returns whether a namespace holds records: health records, routing policies or dynamic DNS records.
     static func holdsRecords(_ namespace: Namespace) -> Bool { namespace.kind.flatMap { recordKinds[$0] } != nil }
 
     static func hasRecordPrefix(_ bytes: [UInt8]) -> Bool { bytes.starts(with: recordStart) }

@@ -1,4 +1,5 @@
-/// A health record or a routing policy as it is stored: the lease length in milliseconds, a space, and the value.
+/// A health record, routing policy or dynamic DNS record as it is stored: the lease length in milliseconds, a space,
+/// and the value.
 ///
 /// Redis reports only the remaining time of a key, but a renewal needs the full length.
 struct StoredRecord {
