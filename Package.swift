@@ -80,6 +80,9 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/TSIG",
+        ["Basics", "Cryptography", "DNSServer", "DNSWire", "Files", "Metrics", "ServerRuntime", "Settings", "Logging"]),
+    module(
         "DNS/EncryptedDNS",
         [
             "APISupport", "Basics", "DNSServer", "DNSWire", "GRPC", "HTTPServer", "Metrics", "RegistryStore",
