@@ -22,6 +22,8 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case policies = 0x70
         /// DNS records from dynamic updates (`DynamicRecord`).
         case records = 0x75
+        /// Leased entries about recent dynamic updates, which detect replays and concurrent writes.
+        case updateLog = 0x77
     }
 
     /// The unique encoding of the namespace on disk and between nodes.
@@ -47,7 +49,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
                 return
             }
             needsMark = true
-        case .definitions, .consul, .settings, .leaseAliases, .health, .policies, .records: needsMark = true
+        case .definitions, .consul, .settings, .leaseAliases, .health, .policies, .records, .updateLog: needsMark = true
         }
         text = needsMark ? String(decoding: [Self.mark, kind.rawValue], as: UTF8.self) + tenant : tenant
     }

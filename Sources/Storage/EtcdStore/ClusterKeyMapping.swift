@@ -20,7 +20,7 @@ struct ClusterKeyMapping: Sendable {
     /// They would treat keys of an unknown kind as the default namespace's, and serve them to its clients.
     private static let kinds: [(kind: Namespace.Kind, name: [UInt8])] = [
         (.health, Array("settings/health".utf8)), (.policies, Array("settings/policies".utf8)),
-        (.records, Array("settings/records".utf8)),
+        (.records, Array("settings/records".utf8)), (.updateLog, Array("settings/updates".utf8)),
         (.registrations, Array("keys".utf8)), (.directories, Array("directories".utf8)),
         (.definitions, Array("definitions".utf8)), (.consul, Array("consul".utf8)),
         (.settings, Array("settings".utf8)),

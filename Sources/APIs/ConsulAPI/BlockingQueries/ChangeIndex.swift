@@ -282,7 +282,7 @@ extension ChangeIndex {
             }
             guard let node = NodeRecord.name(ofKey: change.key) else { return [] }
             return [.node(tenant, node), .nodes(tenant), .everything(tenant)]
-        case .definitions, .directories, .settings, .leaseAliases, .health, .policies, .records: return []
+        case .definitions, .directories, .settings, .leaseAliases, .health, .policies, .records, .updateLog: return []
         }
     }
 

@@ -3,8 +3,8 @@ import RegistryStore
 /// A Redis key: `reg:ns:<tenant>:inst:<id>` for an instance, as in Amalgam8, or `reg:ns:<tenant>:def:<registry key>`
 /// for a service definition, which Amalgam8 ignores.
 ///
-/// A record is at `regdns:<tenant>:<kind>:<registry key>`, where the kind is `health`, `policies` or `records` and the
-/// tenant is percent-encoded. Amalgam8 and earlier versions of regdns do not read those keys.
+/// A record is at `regdns:<tenant>:<kind>:<registry key>`, where the kind is one of `recordKinds` and the tenant is
+/// percent-encoded. Amalgam8 and earlier versions of regdns do not read those keys.
 struct RedisKey: Hashable, Sendable {
     let namespace: Namespace
     /// The instance ID, or the registry key for other kinds.
@@ -18,7 +18,7 @@ struct RedisKey: Hashable, Sendable {
 
     private static let recordStart = Array("regdns:".utf8)
     private static let recordKinds: [Namespace.Kind: String] = [
-        .health: "health", .policies: "policies", .records: "records",
+        .health: "health", .policies: "policies", .records: "records", .updateLog: "updates",
     ]
 
     /// The pattern that matches both `reg:ns:*` and `regdns:*`.
