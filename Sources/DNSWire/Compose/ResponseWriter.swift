@@ -169,13 +169,13 @@ public struct ResponseWriter: Sendable {
 
 extension [UInt8] {
     /// Appends a number in network order.
-    mutating func append(bigEndian value: UInt16) {
+    package mutating func append(bigEndian value: UInt16) {
         append(UInt8(value >> 8))
         append(UInt8(value & 0xff))
     }
 
     /// Appends a number in network order.
-    mutating func append(bigEndian value: UInt32) {
+    package mutating func append(bigEndian value: UInt32) {
         append(bigEndian: UInt16(value >> 16))
         append(bigEndian: UInt16(value & 0xffff))
     }

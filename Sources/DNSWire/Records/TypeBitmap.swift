@@ -1,5 +1,5 @@
 /// The NSEC type bitmap: a sequence of window number, length and bits, most significant first (RFC 4034 §4.1.2).
-enum TypeBitmap {
+package enum TypeBitmap {
     /// Returns whether the octets from `at` to `end` are windows of 1 to 32 octets each, in increasing order.
     static func isSound(in message: RawSpan, at: Int, end: Int) -> Bool {
         var here = at
@@ -18,7 +18,7 @@ enum TypeBitmap {
 
 extension TypeBitmap {
     /// Encodes a set of types as windows in increasing order, omitting empty windows.
-    static func encode(_ types: [RRType]) -> [UInt8] {
+    package static func encode(_ types: [RRType]) -> [UInt8] {
         var octets: [UInt8] = []
         let sorted = Set(types.map(\.rawValue)).sorted()
         var at = 0
@@ -37,7 +37,7 @@ extension TypeBitmap {
     }
 
     /// Returns the types in a validated bitmap, in increasing order.
-    static func decode(_ octets: ArraySlice<UInt8>) -> [RRType] {
+    package static func decode(_ octets: ArraySlice<UInt8>) -> [RRType] {
         var types: [RRType] = []
         var left = octets
         while let window = left.popFirst(), let count = left.popFirst() {

@@ -56,10 +56,10 @@ extension NumberText {
 }
 
 /// Signature timestamps, written as YYYYMMDDHHmmSS in UTC (RFC 4034 §3.2).
-enum TimeText {
+package enum TimeText {
     /// Parses a 14-digit timestamp, or up to 10 digits of Unix time in seconds. Returns nil for anything else, or for
     /// times after 2106.
-    static func decode(_ text: ArraySlice<UInt8>) -> UInt32? {
+    package static func decode(_ text: ArraySlice<UInt8>) -> UInt32? {
         guard text.count == 14 else { return NumberText.decimal(text) }
         let fields = [4, 2, 2, 2, 2, 2]
         var values: [Int] = []
@@ -76,7 +76,8 @@ enum TimeText {
         return UInt32(exactly: ((days * 24 + values[3]) * 60 + values[4]) * 60 + values[5])
     }
 
-    static func encode(_ seconds: UInt32) -> String {
+    /// Formats Unix time in seconds as YYYYMMDDHHmmSS.
+    package static func encode(_ seconds: UInt32) -> String {
         let date = CivilDate(daysSince1970: Int(seconds / 86_400))
         let time = Int(seconds % 86_400)
         let fields = [

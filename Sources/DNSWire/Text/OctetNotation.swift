@@ -87,7 +87,7 @@ enum OctetNotation: Hashable, Sendable {
 }
 
 /// Octets in base 32 with the extended hexadecimal alphabet, without padding (RFC 4648 §7, RFC 5155 §3.3).
-enum Base32Text {
+package enum Base32Text {
     private static let alphabet = Array("0123456789ABCDEFGHIJKLMNOPQRSTUV".utf8)
 
     /// Decodes base 32. Returns nil for an invalid character, an invalid length or non-zero trailing bits.
@@ -114,7 +114,8 @@ enum Base32Text {
         return bits == 0 && held < 5 ? octets : nil
     }
 
-    static func encode(_ octets: ArraySlice<UInt8>) -> String {
+    /// Encodes in upper case.
+    package static func encode(_ octets: ArraySlice<UInt8>) -> String {
         var text: [UInt8] = []
         var bits: UInt32 = 0
         var held = 0

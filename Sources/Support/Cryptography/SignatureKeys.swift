@@ -140,14 +140,18 @@ package struct PrivateKey: Sendable {
     }
 
     /// Signs `message`. The signature is in the format that `PublicKey.isSignature` accepts.
-    package func signature(of message: [UInt8]) throws(CryptographyError) -> [UInt8] {
+    ///
+    /// - Parameter rsaHash: The digest for an RSA key. `PublicKey.isSignature` accepts only SHA-256; the others are for
+    ///   DNSSEC algorithms 5, 7 and 10.
+    package func signature(of message: [UInt8], rsaHash: HashFunction = .sha256) throws(CryptographyError) -> [UInt8] {
         ERR_clear_error()
         let algorithm = publicKey.algorithm
+        let hash = algorithm == .rsaSHA256 ? rsaHash : algorithm.hash
         let context = unsafe EVP_MD_CTX_new()
         defer { unsafe EVP_MD_CTX_free(context) }
         var count = Int(unsafe EVP_PKEY_get_size(handle.pointer))
         var signature = [UInt8](repeating: 0, count: count)
-        guard unsafe EVP_DigestSignInit(context, nil, algorithm.hash?.algorithm.pointer, nil, handle.pointer) == 1,
+        guard unsafe EVP_DigestSignInit(context, nil, hash?.algorithm.pointer, nil, handle.pointer) == 1,
             unsafe EVP_DigestSign(context, &signature, &count, message, message.count) == 1
         else { throw .library() }
         signature.removeSubrange(count...)

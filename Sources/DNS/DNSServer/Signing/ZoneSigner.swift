@@ -64,6 +64,7 @@ package enum DenialMode: String, Sendable {
 /// and the types in `SignedZones.apexRecords`.
 package enum Denial: Hashable, Sendable {
     /// The name does not exist. `closestEncloser` is its longest existing ancestor; `compact` mode ignores it.
+    /// An encloser at the apex gets the apex types only if `encloserTypes` has SOA, because SkyDNS omits them.
     case noName(OwnerName, closestEncloser: OwnerName, encloserTypes: [RRType])
     /// The name exists but has no records of `type`. The signer removes `type` and CNAME from `types`.
     case noData(OwnerName, type: RRType, types: [RRType])
