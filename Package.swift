@@ -80,6 +80,12 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/DNSSEC",
+        [
+            "Basics", "Cryptography", "DNSServer", "DNSWire", "DNSZones", "Files", "Metrics", "ServerRuntime",
+            "Settings", "Logging", "ServiceLifecycle",
+        ]),
+    module(
         "DNS/TSIG",
         ["Basics", "Cryptography", "DNSServer", "DNSWire", "Files", "Metrics", "ServerRuntime", "Settings", "Logging"]),
     module(
@@ -252,7 +258,7 @@ let client: [Target] = [
     module(
         "Client/CLI",
         [
-            "AccessControl", "Backup", "Basics", "ClusterNode", "Cryptography", "DNSClient", "DNSConnections",
+            "AccessControl", "Backup", "Basics", "ClusterNode", "Cryptography", "DNSClient", "DNSConnections", "DNSSEC",
             "DNSWire", "DockerSource", "Files", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "Memberlist",
             "Persistence", "RegistryClient", "RegistryStore", "Replication", "ServerRuntime", "Settings", "TLS",
             "Transfer", "ArgumentParser", "NIOCore", "NIOHTTP1", "NIOPosix", "Subprocess", "UnixSignals",

@@ -60,7 +60,7 @@ struct CommandLineTests {
                 "regdns: command line: 'chek-config' is not a regdns command; did you mean 'check-config'?"
             ),
             (["keygen"], "regdns: command line: Missing expected argument '<gossip|token|user|dnssec>'"),
-            (["keygen", "dnssec"], "regdns: keygen dnssec: is not available in this version"),
+            (["keygen", "dnssec", "a..b"], "regdns: NAME: 'a..b' is not a domain name"),
             (["members", "--anything"], "regdns: command line: Unknown option '--anything'"),
             (
                 ["keys", "rotat"],

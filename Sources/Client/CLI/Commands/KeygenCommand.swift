@@ -2,13 +2,15 @@ import AccessControl
 import ArgumentParser
 import Basics
 import Cryptography
+import DNSSEC
+import DNSWire
 import ServerRuntime
 import Settings
 
 /// `regdns keygen`: generates a secret and prints it or writes it to a new file.
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keygen", abstract: "Generate a gossip key, a token or a user entry.",
+        commandName: "keygen", abstract: "Generate a gossip key, a token, a user entry or a DNSSEC key.",
         usage: "regdns keygen [<options>] <gossip|token|user|dnssec> [<NAME>]",
         discussion: CommandHelp.discussion(
             """
@@ -19,10 +21,12 @@ struct KeygenCommand: ParsableCommand {
             'user' generates a line of --users-file for NAME. Without --password-file, it generates a password and \
             prints it to standard error.
 
-            'dnssec' is not available in this version.
+            'dnssec' generates a key pair for --dnssec-key, for the zone NAME (default: skydns.local), and prints its \
+            DS record. It writes BASENAME.key and BASENAME.private to the current directory, or to the directory or \
+            base name in --out.
             """,
             examples: "regdns keygen gossip --out gossip.key", "regdns keygen token --out operator.token",
-            "regdns keygen user alice --namespace team --out users"))
+            "regdns keygen user alice --namespace team --out users", "regdns keygen dnssec example.com"))
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {
         case gossip
@@ -31,10 +35,18 @@ struct KeygenCommand: ParsableCommand {
         case dnssec
     }
 
+    enum Algorithm: String, ExpressibleByArgument, CaseIterable {
+        case ecdsap256sha256
+        case ed25519
+
+        /// Also accepts BIND's upper-case names.
+        init?(argument: String) { self.init(rawValue: argument.lowercased()) }
+    }
+
     @Argument(help: ArgumentHelp("The kind of secret.", valueName: "gossip|token|user|dnssec"))
     var kind: Kind
 
-    @Argument(help: ArgumentHelp("User name, for 'keygen user'.", valueName: "NAME"))
+    @Argument(help: ArgumentHelp("User name for 'keygen user', or zone for 'keygen dnssec'.", valueName: "NAME"))
     var name: String?
 
     @Option(help: ArgumentHelp("The user's namespace.", valueName: "NS"))
@@ -49,15 +61,31 @@ struct KeygenCommand: ParsableCommand {
     @Option(help: ArgumentHelp("Read the user's password from a file.", valueName: "FILE"), completion: .file())
     var passwordFile: String?
 
-    @Option(
+    @Option(help: ArgumentHelp("The DNSSEC key's algorithm (default: ecdsap256sha256).", valueName: "NAME"))
+    var algorithm: Algorithm?
 
+    @Flag(help: "Generate a DNSSEC zone-signing key (flags 256) instead of a key-signing key (flags 257).")
+    var zsk = false
+
+    @Option(
         help: ArgumentHelp(
             "Write to a new file with mode 0600 instead of standard output. Fails if the file exists.",
             valueName: "FILE"), completion: .file())
     var out: String?
 
     func run() throws {
-        if kind != .user, name != nil || namespace != "default" || !prefix.isEmpty || passwordFile != nil {
+        let hasUserOptions = namespace != "default" || !prefix.isEmpty || passwordFile != nil
+        if kind == .dnssec, hasUserOptions {
+            throw UserError(
+                what: "keygen dnssec", why: "--namespace, --prefix and --password-file apply only to 'keygen user'",
+                remedy: "use 'regdns keygen dnssec ZONE'")
+        }
+        if kind != .dnssec, algorithm != nil || zsk {
+            throw UserError(
+                what: "keygen \(kind.rawValue)", why: "--algorithm and --zsk apply only to 'keygen dnssec'",
+                remedy: "remove the option")
+        }
+        if kind == .gossip || kind == .token, name != nil || hasUserOptions {
             StandardStreams.printError(
                 "regdns: keygen \(kind.rawValue): NAME, --namespace, --prefix and --password-file apply only to "
                     + "'keygen user'; use --out to write a file")
@@ -66,9 +94,22 @@ struct KeygenCommand: ParsableCommand {
         case .gossip: try SecretOutput.write(Secret.base64(), to: out, replacing: false)
         case .token: try SecretOutput.write(Secret.urlSafe(), to: out, replacing: false)
         case .user: try makeUser()
-        case .dnssec:
-            throw UserError.notInThisVersion("keygen dnssec", remedy: "use BIND's 'dnssec-keygen' instead")
+        case .dnssec: try makeDNSSECKey()
         }
+    }
+
+    private func makeDNSSECKey() throws(UserError) {
+        guard out != "-", out != "" else {
+            throw UserError(
+                what: "--out", why: "a DNSSEC key consists of two files", remedy: "specify a directory or a base name")
+        }
+        let key = try GeneratedKey(
+            zone: SettingValues.domainName(name ?? "skydns.local", location: "NAME"),
+            algorithm: algorithm == .ed25519 ? .ed25519 : .ecdsaP256SHA256, isKeySigningKey: !zsk,
+            nowSeconds: SystemTime.unixMilliseconds() / 1_000)
+        let basename = try key.write(to: out)
+        StandardStreams.printError("wrote \(basename).key and \(basename).private")
+        StandardStreams.print(key.delegationSignerRecord)
     }
 
     private func makeUser() throws {
