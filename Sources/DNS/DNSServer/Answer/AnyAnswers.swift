@@ -45,9 +45,11 @@ extension Resolver {
         return .sections(combined, cacheLocation)
     }
 
-    /// Returns the types at `name` that only a zone file can provide.
+    /// Returns the types at `name` that only a zone file or a dynamic update can provide.
     private func otherTypes(of name: [UInt8]) -> [RRType] {
-        let types = location(of: name)?.file?.types ?? []
+        let location = location(of: name)
+        var types = location?.file?.types ?? []
+        types += (location?.dynamic?.dataTypes ?? []).filter { !types.contains($0) }
         return types.filter { !Self.wantedTypes.contains($0) && ![.cname, .rrsig, .nsec, .nsec3].contains($0) }
     }
 

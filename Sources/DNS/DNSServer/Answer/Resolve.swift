@@ -42,7 +42,8 @@ extension Resolver {
         let found = exactLocation(of: name)
         let isReverse = ReverseName.isReverse(name)
         if isReverse, let sections = reverseSections(inZoneAt: found, &lookup) { return .sections(sections, nil) }
-        if found?.file?.hasRecords != true, let pattern = WildcardPattern(name, in: zone),
+        if found?.file?.hasRecords != true, found?.dynamic?.isEmpty != false,
+            let pattern = WildcardPattern(name, in: zone),
             matches(pattern, zone, &lookup)
         {
             return findWildcard(pattern, isNew: found == nil, zone: number, &lookup)
@@ -91,16 +92,16 @@ extension Resolver {
         return (0..<ViewTree.sampleMembers).map { zone.rdata(set, (start + $0) % set.count) }
     }
 
-    /// Returns a name's records of `types`, from its zone file and from registrations at or below it. `chain` holds the
-    /// lowercased names followed so far, including this one.
+    /// Returns a name's records of `types`, from its zone file, its dynamic records and the registrations at or below
+    /// it. `chain` holds the lowercased names followed so far, including this one.
     func sections(
         at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
-        var sections = fileSections(at: location, owner: owner, types: types, chain: chain, &lookup)
+        var sections = exactSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         guard let first = sections.answers.first else {
             return registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         }
-        // The zone file's CNAME, SOA and NS records exclude registrations. Other types are merged.
+        // CNAME, SOA and NS records exclude registrations. Other types are merged.
         guard location.node != nil, ![.cname, .soa, .ns].contains(first.type) else {
             sections.unifiesTTL = false
             return sections
@@ -113,6 +114,27 @@ extension Resolver {
         sections.additionals += more.additionals
         sections.policy = more.policy
         return sections
+    }
+
+    /// Returns the records that exist only at their exact name: those of the zone file, and dynamic records.
+    ///
+    /// - Parameter mayAlias: False if the name has data that `location` does not show.
+    func exactSections(
+        at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], mayAlias: Bool = true,
+        _ lookup: inout Lookup
+    ) -> Sections {
+        var sections = fileSections(at: location, owner: owner, types: types, chain: chain, &lookup)
+        addDynamicRecords(
+            at: location, owner: owner, types: types, chain: chain, mayAlias: mayAlias, to: &sections, &lookup)
+        return sections
+    }
+
+    /// Adds an answer, and the local addresses of its target if it is an SRV, MX or NS record.
+    func add(_ record: PlainRecord, to sections: inout Sections, _ lookup: inout Lookup) {
+        sections.answers.append(record)
+        guard record.type != .cname, record.type != .ptr, let target = record.target else { return }
+        if zone(of: TreeName.folded(target)) != nil { lookup.dependsOnOthers = true }
+        sections.additionals += localAddresses(of: target, &lookup) ?? []
     }
 
     /// Returns the zone file's records at a name.
@@ -135,17 +157,14 @@ extension Resolver {
             lookup.notes?.note(file, type, at: owner)
             for rdata in data(set, of: file.zone, &lookup) {
                 let record = PlainRecord(owner: owner, type: type, ttl: set.ttl, data: PlainRecord.data(type, rdata))
-                sections.answers.append(record)
-                guard type != .cname, type != .ptr, let target = record.target else { continue }
-                if zone(of: TreeName.folded(target)) != nil { lookup.dependsOnOthers = true }
-                sections.additionals += localAddresses(of: target, &lookup) ?? []
+                add(record, to: &sections, &lookup)
             }
         }
         return sections
     }
 
     /// Returns a zone's SOA record, for the answer section or (with the negative TTL) the authority section.
-    private func soaRecord(
+    func soaRecord(
         of zone: ServedZone.Authority, owner: [UInt8], ttl: UInt32, _ lookup: inout Lookup
     ) -> PlainRecord {
         var rdata = zone.mname + zone.rname
@@ -174,7 +193,7 @@ extension Resolver {
         // The host of a reverse key is the target of a PTR record, not of an alias.
         let isReverse = ReverseName.isReverse(node.name)
         if isReverse, types == [.ptr] { return Sections(answers: keyPointers(at: node, owner: owner, &lookup)) }
-        let mayAlias = location.file?.hasRecords != true && !isReverse
+        let mayAlias = location.file?.hasRecords != true && location.dynamic?.hasData != true && !isReverse
         let members = members(below: node, ownOnly: !configuration.subtreeAnswers, &lookup)
         if types == [.cname] {
             guard mayAlias else { return Sections() }

@@ -15,6 +15,8 @@ struct Resolver {
     let router: Router
     /// Whether any routing policy existed when the lookup began.
     let hasPolicies: Bool
+    /// Whether to ignore dynamic records and zone file wildcards. See `NameContents`.
+    var isForUpdate = false
 
     var table: NameTable { names.table }
 
@@ -33,11 +35,13 @@ struct Resolver {
 
     // MARK: Names and zones
 
-    /// The data at one name: registrations, zone file records, or both.
+    /// The data at one name: registrations, zone file records and dynamic records.
     struct NameLocation {
         /// The tree node, if there are registrations at or below the name.
         var node: NameNode?
         var file: ZoneNode?
+        /// The dynamic records, if there are any at or below the name.
+        var dynamic: DynamicRRsets?
         /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.cacheType`.
         var isWildcard = false
         /// Whether the name is synthesized, so that its responses are cached in `SynthesizedNames`.
@@ -90,10 +94,13 @@ struct Resolver {
     /// Returns the data at `name`, or nil if the name does not exist. Wildcards are not considered.
     func exactLocation(of name: [UInt8]) -> NameLocation? {
         var node = node(of: name)
-        let file = zone(of: name).flatMap { zones.zones[$0] }?.find(name, table)
+        let zone = zone(of: name).flatMap { zones.zones[$0] }
+        let file = zone?.find(name, table)
+        let dynamic = zone == nil ? nil : dynamicRRsets(at: name)
         // A name in a zone file takes precedence over a derived name.
         if let treeNode = node, treeNode.isDerived, let file, file.hasRecords { node = nil }
-        return node == nil && file == nil ? nil : NameLocation(node: node, file: file)
+        return node == nil && file == nil && dynamic == nil
+            ? nil : NameLocation(node: node, file: file, dynamic: dynamic)
     }
 
     /// Returns the source of a name's records: the name itself, or the zone file wildcard that covers it (RFC 4592).
@@ -109,14 +116,14 @@ struct Resolver {
     }
 
     /// Returns the zone file wildcard below a nonexistent name's closest encloser. The encloser may be a name that
-    /// exists only through registrations.
+    /// exists only through registrations or dynamic records.
     func coveringWildcard(_ name: [UInt8]) -> NameLocation? {
-        guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return nil }
+        guard !isForUpdate, let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return nil }
         var encloser = name
         while let up = TreeName.parent(of: encloser), up.count >= zone.authority.apex.count {
             encloser = up
             let file = zone.find(up, table)
-            guard file != nil || node(of: up) != nil else { continue }
+            guard file != nil || node(of: up) != nil || dynamicRRsets(at: up) != nil else { continue }
             guard let file, file.node.flags & NameNode.Flag.hasWildcard != 0 else { return nil }
             return zone.find([1, UInt8(ascii: "*")] + up, table).map { NameLocation(file: $0) }
         }

@@ -9,10 +9,15 @@ import RegistryStore
 extension Resolver {
     /// Resolves a name outside all zones; everything but a known reverse name is forwarded.
     func findReverse(_ lookup: inout Lookup) -> LookupResult {
-        guard lookup.type == .ptr, ReverseName.isReverse(lookup.question) else { return .forward }
-        var records = instancePointers(&lookup)
+        guard ReverseName.isReverse(lookup.question) else { return .forward }
+        var records = lookup.type == .ptr ? instancePointers(&lookup) : []
         var authoritative = !records.isEmpty
-        records += keyPointers(&lookup)
+        if lookup.type == .ptr { records += keyPointers(&lookup) }
+        if let (dynamic, location) = dynamicReverseSections(&lookup) {
+            guard records.isEmpty else { return .sections(Sections(answers: dynamic.answers + records), nil) }
+            return .sections(dynamic, domains.isOpenToAll ? location : nil)
+        }
+        guard lookup.type == .ptr else { return .forward }
         if records.isEmpty, Localhost.reverseNames.contains(lookup.question) {
             lookup.notes?.noteLocalAddress()
             authoritative = true
@@ -35,9 +40,9 @@ extension Resolver {
             lookup.dependsOnOthers = true
             let records = instancePointers(&lookup) + keyPointers(&lookup)
             if !records.isEmpty {
-                let ofFile = sections(
-                    at: NameLocation(file: found?.file), owner: name, types: [.ptr], chain: [name], &lookup)
-                return Sections(answers: ofFile.answers + records)
+                let exact = exactSections(
+                    at: found ?? NameLocation(), owner: name, types: [.ptr], chain: [name], mayAlias: false, &lookup)
+                return Sections(answers: exact.answers + records)
             }
         }
         return found == nil && hasInstances(atOrBelow: name, lookup) ? Sections() : nil

@@ -47,7 +47,7 @@ enum VirtualName {
 }
 
 extension Resolver {
-    /// Resolves a virtual name. Registrations in the tree under the same name (`found`) are included.
+    /// Resolves a virtual name. Other data at the same name (`found`) is included.
     func findVirtual(
         _ name: VirtualName, found: NameLocation?, zone: Int, _ lookup: inout Lookup
     ) -> LookupResult {
@@ -74,6 +74,14 @@ extension Resolver {
         exists = exists || !members.isEmpty || !pointers.isEmpty
         guard exists else { return .nxdomain(zone: zone) }
         if let node = found?.node { members = Self.collapse(members + self.members(below: node, &lookup)) }
+        var exact = exactSections(
+            at: found ?? NameLocation(), owner: lookup.question, types: [lookup.type], chain: [lookup.question],
+            mayAlias: members.isEmpty && pointers.isEmpty, &lookup)
+        let location = found == nil ? NameLocation.synthesized : found?.node == nil ? found : nil
+        if exact.answers.first?.isAlias == true { return .sections(exact, location) }
+        let outerPriorities = lookup.zoneFilePriorities
+        lookup.zoneFilePriorities.formUnion(exact.answers.compactMap(\.srvPriority))
+        defer { lookup.zoneFilePriorities = outerPriorities }
         var sections = Sections()
         if lookup.type == .ptr {
             for member in members { lookup.notes?.use(member) }
@@ -82,14 +90,21 @@ extension Resolver {
             }
         } else {
             sections = self.sections(of: members, owner: lookup.question, &lookup)
-            if lookup.type == .txt, sections.answers.isEmpty, owner != nil, !members.isEmpty {
+            if lookup.type == .txt, sections.answers.isEmpty, exact.answers.isEmpty, owner != nil, !members.isEmpty {
                 // A DNS-SD instance always has a TXT record, even if it is empty (RFC 6763 section 6.1).
                 sections.answers = [
                     .init(owner: lookup.question, type: .txt, ttl: configuration.minTTL, data: .bytes([0]))
                 ]
             }
         }
-        return .sections(sections, found == nil ? .synthesized : nil)
+        guard !exact.answers.isEmpty, sections.answers.first?.isAlias != true else {
+            return .sections(sections, location)
+        }
+        exact.unifiesTTL = !sections.answers.isEmpty
+        exact.answers += sections.answers
+        exact.additionals += sections.additionals
+        exact.policy = sections.policy
+        return .sections(exact, location)
     }
 
     /// Returns the instances at `<service>.<under>` whose endpoint uses the queried protocol.

@@ -52,6 +52,9 @@ enum DNSMetrics {
                 "regdns_dns_policies", "Routing policies in the namespaces that have a DNS domain.",
                 dns.view.routingCounts.policies),
             .gauge(
+                "regdns_dns_dynamic_records", "Records from dynamic updates in the DNS view.",
+                dns.view.dynamicRecordCount),
+            .gauge(
                 "regdns_dns_services_failing_open",
                 "Services whose critical instances resolve because too few instances are healthy.",
                 dns.view.routingCounts.failingOpen),

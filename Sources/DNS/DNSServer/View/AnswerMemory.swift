@@ -27,10 +27,11 @@ final class AnswerMemory: Sendable {
     func record(dropped count: Int) { dropped.add(count, ordering: .relaxed) }
 }
 
-/// The clock hand for evicting cached responses. It cycles through the registered names and then the names of each zone
-/// file.
+/// The clock hand for evicting cached responses. It cycles through the registered names, the dynamic names, and then
+/// the names of each zone file.
 struct EvictionHand {
     fileprivate var treeIndex: ViewTree.Index = 0
+    fileprivate var placeholder = 0
     fileprivate var zone = 0
     /// The stamp of the zone being scanned. If the zone is replaced, the scan restarts at its first name.
     fileprivate var stamp: UInt32 = 0
@@ -59,6 +60,9 @@ extension ViewTree {
             if let name = self[hand.treeIndex].published { drop(name) }
             for name in derivedNodes(hand.treeIndex) { drop(name) }
             hand.treeIndex += 1
+        } else if hand.placeholder < dynamic.placeholders.count {
+            drop(dynamic.placeholders[hand.placeholder])
+            hand.placeholder += 1
         } else if hand.zone < zones.zones.count {
             if hand.stamp != zones.stamp(hand.zone) { (hand.stamp, hand.offset) = (zones.stamp(hand.zone), 0) }
             if let (name, next) = zones.zones[hand.zone]?.names.name(at: hand.offset) {

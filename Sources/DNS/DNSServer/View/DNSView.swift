@@ -40,7 +40,10 @@ package final class DNSView: RegistryObserver, Sendable {
     private let current: Mutex<ViewConfiguration>
     /// The number of configuration changes. See `configurationCount`.
     private let configurations = Atomic<UInt64>(0)
-    private let clock: RegistryClock
+    private let dynamicRecordsExist = Atomic<Bool>(false)
+    /// The slot in `epochs` that `contents(at:deadlines:)` uses, once it has been called.
+    let updateReader = Mutex<Int?>(nil)
+    let clock: RegistryClock
 
     /// The inputs of the zone table, and the old tables that readers may still be using.
     private struct Parts {
@@ -106,7 +109,9 @@ package final class DNSView: RegistryObserver, Sendable {
     private static let replacementsPerLock = 10
 
     package func registryDidChange(_ batch: ChangeBatch) {
-        if batch.isLong, batch.onlyRemoves { return postpone(removals: batch.changes) }
+        // A dynamic update is applied atomically, even if it removes many records.
+        let isUpdate = batch.changes.count < ViewState.longCount && batch.changes.first?.isDynamic == true
+        if batch.isLong, batch.onlyRemoves, !isUpdate { return postpone(removals: batch.changes) }
         // Computing all names of a large batch up front would use too much memory.
         guard batch.changes.count < ViewState.longCount else {
             return state.withLock { if $0.apply(batch.changes[...]) { noteChange(&$0) } }
@@ -124,15 +129,15 @@ package final class DNSView: RegistryObserver, Sendable {
         }
     }
 
-    /// Leaves a long batch of removals to `finishLongBatch`. Policies and failing instances are indexed by key, so they
-    /// are removed now, before the key can be written again.
+    /// Leaves a long batch of removals to `finishLongBatch`. Policies, failing instances and dynamic records are
+    /// indexed by key, so they are removed now, before the key can be written again.
     private func postpone(removals: [Change]) {
         let span = removals.span
-        guard span.indices.contains(where: { span[$0].affectsRouting }) else {
+        guard span.indices.contains(where: { span[$0].isIndexedByKey }) else {
             return state.withLock { $0.postpone(removals) }
         }
         var removals = removals
-        let firstUrgent = removals.partition(by: \.affectsRouting)
+        let firstUrgent = removals.partition(by: \.isIndexedByKey)
         for start in stride(from: firstUrgent, to: removals.count, by: ViewState.removalsPerLock) {
             let part = removals[start...].prefix(ViewState.removalsPerLock)
             state.withLock { if $0.apply(part) { noteChange(&$0) } }
@@ -155,6 +160,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     private func noteChange(_ state: inout ViewState) {
         state.changes &+= 1
+        dynamicRecordsExist.store(!state.tree.dynamic.isEmpty, ordering: .releasing)
         changes.store(state.changes, ordering: .releasing)
     }
 
@@ -375,6 +381,8 @@ package final class DNSView: RegistryObserver, Sendable {
     private func updateComplete() {
         state.withLock { _ in complete.store(isFilled && !awaitsSource, ordering: .releasing) }
     }
+
+    var hasDynamicRecords: Bool { dynamicRecordsExist.load(ordering: .acquiring) }
 
     var awaitsSource: Bool { sourcePending.load(ordering: .acquiring) }
 

@@ -43,6 +43,8 @@ struct NameNode: Equatable {
         static let host: UInt16 = 16
         /// The name's suffix is stored in another node.
         static let short: UInt16 = 32
+        /// The name is not in the tree and exists only because of dynamic records (`DynamicNames`).
+        static let placeholder: UInt16 = 64
     }
     /// The number of zero bytes that must follow a name so that `NameHash` can read it 16 bytes at a time.
     static let slack = 16
@@ -167,6 +169,7 @@ struct NameNode: Equatable {
     }
 
     var isDerived: Bool { flags & Flag.derived != 0 }
+    var isPlaceholder: Bool { flags & Flag.placeholder != 0 }
     var isHost: Bool { flags & Flag.host != 0 }
 
     /// Whether this name is the parent of `other`.

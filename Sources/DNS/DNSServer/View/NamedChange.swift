@@ -13,6 +13,8 @@ struct NamedChange {
     let hasSameRecords: Bool
     /// See `Change.affectsRouting`.
     let affectsRouting: Bool
+    /// Set if the entry is a dynamic record. Such an entry has no names in the tree.
+    let dynamic: DynamicChange?
     /// The names that the previous and the current entry reserve; both are empty if they are known to be equal.
     let released, reserved: [Reservation]
 
@@ -28,6 +30,7 @@ struct NamedChange {
         self.wasServed = wasServed
         self.isServed = isServed
         affectsRouting = change.affectsRouting
+        dynamic = change.isDynamic ? DynamicChange(change, names.domains) : nil
         hasSameRecords = wasServed == isServed && change.hasSameRecordData
         let isSameKey = change.previous.map(Self.isPlainKey) == true && change.current.map(Self.isPlainKey) == true
         if hasSameRecords || isSameKey {
@@ -54,8 +57,9 @@ struct NamedChange {
     /// Whether the entry has a host but no instance data, so that its reservations depend only on its key.
     private static func isPlainKey(_ entry: Entry) -> Bool { entry.instance == nil && entry.host != nil }
 
-    /// Whether the change is an update that leaves the entry's names and address the same.
+    /// Whether the change is an update that leaves a registration's names and address the same.
     var isInPlace: Bool {
         change.previous != nil && change.current != nil && before == after && addressBefore == addressAfter
+            && dynamic == nil
     }
 }

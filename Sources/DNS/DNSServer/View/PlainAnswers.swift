@@ -52,7 +52,8 @@ extension Resolver {
     private func plainLocation(_ lookup: Lookup) -> NameLocation? {
         let name = lookup.question
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.authority.isDomain,
-            zone.authority.scheme == nil, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name)
+            zone.authority.scheme == nil, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name),
+            lookup.node?.isPlaceholder != true, dynamicRRsets(at: name)?.isEmpty != false
         else { return nil }
         let isWildcard = Self.isWildcard(name, 0)
         var label = isWildcard ? 1 + Int(name[0]) : 0

@@ -9,14 +9,14 @@ struct RegisteredNames: Sendable {
     }
 
     /// Returns the node for a name, whether exact or derived.
-    func node(of name: [UInt8]) -> NameNode? { table.find(name) }
+    func node(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isPlaceholder ? nil : $0 } }
 
     /// Returns the node that has exactly this name, ignoring derived names.
-    func exactNode(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isDerived ? nil : $0 } }
+    func exactNode(of name: [UInt8]) -> NameNode? { node(of: name).flatMap { $0.isDerived ? nil : $0 } }
 
     /// Whether `name` resolves to the same tree node as `exactNode`.
     private func pointsAt(_ name: [UInt8], to exactNode: NameNode) -> Bool {
-        table.find(name)?.number == exactNode.number
+        node(of: name)?.number == exactNode.number
     }
 
     /// Returns a host name that resolves to the node of a tree name, or nil if there is none.

@@ -73,6 +73,7 @@ struct ViewState {
         let crossesThreshold = settleFailOpen()
         let changesPolicy = tree.invalidateChangedPolicies()
         tree.removeEmptied()
+        tree.removeEmptiedDynamicNames()
         return crossesThreshold || changesPolicy
     }
 
@@ -106,7 +107,7 @@ struct ViewState {
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
-                if !entry.isAnswered, changes[index].affectsRouting {
+                if !entry.isAnswered, changes[index].isIndexedByKey {
                     routing.append(changes[index])
                     continue
                 }
@@ -138,6 +139,7 @@ struct ViewState {
 
     /// Applies one change and returns whether it is visible in the DNS.
     private mutating func apply(_ named: NamedChange) -> Bool {
+        if let dynamic = named.dynamic { return tree.apply(dynamic) }
         let isVisible = named.affectsRouting ? applyRouting(named) : applyRecords(named)
         noteForFailOpen(named.change)
         return isVisible
@@ -205,8 +207,8 @@ struct ViewState {
 
     /// Caches a response, or returns false if its inputs have changed since `base` or there is no room.
     ///
-    /// It is stored at the query name's tree node or else its zone file node. A wildcard response is stored at the base
-    /// node, and a synthesized one in `synthesizedNames`.
+    /// It is stored at the query name's tree node or placeholder, or else its zone file node. A wildcard response is
+    /// stored at the base node, and a synthesized one in `synthesizedNames`.
     mutating func publish(
         _ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: DNSView.Base,
         _ synthesizedNames: SynthesizedNames
@@ -221,7 +223,8 @@ struct ViewState {
         let node = location.isWildcard ? location.node : lookup.node
         guard let name = node ?? location.file?.node else { return false }
         // This also checks that the node is still in the tree.
-        if let node, !tree.isUnchanged(node, since: base.changes) { return false }
+        if let node, !node.isPlaceholder, !tree.isUnchanged(node, since: base.changes) { return false }
+        if tree.mayHaveChangedRecords(at: lookup.question, read: location.dynamic, since: base.changes) { return false }
         guard tree.makeRoom(for: answer, zones) else { return false }
         name.publish(answer, &tree.retired, tree.epochs)
         return true

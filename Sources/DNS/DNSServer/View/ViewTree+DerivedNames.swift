@@ -109,6 +109,7 @@ extension ViewTree {
         // Insert the new entry before removing the old one, so that readers never see NXDOMAIN in between.
         let derivedNode = next.map { assign(name, to: $0) }
         claims[name]?.derivedNode = derivedNode
+        if derivedNode != nil { removePlaceholder(name) } else if !hasExactNode { addPlaceholder(name) }
         guard let last else { return }
         // Read this first, because `unassign` may free the node immediately.
         let owner = last.number

@@ -83,7 +83,8 @@ extension ViewTree {
     mutating func reservationsDidChange(_ names: [[UInt8]]) -> Bool {
         var isVisible = false
         for name in names {
-            guard let node = table.find(name), node.isDerived || counts(below: node.number).qualified > 0 else {
+            guard let node = self.names.node(of: name), node.isDerived || counts(below: node.number).qualified > 0
+            else {
                 continue
             }
             dropAnswers(from: node.number)

@@ -100,6 +100,7 @@ struct ViewTree {
     /// The claims on each derived name.
     var claims: [[UInt8]: Claim] = [:]
     var reserved: ReservedNames
+    var dynamic = DynamicNames()
     /// The routing policies (`ViewTree+Policies`).
     var policies: [ServiceKey: RoutingPolicy] = [:]
     /// The services whose responses must be invalidated at the end of the current batch.
@@ -141,7 +142,7 @@ struct ViewTree {
     var parents: [Index] { branches.compactMap { $0.firstChild == Self.none ? nil : parent(of: $0.firstChild) } }
 
     /// Returns the node for an exact or derived name.
-    func index(of name: [UInt8]) -> Index? { table.find(name)?.number }
+    func index(of name: [UInt8]) -> Index? { names.node(of: name)?.number }
 
     /// Returns the node that has exactly this name, ignoring derived names.
     func exactNode(of name: [UInt8]) -> Index? {
@@ -227,6 +228,7 @@ struct ViewTree {
         if index == nodes.count { nodes.append(node) } else { nodes[Int(index)] = node }
         changeBranch(of: parent) { $0.firstChild = index }
         table.insert(published, name.hash, &retired, epochs)
+        removePlaceholder(name.name)
         if !claims.isEmpty { assignToBestClaimant(published.name, hasExactNode: true) }
         if name.kind != .host { claimNames(of: index) }
         return index
@@ -249,6 +251,7 @@ struct ViewTree {
             let name = published.name
             if derivedNames.kind(of: name) != .host { releaseNames(of: index) }
             if !claims.isEmpty { assignToBestClaimant(name, hasExactNode: false) }
+            if !dynamic.isEmpty, claims[name]?.derivedNode == nil { addPlaceholder(name) }
             published.dropAnswers(&retired, epochs)
             table.remove(published)
             retired.retire(name: published, epochs)
@@ -433,7 +436,7 @@ extension ViewTree {
             invariantViolations.append("a branch has no owner or two owners")
         }
         if live != nameCount { invariantViolations.append("\(live) live slots, not \(nameCount)") }
-        return invariantViolations
+        return invariantViolations + dynamicInvariantViolations()
     }
 
     /// Returns the first violated invariant of a node and its links, if any.
