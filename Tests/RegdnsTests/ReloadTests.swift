@@ -64,6 +64,7 @@ struct ReloadTests {
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
             "forward-zone": "lan=127.0.0.1:1", "forward-ca": "/etc/ssl/certs/ca-certificates.crt",
             "cache-prefetch": "false",
+            "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
             "allow-skew": "true", "preservation": "on",
         ]
     }
@@ -84,6 +85,7 @@ struct ReloadTests {
         let server = try await Server(
             guarded, ["--namespace-domain", "team=team.test"] + (inCluster ? ["--gossip", "127.0.0.1:0"] : []))
         _ = try server.folder.write("one", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
+        _ = try await RegdnsProcess.run(["keygen", "dnssec", "--out", server.folder.path + "/Kskydns"])
         var others = Self.others(server.folder.path)
         // Cluster settings are rejected without gossip.
         if !inCluster { for spec in ClusterSettings.all { others[spec.name] = nil } }

@@ -350,11 +350,11 @@ struct SettingValuesTests {
         #expect(failure(flags: flags) == nil)
     }
 
-    @Test("DNSSEC settings are accepted with a warning")
+    @Test("--dnssec-denial nsec3 without a key causes a warning")
     func dnssec() throws {
-        let values = try resolve(flags: ["dnssec-key": ["/k/Kx"], "dnssec-denial": ["nsec3"]])
+        let values = try resolve(flags: ["dnssec-denial": ["nsec3"]])
         let settings = try ServeSettings(values, hostName: "host")
-        #expect(settings.warnings.count == 2)
+        #expect(settings.warnings == ["--dnssec-denial has no effect without --dnssec-key"])
     }
 
     @Test("--insecure allows a non-loopback HTTP listener")

@@ -24,7 +24,8 @@ struct StoredSettingsTests {
             ),
             // As in SkyDNS these mean the default.
             (#"{"domain":"","ttl":0,"min_ttl":0,"priority":0,"ndot":-1,"local":null}"#, "", 0),
-            (#"{"dns_addr":"127.0.0.1:53","systemd":true,"dnssec":"/k/Kx","scache":10}"#, "", 4),
+            (#"{"dns_addr":"127.0.0.1:53","systemd":true,"scache":10}"#, "", 3),
+            (#"{"dnssec":"/k/Kx. 013 01234"}"#, "dnssec-key=/k/Kx.+013+01234", 0),
             (#"{"systemd":false,"dnssec":""}"#, "", 0),
             (#"{"ttl":"soon","domain":5,"min_ttl":9}"#, "min-ttl=9", 2),
             ("{", "", 1), ("[]", "", 1), ("", "", 1),

@@ -5,6 +5,7 @@ import Catalogs
 import ClusterNode
 import DNSForwarder
 import DNSHosts
+import DNSSEC
 import DNSZones
 import ServerRuntime
 import Settings
@@ -59,6 +60,7 @@ struct CheckConfigCommand: AsyncParsableCommand {
     /// Secrets, certificates, users and kubeconfig files have already been read as part of the settings.
     private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
+        warnings += try settings.dnssec.checkFiles()
         warnings += try settings.hosts.checkFiles()
         warnings += try settings.discovery.check()
         warnings += try settings.forwarding.checkFiles()

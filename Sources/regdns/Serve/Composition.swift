@@ -4,6 +4,7 @@ import Catalogs
 import ClusterNode
 import DNSForwarder
 import DNSHosts
+import DNSSEC
 import DNSServer
 import DNSZones
 import Dashboard
@@ -89,6 +90,7 @@ struct Composition: Sendable {
         let forwarding = ForwardingPart(settings.forwarding, context: context, taps: dnstap.map { [$0.tap] } ?? [])
         let dns = makeDNS(registry, forwarding, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
         let zones = try ZoneFiles(settings.zones, context: context, view: dns.view)
+        let dnssec = try DNSSECPart(settings.dnssec, context: context)
         try forwarding.loadUpstreams()
         let hosts = HostsPart(settings.hosts, context: context, server: dns.server)
         try await dns.bind()
@@ -163,6 +165,7 @@ struct Composition: Sendable {
         parts.add(dnstap)
         parts.add(traces)
         parts.add(zones)
+        parts.add(dnssec)
         parts.add(hosts)
         parts.add(store)
         parts.add(store?.etcdAccess?.fullKeyspace.map(FullKeyspacePart.init))

@@ -6,6 +6,7 @@ import ClusterNode
 import ConsulAPI
 import DNSForwarder
 import DNSHosts
+import DNSSEC
 import DNSServer
 import DNSZones
 import EncryptedDNS
@@ -25,6 +26,7 @@ struct ServeSettings: Sendable {
     let dns: DNSConfiguration
     let encryptedDNS: EncryptedDNSConfiguration
     let zones: ZoneLocations
+    let dnssec: DNSSECConfiguration
     let hosts: HostsConfiguration
     let forwarding: ForwardingConfiguration
     let registry: RegistryConfiguration
@@ -56,6 +58,7 @@ struct ServeSettings: Sendable {
         dns = try DNSConfiguration(values)
         encryptedDNS = try EncryptedDNSConfiguration(values)
         zones = try ZoneLocations(values)
+        dnssec = try DNSSECConfiguration(values)
         hosts = HostsConfiguration(values)
         forwarding = try ForwardingConfiguration(values)
         registry = try RegistryConfiguration(values)
@@ -78,6 +81,7 @@ struct ServeSettings: Sendable {
         warnings += TelemetryConfiguration.warnings(values)
         warnings += AccessConfiguration.warnings(values)
         warnings += EncryptedDNSConfiguration.warnings(values)
+        warnings += DNSSECConfiguration.warnings(values)
         warnings += store.warnings(values) + forwarding.warnings
         warnings += DataConfiguration.warnings(values, externalStore: store.externalName)
         warnings += ClusterConfiguration.warnings(values, externalStore: store.externalName)

@@ -3,6 +3,7 @@ import AccessControl
 import ClusterNode
 import DNSForwarder
 import DNSHosts
+import DNSSEC
 import DNSServer
 import DNSZones
 import EncryptedDNS
@@ -39,7 +40,7 @@ enum DNSSection: SettingSection {
     static let title = "DNS"
     static let settings: [SettingSpec] =
         [DNSSettings.domain.spec] + ZoneSettings.all + HostsSettings.all + DNSSettings.responses
-        + ProtectionSettings.all
+        + DNSSECSettings.all + ProtectionSettings.all
 }
 
 enum ForwardingSection: SettingSection {

@@ -1,5 +1,6 @@
 import Basics
 import DNSForwarder
+import DNSSEC
 import DNSServer
 import EtcdStore
 import GRPC
@@ -49,6 +50,7 @@ struct StoredSettings: Sendable {
         Field("ndot", DNSSettings.ndots.spec, number),
         Field("hostmaster", DNSSettings.hostmaster.spec, \.stringValue),
         Field("local", DNSSettings.local.spec, \.stringValue),
+        Field("dnssec", DNSSECSettings.key.spec) { $0.stringValue.map(DNSSECSettings.basename(fromSkyDNS:)) },
         Field("round_robin", DNSSettings.roundRobin.spec) { $0.boolValue.map { "\($0)" } },
     ]
 
@@ -56,7 +58,6 @@ struct StoredSettings: Sendable {
     private static let ignored = [
         ("dns_addr", "each node sets its own listen address with --dns"),
         ("systemd", "each node sets its own listen address with --dns"),
-        ("dnssec", "this version does not sign DNS responses"),
     ]
 
     /// Converts an integer field. Zero and negative values count as unset.
@@ -98,7 +99,7 @@ extension SettingValues {
         for (name, text) in stored.texts.sorted(by: { $0.key < $1.key }) {
             values.override(name, with: text, fromStoreKey: stored.key)
         }
-        return values
+        return values.withSkyDNSDenialDefault()
     }
 }
 
@@ -112,7 +113,7 @@ extension ServeSettings {
     static func load(
         _ options: SettingOptions, _ manager: ServiceManager? = nil
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
-        var values = try options.resolve(environment: ProcessEnvironment.environment)
+        var values = try options.resolve(environment: ProcessEnvironment.environment).withSkyDNSDenialDefault()
         let sockets = try InheritedSockets(manager?.sockets ?? [], &values)
         for warning in manager?.warnings ?? [] { values.note(warning) }
         var (found, settings) = try await load(values)

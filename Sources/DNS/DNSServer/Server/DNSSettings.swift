@@ -63,14 +63,6 @@ package enum DNSSettings {
     package static let stubZones = Setting(
         "stubzones", "BOOL", .boolean, default: "false",
         help: "Forward queries for the stub zones stored under stub.dns.<domain>.")
-    package static let dnssecKey = Setting(
-        "dnssec-key", "BASENAME", .path, list: true,
-        .withoutEffect(warning: "this version does not sign DNS responses"),
-        help: "Key pair from dnssec-keygen. Has no effect: this version does not sign responses.")
-    package static let dnssecDenial = Setting(
-        "dnssec-denial", "compact|nsec3", .oneOf("compact", "nsec3"), default: "compact",
-        .withoutEffect(warning: "this version does not sign DNS responses"),
-        help: "DNSSEC proof of nonexistence. Has no effect: this version does not sign responses.")
     package static let consulDomain = Setting(
         "consul-domain", "NAME", .text, default: "off",
         help: "Also serve Consul-style names, such as web.service.consul, under this domain.")
@@ -82,8 +74,7 @@ package enum DNSSettings {
     package static let responses = [
         ttl.spec, minTTL.spec, priority.spec, hostmaster.spec, local.spec, ndots.spec, pathPrefix.spec,
         roundRobin.spec, subtreeAnswers.spec, ptrNames.spec, udpSize.spec, udpSizeLocal.spec, stubZones.spec,
-        dnssecKey.spec,
-        dnssecDenial.spec, consulDomain.spec, consulDatacenter.spec,
+        consulDomain.spec, consulDatacenter.spec,
     ]
 
     package static let namespaceDomain = Setting(
