@@ -103,8 +103,9 @@ let dns: [Target] = [
     module(
         "DNS/DNSServer",
         [
-            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "Metrics", "RegistryStore", "ServerRuntime",
-            "Settings", "SourceAttributes", "DequeModule", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "Basics", "CDatagram", "CXDP", "Cryptography", "DNSClient", "DNSWire", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "SourceAttributes", "DequeModule", "Logging", "NIOCore", "NIOPosix",
+            "ServiceLifecycle",
         ]),
     module(
         "DNS/DNSForwarder",

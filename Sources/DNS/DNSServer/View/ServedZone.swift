@@ -41,6 +41,8 @@ package final class ServedZone: Sendable {
     let names: FixedNames
     /// Whether there are delegations or DNAMEs.
     let hasCuts: Bool
+    /// Nil unless the zone's file was signed offline. A registry domain never is, because its names change.
+    package let presigned: PresignedZone?
     /// The index of each name's first set, by name number.
     private let firstSets: [Int]
     private let sets: [RecordSet]
@@ -59,6 +61,8 @@ package final class ServedZone: Sendable {
         template = NegativeTemplate.make(
             apex: authority.apex, mname: authority.mname, rname: authority.rname, serial: authority.serial,
             timers: authority.timers, ttl: authority.negativeTTL)
+        presigned = authority.isDomain || authority.scheme != nil ? nil : PresignedZone(rrsets, apex: authority.apex)
+        let others = presigned == nil ? others : []
         var builder = FixedNames.Builder(table: table, expected: rrsets.count + 1)
         var firstSets: [Int] = []
         var sets: [RecordSet] = []
@@ -120,9 +124,9 @@ package final class ServedZone: Sendable {
             if node.isWildcard {
                 names.find(Array(node.name[2...]), table)?.set(flag: NameNode.Flag.hasWildcard)
             }
-            if hasOtherNames { node.set(flag: NameNode.Flag.unknown) }
-            guard hasCuts else { return }
             let zoneNode = ZoneNode(zone: self, node: node)
+            if hasOtherNames || (presigned != nil && zoneNode.isHashedOwner) { node.set(flag: NameNode.Flag.unknown) }
+            guard hasCuts else { return }
             // Flag a DNAME's owner too, because it is the closest encloser of the names below it.
             if enclosers(of: zoneNode, table).contains(where: { $0.isCut(forLength: .max) }) {
                 node.set(flag: NameNode.Flag.delegated)
@@ -139,9 +143,10 @@ package final class ServedZone: Sendable {
 
     // MARK: Reading
 
-    /// Finds a lowercased name in this zone.
+    /// Finds a lowercased name in this zone. The owners of NSEC3 records are only in `names`.
     func find(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
-        names.find(name, table).map { ZoneNode(zone: self, node: $0) }
+        guard let found = names.find(name, table).map({ ZoneNode(zone: self, node: $0) }) else { return nil }
+        return presigned != nil && found.isHashedOwner ? nil : found
     }
 
     /// Returns the longest name in this zone that is at or above `name`.
@@ -208,13 +213,16 @@ struct ZoneNode {
     /// False for an empty non-terminal.
     var hasRecords: Bool { isApex || zone.recordSet(node.number) { _ in true } != nil }
 
-    /// The types of its records.
-    var types: [RRType] {
-        var types: [RRType] = []
+    /// The types of its RRsets.
+    var types: [RRType] { recordSets.map(\.type) }
+
+    /// All its RRsets. Signatures form one set for each type that they cover.
+    var recordSets: [ServedZone.RecordSet] {
+        var sets: [ServedZone.RecordSet] = []
         _ = zone.recordSet(node.number) { set in
-            types.append(set.type)
+            sets.append(set)
             return false
         }
-        return types
+        return sets
     }
 }
