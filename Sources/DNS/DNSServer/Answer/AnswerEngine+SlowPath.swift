@@ -15,12 +15,13 @@ extension AnswerEngine {
     ) -> AnswerResult {
         let parsed = request.parsed
         counters.composed &+= 1
-        switch view.resolve(
+        let reply = view.resolve(
             foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,
             deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
             flags: QueryFlags(isRecursionDesired: parsed.recursionDesired, isFromStubZone: parsed.stubLoop),
-            stubs: stubs, zones: &zones, notes: notes)
-        {
+            maySign: maySign, stubs: stubs, zones: &zones, notes: notes)
+        selectFastPath()
+        switch reply {
         case .published(let block): return unsafe write(block, for: request)
         case .composed(let block):
             defer { unsafe block.free() }
@@ -35,6 +36,9 @@ extension AnswerEngine {
         case .slow(let priority):
             counters.composed &-= 1
             return postpone(.slow(priority))
+        case .sign(let priority):
+            counters.composed &-= 1
+            return postpone(.sign(priority))
         }
     }
 
@@ -45,7 +49,7 @@ extension AnswerEngine {
     }
 
     private mutating func write(_ block: AnswerBlock, for request: RequestContext) -> AnswerResult {
-        unsafe write(block, for: request.parsed, query: request.query, to: request.output)
+        unsafe write(anyVariant: block, for: request.parsed, query: request.query, to: request.output)
     }
 
     /// Parses a query that was not passed to `prepare`, and selects the first scratch slot for its name.

@@ -16,6 +16,17 @@ extension AnswerEngine {
         return unsafe write(records: block, for: parsed, query: query, to: output)
     }
 
+    /// Like `write`, but also echoes the CO flag in a signed response that has `Flag.plain`.
+    @inline(__always)
+    mutating func write(
+        anyVariant block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
+        if block.flags & AnswerBlock.Flag.signed != 0 {
+            return unsafe write(signed: block, for: parsed, query: query, to: output)
+        }
+        return unsafe write(block, for: parsed, query: query, to: output)
+    }
+
     /// Writes a response that is stored as records. It is a separate function, so that the more frequent `write(sole:)`
     /// has the registers to itself.
     @inline(never)
@@ -102,8 +113,11 @@ extension AnswerEngine {
     ) -> AnswerResult {
         let out = unsafe output.bytes
         let flags = block.flags
-        // One test covers both flags, so responses without a policy do not pay for the second.
-        if flags & (AnswerBlock.Flag.noData | AnswerBlock.Flag.routed) != 0 {
+        // One test covers all three flags, so other responses do not pay for each.
+        if flags & (AnswerBlock.Flag.noData | AnswerBlock.Flag.routed | AnswerBlock.Flag.signed) != 0 {
+            if flags & AnswerBlock.Flag.signed != 0 {
+                return unsafe write(signed: block, for: parsed, query: query, to: output)
+            }
             if flags & AnswerBlock.Flag.routed != 0 {
                 return unsafe write(routed: block, for: parsed, query: query, to: output)
             }
@@ -124,10 +138,7 @@ extension AnswerEngine {
         if flags & AnswerBlock.Flag.rotatesAnswers != 0, since == nil || rotatesAddresses {
             rotation = Rotation(block, from: block.firstRotating, end: answers, random: nextRandom())
         }
-        // Whether the client is limited to a classic UDP response, without EDNS.
-        let isPlain = !parsed.hasEDNS && output.limit <= WireFormat.maxClassicUDPSize
-        let maxAnswers =
-            isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.maxAnswersWithoutEDNS : answers
+        let maxAnswers = unsafe Self.answerLimit(of: block, for: parsed, output) ?? answers
         if bytes > room || answers > maxAnswers {
             additionals = 0
             bytes = block.start(answers &+ authorities)
@@ -168,6 +179,14 @@ extension AnswerEngine {
         return unsafe .response(length: markIfStale(block, for: parsed, in: output, length: length))
     }
 
+    /// Returns the most answers for this client, or nil if there is no limit. Only classic UDP responses have one.
+    @inline(__always)
+    static func answerLimit(of block: AnswerBlock, for parsed: ParsedQuery, _ output: ResponseBuffer) -> Int? {
+        let isClassic = !parsed.hasEDNS && output.limit <= WireFormat.maxClassicUDPSize
+        return isClassic && block.flags & AnswerBlock.Flag.limitsAnswerCount != 0
+            ? AnswerBlock.maxAnswersWithoutEDNS : nil
+    }
+
     /// Adds the Stale Answer code (RFC 8914 section 4.4) if all answers come from expired, preserved leases and there
     /// is room. The leases already limit the TTLs. Returns the new length of the response.
     @inline(never)
@@ -190,7 +209,7 @@ extension AnswerEngine {
     }
 
     /// Copies the rotated records, stopping at `bytes` bytes of the body.
-    private mutating func copy(
+    mutating func copy(
         _ rotation: Rotation, from source: UnsafeRawPointer, to body: UnsafeMutableRawPointer, upTo bytes: Int
     ) {
         let first = min(rotation.upper &- rotation.start, bytes &- rotation.lower)
@@ -284,6 +303,13 @@ extension AnswerEngine {
         let result = unsafe write(block, for: parsed, query: query, to: output)
         // The forwarder's metrics count this response.
         counters.answered &-= 1
+        // AD is only for clients that set DO or AD (RFC 6840 §5.8).
+        if block.rcode & Header.authenticData != 0, !parsed.dnssecOK, parsed.flags.rawValue & Header.authenticData == 0
+        {
+            let flags = unsafe UInt16(
+                bigEndian: output.bytes.loadUnaligned(fromByteOffset: Header.flagsOffset, as: UInt16.self))
+            unsafe store(flags & ~Header.authenticData, in: output.bytes, at: Header.flagsOffset)
+        }
         return result == .drop ? nil : result
     }
 

@@ -22,6 +22,8 @@ struct AnswerEngine: ~Copyable {
         case stub
         /// Composing the response would exceed `stepBudget`.
         case slow(SlowQueryQueue.Priority)
+        /// The response needs a new signature, and `maySign` is false.
+        case sign(SlowQueryQueue.Priority)
         /// The engine does not support the message, but this handler accepts it.
         case handler(any MessageHandler)
     }
@@ -76,11 +78,13 @@ struct AnswerEngine: ~Copyable {
     let version: [UInt8]
     /// How many names a query may visit before it is deferred as slow; nil for no limit.
     var stepBudget: Int?
+    /// Whether this engine's thread may block to compute signatures. Other engines use only cached ones.
+    var maySign = false
     /// Why the last query with the result `deferred` was deferred.
     var deferral: Deferral?
     var handlers: [any MessageHandler] = []
-    /// Whether queries with the DO bit have their own cached responses.
-    private let hasDNSSECVariant: Bool
+    /// Whether any zone is signed, so that queries with the DO bit have their own cached responses.
+    private var hasDNSSECVariant = false
     var counters = EngineCounters()
     /// The time of the current batch in monotonic milliseconds.
     var now: Int64 = 0
@@ -94,6 +98,8 @@ struct AnswerEngine: ~Copyable {
     /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones,
     /// preserved leases or response variants.
     private var isSimple = false
+    /// Whether only the response variants prevent `isSimple`.
+    private var isSimpleWithVariants = false
     private var hasStubs = false
     private var clients: ClientLists
     /// The version of the view's configuration that `forwards` and `clients` were copied from.
@@ -130,7 +136,6 @@ struct AnswerEngine: ~Copyable {
         self.version = Array(version.utf8)
         forwards = view.configuration.forwards
         rotatesAddresses = view.configuration.roundRobin
-        hasDNSSECVariant = view.configuration.hasDNSSECVariant
         zones = view.zones
         unsafe scratch = .allocate(Self.selectionOffset + RecordSelection.size)
         random = .random(in: 1 ... .max)
@@ -146,11 +151,20 @@ struct AnswerEngine: ~Copyable {
         self.unixSeconds = unixSeconds
         isRegistryCurrent = view.isRegistryCurrent(now: now)
         hasStubs = stubs?.isActive == true
-        isSimple = !hasClientRestrictions && isRegistryCurrent && !hasPreservedLeases && !hasStubs && !hasDNSSECVariant
         if view.configurationCount != configurationCount { reloadConfiguration() }
         if protection.version != finisher.version { finisher = protection.makeFinisher() }
         view.epochs.enter(reader)
         zones = view.zones
+        selectFastPath()
+    }
+
+    /// Decides which checks a cached response needs. Call this whenever `zones` has been replaced.
+    @inline(__always)
+    mutating func selectFastPath() {
+        let needsNoChecks = !hasClientRestrictions && isRegistryCurrent && !hasPreservedLeases && !hasStubs
+        hasDNSSECVariant = zones.hasSignedZones
+        isSimple = needsNoChecks && !hasDNSSECVariant
+        isSimpleWithVariants = needsNoChecks && hasDNSSECVariant
     }
 
     @inline(never)
@@ -200,8 +214,9 @@ struct AnswerEngine: ~Copyable {
         nameOffset = slot &* Self.slotStride
         let parsed = unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self)
         counters.queries &+= 1
-        if isSimple, parsed.disposition == .answer, parsed.qclass.rawValue == WireFormat.classIN,
-            let block = published(parsed, hash: hash(slot))
+        if parsed.disposition == .answer, parsed.qclass.rawValue == WireFormat.classIN,
+            let block = unsafe isSimple
+                ? published(parsed, hash: hash(slot)) : publishedVariant(parsed, hash: hash(slot), query: query)
         {
             let limit = sizeLimit(for: parsed, transport: transport, client: client())
             return unsafe write(
@@ -228,6 +243,17 @@ struct AnswerEngine: ~Copyable {
         let folded = unsafe foldedBytes
         guard let node = unsafe table.find(folded, parsed.nameLength, hash) else { return nil }
         return published(at: node, type: parsed.qtype, variant: nil)
+    }
+
+    /// Like `published(_:hash:)`, for a server that is not `isSimple`. Returns nil if more checks are needed.
+    @inline(never)
+    private mutating func publishedVariant(_ parsed: ParsedQuery, hash: UInt64, query: UnsafeRawPointer) -> AnswerBlock?
+    {
+        // A plain block is written without the CO flag.
+        guard isSimpleWithVariants, unsafe !parsed.dnssecOK || !Self.acceptsCompactAnswers(parsed, query: query),
+            let node = unsafe table.find(foldedBytes, parsed.nameLength, hash)
+        else { return nil }
+        return published(at: node, type: parsed.qtype, variant: parsed.dnssecOK ? .dnssec : .plain)
     }
 
     /// Returns the cached response for `type` at `node`, if it is still valid.
@@ -289,26 +315,28 @@ struct AnswerEngine: ~Copyable {
         client: @autoclosure () -> ClientAddress
     ) -> AnswerResult? {
         guard isRegistryCurrent else { return nil }
+        let variant = variant(for: parsed)
         let folded = unsafe foldedBytes
         var node = unsafe table.find(folded, parsed.nameLength, hash)
         if node == nil {
             switch nameInFile(parsed, hash) {
             case .found(let found): node = found
             case .missing(let zone):
+                if variant == .dnssec, zones.isSigned(zone) { return nil }
                 return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: query, to: output)
             case .outside:
+                // A signed zone proves that a forward zone inside it has no DS record.
+                if variant == .dnssec, parsed.qtype == .ds { return nil }
                 return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
                     ?? deferToForwarder(parsed)
             case .undetermined:
                 if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
-                    return unsafe write(block, for: parsed, query: query, to: output)
+                    return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
                 }
             }
         }
-        guard let node, let block = published(at: node, type: parsed.qtype, variant: variant(for: parsed)) else {
-            return nil
-        }
-        return unsafe write(block, for: parsed, query: query, to: output)
+        guard let node, let block = published(at: node, type: parsed.qtype, variant: variant) else { return nil }
+        return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
     }
 
     /// Returns the cached response for a synthesized name, if it has been queried since the last change.

@@ -5,6 +5,7 @@ import RegistryStore
 extension Resolver {
     /// Encodes the three sections. Compression pointers can only reach offsets below 0x4000.
     func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
+        if lookup.variant == .dnssec, let signed = composeSigned(sections, &lookup) { return signed }
         if let policy = sections.policy, let routed = composeRouted(sections, policy: policy, &lookup) { return routed }
         var answer = ComposedAnswer(type: lookup.type)
         var writer = BodyWriter(question: lookup.question)

@@ -50,6 +50,10 @@ struct Lookup {
     var stepBudget: Int?
     /// Set when a walk was skipped because of `stepBudget`. The result is then incomplete and must be discarded.
     var slowPriority: SlowQueryQueue.Priority?
+    /// Whether the calling thread may compute signatures.
+    var maySign = false
+    /// Set when an RRset could not be signed. The result must then be discarded.
+    var missingSignature: MissingSignature?
     /// Whether clients can invent any number of names of this form that all need the same walk.
     var isOpenEnded = false
     /// Whether the registry is loaded and known to be current.

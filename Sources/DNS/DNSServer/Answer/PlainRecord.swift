@@ -18,6 +18,8 @@ struct PlainRecord: Hashable {
 
     var owner: [UInt8]
     var type: RRType
+    /// Whether the record is another server's, which this server never signs.
+    var isExternal = false
     var ttl: UInt32
     /// The index in `LeaseDeadlines` of the lease whose remaining time limits the TTL.
     var deadlineSlot: UInt32

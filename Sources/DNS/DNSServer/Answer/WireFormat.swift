@@ -39,8 +39,10 @@ enum WireFormat {
         static var truncated: UInt16 { 0x0200 }
         static var recursionDesired: UInt16 { 0x0100 }
         static var recursionAvailable: UInt16 { 0x0080 }
+        static var authenticData: UInt16 { 0x0020 }
         /// The bits of the header's first four bytes that a response copies from the query: ID, opcode, RD and CD.
         static var echoed: UInt32 { 0xFFFF_7910 }
         static var noError: UInt8 { 0 }
+        static var nxDomain: UInt8 { 3 }
     }
 }

@@ -70,8 +70,8 @@ final class Explainer: Sendable {
                 }
                 notes.retain()
                 known[ExternalQuestion(name: notes.question, type: question.type)] = ExternalAnswer(outcome)
-            // This engine has no step budget, and explanations do not use handlers.
-            case .deferred(.slow), .deferred(.handler): return deferred.failure(.servFail, nil, query)
+            // This engine has no step budget, the query has no DO bit, and explanations do not use handlers.
+            case .deferred(.slow), .deferred(.sign), .deferred(.handler): return deferred.failure(.servFail, nil, query)
             }
         }
         return deferred.failure(.servFail, nil, query)
@@ -126,6 +126,7 @@ final class Explainer: Sendable {
             let clients = Self.text(view.domains.tenants[owner].clients)
             reasons.append(AnswerReason(.access, "Only clients in \(clients) may query this name."))
         }
+        if let signing = signingReason(message, notes) { reasons.append(signing) }
         if message.flags.contains(.truncated) {
             reasons.append(AnswerReason(.part, "The response is truncated (TC) and does not contain all records."))
         }
@@ -139,6 +140,20 @@ final class Explainer: Sendable {
             reasons.append(AnswerReason(.nothing, emptyAnswerReason(message, question, notes)))
         }
         return reasons
+    }
+
+    /// Describes the signatures of an authoritative response. Returns nil if its zone is not signed.
+    private func signingReason(_ message: Message, _ notes: AnswerNotes) -> AnswerReason? {
+        let zones = view.base.zones
+        guard [.registry, .zone, .hosts].contains(source(of: message, notes)), message.flags.contains(.authoritative),
+            let number = zones.number(of: notes.question, view.table), zones.isSigned(number),
+            let zone = zones.zones[number]
+        else { return nil }
+        let apex = notes.text(zone.authority.apex)
+        let keys =
+            zones.signing?.onlineZone(zone).map { "with the keys of \(apex) (--dnssec-denial \($0.mode.rawValue))" }
+            ?? "in the zone file of \(apex)"
+        return AnswerReason(.domain, "The response is signed \(keys). Queries with the DO bit get its DNSSEC records.")
     }
 
     /// Returns reasons for matching registrations that were recently removed.

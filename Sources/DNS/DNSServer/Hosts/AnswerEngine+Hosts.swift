@@ -20,6 +20,8 @@ extension AnswerEngine {
         let zone = enclosingZone(parsed)
         if let zone {
             if zone.isApex, HostsTable.isReservedAtApex(parsed.qtype) { return nil }
+            // The slow path signs the response.
+            if parsed.dnssecOK, zones.isSigned(zone.number) { return nil }
         } else {
             if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
             guard forwardReader.allows(client) else { return nil }

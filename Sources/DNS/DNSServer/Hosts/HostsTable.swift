@@ -70,7 +70,9 @@ package final class HostsTable: Sendable {
     }
 
     /// Whether a zone's apex keeps its records of this type when it is listed. The zone would be broken without them.
-    static func isReservedAtApex(_ type: RRType) -> Bool { type == .soa || type == .ns }
+    static func isReservedAtApex(_ type: RRType) -> Bool {
+        type == .soa || type == .ns || type == .ds || type.isSigningMetadata
+    }
 }
 
 /// What the hosts files say about a query, for the resolver and the explainer.
@@ -111,7 +113,7 @@ extension HostsTable {
 }
 
 extension ZoneTable {
-    /// Like `HostsTable.answer`, but leaves the SOA and NS records at an apex to its zone.
+    /// Like `HostsTable.answer`, but leaves the SOA, NS and DNSSEC records at an apex to its zone.
     func hostsAnswer(for owner: [UInt8], types: Set<RRType>, _ names: NameTable) -> HostsAnswer? {
         guard let answer = hosts?.answer(for: owner, types: types) else { return nil }
         guard types.contains(where: HostsTable.isReservedAtApex) else { return answer }

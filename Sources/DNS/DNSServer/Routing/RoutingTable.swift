@@ -134,3 +134,25 @@ struct RoutingTable {
         unsafe Int(block.load(entry(candidate) &+ field, as: UInt16.self))
     }
 }
+
+extension RoutingPlan {
+    /// Makes up to `maxCount` selections in advance. They are spread evenly, so that choosing one of them at random
+    /// approximates the plan closely. `isExact` is true if it makes no difference at all.
+    func draw(atMost maxCount: Int) -> (selections: [[Int]], isExact: Bool) {
+        let isExact = !isWeighted && candidates.count <= maxCount
+        let count = UInt64(isExact ? candidates.count : maxCount)
+        // SAFETY: the block has the size of the table, which is used only within this function.
+        let block = unsafe RawBlock.allocate(RoutingTable.size(count: candidates.count))
+        defer { unsafe block.free() }
+        let table = unsafe RoutingTable(block, count: candidates.count)
+        table.store(self)
+        let offset = UInt64(isExact ? 1 << 31 : UInt32.random(in: .min ... .max))
+        let selections = (0..<count).map { stratum in
+            var selection: [Int] = []
+            let high = (stratum << 32 + offset) / count
+            table.select(random: high << 32 | UInt64(UInt32.random(in: .min ... .max))) { selection.append($0) }
+            return selection
+        }
+        return (selections, isExact)
+    }
+}

@@ -40,6 +40,8 @@ final class DeferredAnswers: Sendable {
     private let view: DNSView
     let engine: Mutex<EngineBox>
     let slowQueries: SlowQueryQueue
+    /// The queries whose responses need new signatures.
+    let signingQueries: SlowQueryQueue
     let forwarder: any QueryForwarder
     let stubs: StubMatcher?
     private let clock: RegistryClock
@@ -61,7 +63,8 @@ final class DeferredAnswers: Sendable {
     private let continuation: AsyncStream<Job>.Continuation
 
     init(
-        view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, forwarder: any QueryForwarder,
+        view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, signingQueries: SlowQueryQueue? = nil,
+        forwarder: any QueryForwarder,
         stubs: StubMatcher?, allowed: [IPNetwork], clock: RegistryClock, udpSizes: UDPSizes
     ) {
         self.view = view
@@ -70,6 +73,7 @@ final class DeferredAnswers: Sendable {
         self.engine = Mutex(engine)
         taps = Mutex(engine)
         self.slowQueries = slowQueries
+        self.signingQueries = signingQueries ?? slowQueries
         self.forwarder = forwarder
         self.stubs = stubs
         self.clock = clock
@@ -109,7 +113,8 @@ final class DeferredAnswers: Sendable {
 
     /// Accepts a query from a hot-path thread without blocking.
     func submit(_ query: DeferredQuery) {
-        if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
+        if case .slow(let priority) = query.deferral { return submitSlow(query, priority, to: slowQueries) }
+        if case .sign(let priority) = query.deferral { return submitSlow(query, priority, to: signingQueries) }
         if forwarder.sharedCache.loopProbes.intercept(query.bytes, from: query.client) {
             return send(failure(.nxDomain, nil, query), to: query)
         }
@@ -120,13 +125,13 @@ final class DeferredAnswers: Sendable {
         guard !isStopping.load(ordering: .sequentiallyConsistent) else { return reject(query) }
         switch query.deferral {
         case .forward, .stub: forward(query)
-        case .external, .handler, .slow: start(Job(query: query))
+        case .external, .handler, .slow, .sign: start(Job(query: query))
         }
     }
 
     /// Uses no task and no in-flight slot, so that slow queries and forwarded ones cannot starve each other.
-    private func submitSlow(_ query: DeferredQuery, _ priority: SlowQueryQueue.Priority) {
-        slowQueries.submit(priority) { engine in
+    private func submitSlow(_ query: DeferredQuery, _ priority: SlowQueryQueue.Priority, to queue: SlowQueryQueue) {
+        queue.submit(priority) { engine in
             guard let engine else { return self.send(self.failure(.servFail, nil, query), to: query) }
             let outcome = self.run(engine) {
                 $0.answerUnfinished(query.bytes, transport: query.transport, client: query.client)

@@ -4,12 +4,14 @@ import RegistryStore
 import Synchronization
 
 /// Composes expensive responses on its own thread, so that they never delay a UDP thread or a TCP event loop.
+///
+/// A server has two: one for the responses that visit many names, and one for those that need new signatures.
 final class SlowQueryQueue: Sendable {
     /// Which queue a query waits in. Clients can invent any number of `low` queries, so those go last.
     enum Priority: Sendable {
-        /// A large service: its response is cached, so composing it once serves the queries behind it.
+        /// A large service or a signed record set: it is cached, so composing it once serves the queries behind it.
         case high
-        /// A wildcard walk, or a record type whose responses are not cached.
+        /// A wildcard walk, a record type whose responses are not cached, or a signature for a made-up name.
         case low
     }
 
@@ -34,14 +36,16 @@ final class SlowQueryQueue: Sendable {
         var rejected: UInt64 = 0
     }
 
-    private let thread = DispatchQueue(label: "dns-slow")
+    private let thread: DispatchQueue
     /// Used on `thread` only.
     private let engine: EngineBox
     let totals: EngineTotals
     private let clock: RegistryClock
     private let state = Mutex(State())
 
-    init(engine: EngineBox, totals: EngineTotals, clock: RegistryClock) {
+    init(label: String = "dns-slow", engine: EngineBox, totals: EngineTotals, clock: RegistryClock) {
+        thread = DispatchQueue(label: label)
+        engine.value.maySign = true
         self.engine = engine
         self.totals = totals
         self.clock = clock

@@ -5,8 +5,8 @@ import RegistryStore
 ///
 /// Layout: the header (`Offset`), then one `RecordOffset` entry per record. If the flags say so, one lease slot per
 /// record (`ownLeases`) and the extension (`ExtensionOffset`) follow. The body comes next, with TTLs that are not yet
-/// capped by a lease, and in a routed block the `RoutingTable`. A response with one address takes 56 bytes. A
-/// `SoleRegistration` uses other fields after the flags.
+/// capped by a lease, and then the `SignedTable` or `RoutingTable`, if there is one. A response with one address takes
+/// 56 bytes. A `SoleRegistration` uses other fields after the flags.
 ///
 /// SAFETY: `make` computes every offset in the block from the sizes that it allocates. A value is valid while its owner
 /// holds it or, once published, inside the epoch in which it was loaded. Record numbers are below `recordCount`.
@@ -24,6 +24,7 @@ struct AnswerBlock {
         /// `UInt16` each, from here to `bodyStart`.
         static var type: Int { 16 }
         static var flags: Int { 18 }
+        /// The low byte of the header's flags: the RCODE and AD.
         static var rcode: Int { 20 }
         static var bodyLength: Int { 22 }
         static var answerCount: Int { 24 }
@@ -82,6 +83,8 @@ struct AnswerBlock {
         static let dnssec: UInt16 = 8192
         /// A `RoutingTable` selects and orders the answers from `firstRotating` on.
         static let routed: UInt16 = 16384
+        /// The response has signatures and a `SignedTable`. With `routed`, that table selects one of several responses.
+        static let signed: UInt16 = 32768
     }
     /// The answer limit for UDP clients without EDNS, like Consul's `udp_answer_limit`.
     static let maxAnswersWithoutEDNS = 3
@@ -95,19 +98,21 @@ struct AnswerBlock {
     static func make(_ answer: ComposedAnswer) -> AnswerBlock {
         if let sole = answer.sole { return make(sole, zone: answer.zone) }
         let flags = flags(of: answer)
+        let (records, signedTable) = answer.signed.map { SignedTable.pack($0, body: answer.body) } ?? (answer.body, [])
         let count = answer.records.count + answer.addresses.count
-        let bytes = answer.body.count + answer.addresses.count * addressSize
+        let bytes = records.count + answer.addresses.count * addressSize
         let slots = Offset.records + count * recordSize
         let extensionStart = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
         let body = extensionStart + (flags & Flag.extended == 0 ? 0 : extensionSize)
-        let table = answer.routing == nil ? 0 : RoutingTable.size(count: answer.rotating.count)
+        let table = answer.routing == nil ? signedTable.count : RoutingTable.size(count: answer.rotating.count)
         let result = unsafe AnswerBlock(block: .allocate(body + bytes + table))
         let block = unsafe result.block
         unsafe block.store(answer.zone.number, at: Offset.zone)
         unsafe block.store(answer.zone.stamp, at: Offset.zoneStamp)
         unsafe block.store(answer.type.rawValue, at: Offset.type)
         unsafe block.store(flags, at: Offset.flags)
-        unsafe block.store(UInt16(answer.rcode.rawValue), at: Offset.rcode)
+        let authenticData = answer.isAuthenticated ? WireFormat.Header.authenticData : 0
+        unsafe block.store(UInt16(answer.rcode.rawValue) | authenticData, at: Offset.rcode)
         unsafe block.store(UInt16(bytes), at: Offset.bodyLength)
         unsafe block.store(UInt16(answer.answerCount), at: Offset.answerCount)
         unsafe block.store(UInt16(answer.authorityCount), at: Offset.authorityCount)
@@ -115,7 +120,8 @@ struct AnswerBlock {
         unsafe block.store(UInt16(body), at: Offset.bodyStart)
         let first = answer.records.first?.deadlineSlot ?? answer.addresses.first?.deadlineSlot
         unsafe block.store(first ?? LeaseDeadlines.none, at: Offset.deadlineSlot)
-        unsafe block.copy(answer.body, at: body)
+        unsafe block.copy(records, at: body)
+        if !signedTable.isEmpty { unsafe block.copy(signedTable, at: body + bytes) }
         for (number, record) in answer.records.enumerated() {
             let entry = Offset.records + number * recordSize
             unsafe block.store(UInt16(record.ttlOffset), at: entry + RecordOffset.ttl)
@@ -171,14 +177,33 @@ struct AnswerBlock {
         // Expiry and stamps are checked before writing, so they don't prevent the plain path.
         let others = flags & ~(Flag.extended | Flag.stamped)
         if others == 0, answer.body.count >= 16 || !answer.addresses.isEmpty { flags |= Flag.plain }
+        switch answer.signed {
+        case .rrsets(let layout)?:
+            flags |= Flag.signed
+            if layout.isCompactDenial || answer.answerCount == 0 || layout.sets.contains(where: \.rotates) {
+                flags &= ~Flag.plain
+            }
+        case .alternatives?: flags |= Flag.signed | Flag.routed
+        case nil: break
+        }
         if answer.authoritative { flags |= Flag.authoritative }
         if answer.variant == .dnssec { flags |= Flag.dnssec }
         return flags
     }
 
+    /// An upper limit for the size in bytes of the block of a signed answer without alternatives.
+    static func maxSize(of answer: ComposedAnswer) -> Int {
+        let count = answer.records.count
+        return Offset.records + count * (recordSize + slotSize) + extensionSize + answer.body.count
+            + SignedTable.size(entries: count)
+    }
+
     /// The size in bytes.
     var size: Int {
         guard flags & Flag.sole == 0 else { return Self.soleSize }
+        if flags & Flag.signed != 0 {
+            return bodyOffset + bodyBytes + SignedTable.size(entries: SignedTable(of: self).count)
+        }
         let table = flags & Flag.routed == 0 ? 0 : RoutingTable.size(count: answerCount - firstRotating)
         return bodyOffset + bodyBytes + table
     }
@@ -202,7 +227,7 @@ struct AnswerBlock {
         unsafe UnsafeRawPointer(block.pointer(at: bodyOffset, count: bodyBytes))
     }
 
-    /// The table after the body. Requires `Flag.routed`.
+    /// The table after the body. Requires `Flag.routed` without `Flag.signed`.
     @inline(__always) var routing: RoutingTable {
         let count = answerCount &- firstRotating
         return unsafe RoutingTable(

@@ -28,6 +28,8 @@ struct ComposedAnswer: Sendable {
     var variant = ResponseVariant.plain
     var rcode: RCODE = .noError
     var authoritative = true
+    /// Whether the response has the AD flag, for clients that set DO or AD.
+    var isAuthenticated = false
     /// Whether this is a NODATA response. The SOA is added when the response is written.
     var isNoData = false
     /// If set, all answers get their shortest TTL, capped at this value. SkyDNS does this for multiple answers.
@@ -38,6 +40,8 @@ struct ComposedAnswer: Sendable {
     var rotatingAdditionals = 0..<0
     /// If set, it selects and orders the `rotating` records for each response, and has one candidate for each.
     var routing: RoutingPlan?
+    /// Set if the response has signatures. It replaces the TTL rule, the rotation and the routing plan.
+    var signed: SignedContent?
     /// Whether records were omitted, which sets TC.
     var isPartial = false
     /// Whether UDP clients without EDNS get at most `AnswerBlock.maxAnswersWithoutEDNS` answers.

@@ -18,6 +18,8 @@ extension DNSView {
         case external(Set<ExternalQuestion>)
         /// The response needs more work than the step budget allows.
         case slow(SlowQueryQueue.Priority)
+        /// The response needs a signature that is not cached.
+        case sign(SlowQueryQueue.Priority)
     }
 
     /// Resolves a lowercased query name and caches the response if possible.
@@ -28,7 +30,8 @@ extension DNSView {
         _ question: [UInt8], _ type: RRType, variant: ResponseVariant, client: ClientAddress, deadlines: LeaseDeadlines,
         now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
-        flags: QueryFlags = QueryFlags(), stubs: StubMatcher? = nil, zones: inout ZoneReader, notes: AnswerNotes? = nil
+        flags: QueryFlags = QueryFlags(), maySign: Bool = false, stubs: StubMatcher? = nil, zones: inout ZoneReader,
+        notes: AnswerNotes? = nil
     ) -> Reply {
         var isLast = false
         while true {
@@ -40,6 +43,7 @@ extension DNSView {
             lookup.variant = variant
             lookup.stepBudget = stepBudget
             lookup.flags = flags
+            lookup.maySign = maySign
             if let notes {
                 notes.begin()
                 (lookup.notes, lookup.caller) = (notes, notes)
@@ -53,7 +57,7 @@ extension DNSView {
             {
                 return .failure(.notReady)
             }
-            let resolution = resolver.resolve(&lookup)
+            var resolution = resolver.resolveSignatureQuery(&lookup) ?? resolver.resolve(&lookup)
             if let priority = lookup.slowPriority { return .slow(Self.isCacheable(type) ? priority : .low) }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
             if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {
@@ -61,13 +65,22 @@ extension DNSView {
                 continue
             }
             if resolver.isUnreliableNegative(resolution, &lookup) { return .failure(.invalidData) }
+            if case .nxdomain = resolution, resolver.mayBeInUnreadSource(question, lookup) {
+                return .failure(.notReady)
+            }
+            if variant == .dnssec { resolution = resolver.addingProof(to: resolution, &lookup) }
+            switch lookup.missingSignature {
+            case .notCached(let priority)?: return .sign(priority)
+            case .signingFailed?: return .failure(.other)
+            case nil: break
+            }
             switch resolution {
-            case .nxdomain where resolver.mayBeInUnreadSource(question, lookup): return .failure(.notReady)
             case .nxdomain(let zone): return .nxdomain(zone: zone)
             case .forward: return .forward
             case .external(let missing): return .external(missing)
             case .answer(let answer, let location):
-                return reply(answer, location, zone: resolver.zone(of: question), lookup, base)
+                let parent = type == .ds ? resolver.parentZone(ofApex: question) : nil
+                return reply(answer, location, zone: parent ?? resolver.zone(of: question), lookup, base)
             }
         }
     }
@@ -108,7 +121,8 @@ extension DNSView {
     /// Whether responses of this type are cached. A fixed set keeps clients from growing a name's list without limit.
     private static func isCacheable(_ type: RRType) -> Bool {
         switch type {
-        case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .any: true
+        case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .cds, .cdnskey, .any:
+            true
         default: false
         }
     }

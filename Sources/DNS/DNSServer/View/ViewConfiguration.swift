@@ -27,8 +27,6 @@ package struct ViewConfiguration: Sendable {
     package var ptrNames = PTRNames.instance
     /// The domains whose names are synthesized by a `NameScheme`.
     private(set) var nameSchemes: [any NameScheme] = []
-    /// Whether responses to queries with the DO bit are composed and cached separately. See `ResponseVariant`.
-    package var hasDNSSECVariant = false
     /// Whether any external names are forwarded, which sets RA in responses.
     package var forwards = true
     /// Which names are forwarded, and for which clients.
@@ -69,7 +67,7 @@ struct RecordDefaults {
 extension ViewConfiguration {
     var defaults: RecordDefaults { RecordDefaults(ttl: ttl, priority: priority) }
 
-    /// Copies the settings that can change at run time. Domains, synthesized names and variants cannot.
+    /// Copies the settings that can change at run time. Domains and synthesized names cannot.
     mutating func take(_ other: ViewConfiguration) {
         hostmaster = other.hostmaster
         ttl = other.ttl

@@ -16,6 +16,8 @@ struct ZoneReader {
         static var apexLengths: Int { 16 }
         /// `UInt`: the address of the `HostsTable`, which the zone table retains; 0 if there is none.
         static var hosts: Int { 48 }
+        /// `Bool`.
+        static var hasSignedZones: Int { 56 }
     }
 
     private enum EntryOffset {
@@ -27,13 +29,17 @@ struct ZoneReader {
         static var stamp: Int { 16 }
         /// `UInt32`: nonzero if the zone has names besides its apex, synthesizes names, or cannot be read.
         static var hasNames: Int { 20 }
+        /// `Bool`.
+        static var isSigned: Int { 24 }
     }
 
-    private static let headerSize = 56
+    private static let headerSize = 64
     private static let entrySize = 32
 
-    static func make(_ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames, hosts: HostsTable?) -> ZoneReader
-    {
+    static func make(
+        _ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames, hosts: HostsTable?,
+        isSigned: (ServedZone) -> Bool
+    ) -> ZoneReader {
         let reader = unsafe ZoneReader(block: .allocate(headerSize + zones.count * entrySize))
         unsafe reader.block.store(UInt64(zones.count), at: Offset.zoneCount)
         unsafe reader.block.store(apexes.slots.address, at: Offset.apexes)
@@ -51,6 +57,9 @@ struct ZoneReader {
             unsafe reader.block.store(stamps[number], at: position + EntryOffset.stamp)
             let hasNamesBelowApex = zone.names.count > 1 || zone.hasCuts || zone.authority.hasOtherNames
             unsafe reader.block.store(UInt32(hasNamesBelowApex ? 1 : 0), at: position + EntryOffset.hasNames)
+            guard isSigned(zone) else { continue }
+            unsafe reader.block.store(true, at: position + EntryOffset.isSigned)
+            unsafe reader.block.store(true, at: Offset.hasSignedZones)
         }
         return reader
     }
@@ -97,6 +106,16 @@ struct ZoneReader {
 
     @inline(__always)
     var hasHosts: Bool { unsafe block.load(Offset.hosts, as: UInt.self) != 0 }
+
+    @inline(__always)
+    var hasSignedZones: Bool { unsafe block.load(Offset.hasSignedZones, as: Bool.self) }
+
+    /// Whether responses from a zone have signatures.
+    @inline(__always)
+    func isSigned(_ zone: Int) -> Bool {
+        guard let position = position(zone) else { return false }
+        return unsafe block.load(position &+ EntryOffset.isSigned, as: Bool.self)
+    }
 
     /// The hash slots of all apexes. Some are not zones: see `ZoneTable.forwardZone` and `aboveForwardZone`.
     @inline(__always)

@@ -16,6 +16,8 @@ final class ZoneTable: Sendable {
     let zones: [ServedZone?]
     /// The names from hosts files, which override those of the zones. Nil without `--hosts`.
     let hosts: HostsTable?
+    /// Nil if the server has no signer.
+    let signing: OnlineSigning?
     let reader: ZoneReader
     private let stamps: [UInt32]
     private let apexes: FixedNames
@@ -31,7 +33,7 @@ final class ZoneTable: Sendable {
     /// - Parameter isNew: Whether to invalidate the responses of all zones.
     init(
         _ served: [ServedZone], hosts: HostsTable? = nil, forwarding: ForwardingRules = ForwardingRules(),
-        after previous: ZoneTable?, names: NameTable, rebuilding isNew: Bool = false
+        signing: OnlineSigning? = nil, after previous: ZoneTable?, names: NameTable, rebuilding isNew: Bool = false
     ) {
         var lastStamp = previous?.lastStamp ?? 0
         func nextStamp() -> UInt32 {
@@ -77,12 +79,13 @@ final class ZoneTable: Sendable {
         }
         self.zones = zones
         self.hosts = hosts
+        self.signing = signing
         self.stamps = stamps
         self.apexes = apexes
         self.lastStamp = lastStamp
         enclosers = Self.enclosers(of: served.map(\.authority.apex) + forwarding.zones)
         boundaries = Self.boundaries(apexes, zones, forwarding, names)
-        reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts)
+        reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts) { signing?.onlineZone($0) != nil }
     }
 
     // SAFETY: the epochs keep a table alive while any reader can see it.
@@ -139,6 +142,9 @@ final class ZoneTable: Sendable {
         }
         return nil
     }
+
+    /// Whether responses from a zone have signatures.
+    func isSigned(_ number: Int) -> Bool { reader.isSigned(number) }
 
     /// Returns the current stamp of a zone.
     func stamp(_ number: Int) -> UInt32 { stamps[number] }

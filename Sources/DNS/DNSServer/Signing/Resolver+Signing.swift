@@ -1,0 +1,84 @@
+import DNSWire
+import RegistryStore
+
+/// Why a response lacks a signature. It must then be discarded.
+enum MissingSignature {
+    /// The signature is not cached, and the calling thread may not sign.
+    case notCached(SlowQueryQueue.Priority)
+    case signingFailed
+}
+
+/// Decides which zone signs an RRset, and gets the signatures.
+extension Resolver {
+    /// Returns the zone with this number if it is signed online.
+    func onlineZone(_ number: Int?) -> OnlineZone? {
+        number.flatMap { zones.zones[$0] }.flatMap { zones.signing?.onlineZone($0) }
+    }
+
+    /// Returns the zone that is authoritative for the records of one type at a lowercased name. It is nil at and below
+    /// a delegation, and below a DNAME. DS records belong to the parent zone (RFC 4035 §2.4).
+    func authoritativeZone(of name: [UInt8], type: RRType) -> Int? {
+        if type == .ds, let parent = parentZone(ofApex: name) { return parent }
+        guard let number = zone(of: name), zones.zones[number]?.cut(above: name, types: [type], table) == nil else {
+            return nil
+        }
+        return number
+    }
+
+    /// Returns the zone directly above the apex of one of our zones or of a forward zone, if that parent is signed or
+    /// has a DS record for it. Returns nil for other names.
+    func parentZone(ofApex name: [UInt8]) -> Int? {
+        guard let number = TreeName.parent(of: name).flatMap(zone(of:)), number != zone(of: name),
+            let parent = zones.zones[number], parent.cut(above: name, types: [.ds], table) == nil,
+            zones.isSigned(number) || parent.find(name, table)?[.ds] != nil
+        else { return nil }
+        return number
+    }
+
+    /// Signs an RRset if it is authoritative data of a zone that is signed online.
+    func sign(_ set: inout ResponseRRset, _ lookup: inout Lookup) {
+        let name = TreeName.folded(set.owner)
+        guard set.signatures.isEmpty, !set.records.contains(where: \.isExternal),
+            let zone = onlineZone(authoritativeZone(of: name, type: set.type))
+        else { return }
+        sign(&set, in: zone, origin: isInvented(name, lookup) ? .synthesized : .stored, &lookup)
+    }
+
+    /// Adds the signatures to an RRset, or else sets `lookup.missingSignature`.
+    func sign(_ set: inout ResponseRRset, in zone: OnlineZone, origin: RRsetOrigin, _ lookup: inout Lookup) {
+        guard lookup.missingSignature == nil, lookup.slowPriority == nil else { return }
+        set.ttl = min(set.ttl, ResponseRRset.maxSignedTTL)
+        // Negative responses lower the TTL of these records, just as leases do for others.
+        let isProof = set.type == .soa || set.type == .nsec || set.type == .nsec3
+        let originalTTL = isProof ? max(set.ttl, zone.served.authority.ttl) : set.ttl
+        let found = (try? OwnerName(wire: set.owner)).flatMap { owner in
+            let rrset = Zone.RRset(
+                owner: owner, type: set.type, ttl: originalTTL, rdata: set.records.map(\.data.uncompressed))
+            return lookup.maySign
+                ? zone.signer.signatures(for: rrset, in: zone.apex, origin: origin)
+                : zone.signer.cachedSignatures(for: rrset, in: zone.apex, origin: origin)
+        }
+        guard let found else {
+            lookup.missingSignature = lookup.maySign ? .signingFailed : .notCached(origin == .stored ? .high : .low)
+            return
+        }
+        set.signatures = found.rdata
+        set.isSignedOnline = true
+        let seconds = min(found.refreshAtSeconds - lookup.unixSeconds, Self.maxSignedResponseSeconds)
+        lookup.validUntil = min(lookup.validUntil, lookup.now + seconds * 1000)
+    }
+
+    /// How long a signed response is cached at most. Responses expire by the monotonic clock and signatures by the wall
+    /// clock, which may be stepped.
+    private static let maxSignedResponseSeconds: Int64 = 3600
+
+    /// Whether a lowercased name is in the registry, a zone file or a hosts file.
+    func isStored(_ name: [UInt8]) -> Bool { exactLocation(of: name) != nil || zones.hosts?.contains(name) == true }
+
+    /// Whether a lowercased name that has records is one of any number that a client can make up.
+    private func isInvented(_ name: [UInt8], _ lookup: Lookup) -> Bool {
+        guard !isStored(name) else { return false }
+        return lookup.isOpenEnded || coveringWildcard(name) != nil
+            || TreeName.labels(of: name).dropFirst().contains { WildcardPattern.isWildcard(Array($0)) }
+    }
+}

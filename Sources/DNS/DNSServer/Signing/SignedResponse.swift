@@ -1,0 +1,102 @@
+import DNSWire
+import RegistryStore
+
+/// The sections of a response to a query with the DO bit, as RRsets.
+struct SignedResponse {
+    var answers: [ResponseRRset] = []
+    var authorities: [ResponseRRset] = []
+    var additionals: [ResponseRRset] = []
+    /// Whether the response has a compact denial (RFC 9824).
+    var isCompactDenial = false
+
+    var hasSignatures: Bool {
+        [answers, authorities, additionals].contains { $0.contains { !$0.signatures.isEmpty } }
+    }
+
+    /// Returns the lowercased name at which the CNAME chain from `question` ends.
+    func lastName(from question: [UInt8]) -> [UInt8] {
+        answers.reduce(question) { name, set in
+            guard set.type == .cname, TreeName.folded(set.owner) == name, let target = set.records.first?.target else {
+                return name
+            }
+            return TreeName.folded(target)
+        }
+    }
+
+    /// Encodes the sets, each followed by its signatures. Returns nil if the answers do not fit in a message.
+    ///
+    /// - Parameters:
+    ///   - rotatesAnswers: Whether the records of each answer set are rotated.
+    ///   - rotatesOthers: The same for the other two sections.
+    func encoded(for lookup: Lookup, rotatesAnswers: Bool, rotatesOthers: Bool) -> ComposedAnswer? {
+        var encoder = Encoder(question: lookup.question)
+        var answer = ComposedAnswer(type: lookup.type)
+        answer.answerCount = encoder.append(answers, rotates: rotatesAnswers)
+        answer.authorityCount = encoder.append(authorities, rotates: rotatesOthers)
+        guard encoder.fits else { return nil }
+        let required = encoder
+        answer.additionalCount = encoder.append(additionals, rotates: rotatesOthers)
+        if !encoder.fits { (encoder, answer.additionalCount) = (required, 0) }
+        answer.records = encoder.writer.records
+        answer.body = encoder.writer.body
+        answer.signed = .rrsets(SignedLayout(sets: encoder.sets, isCompactDenial: isCompactDenial))
+        // RFC 4035 §3.1.6 allows AD for data that the server itself has signed, and SkyDNS sets it.
+        answer.isAuthenticated = (answers + authorities).allSatisfy(\.isSignedOnline)
+        return answer
+    }
+
+    private struct Encoder {
+        var writer: BodyWriter
+        var sets: [SignedLayout.RRset] = []
+        /// The message offsets of the targets that later owner names may point to.
+        private var targets: [[UInt8]: Int] = [:]
+
+        init(question: [UInt8]) { writer = BodyWriter(question: question) }
+
+        var fits: Bool { writer.body.count <= BodyWriter.maxBytes }
+
+        /// Returns the number of records that were written.
+        mutating func append(_ section: [ResponseRRset], rotates: Bool) -> Int {
+            let start = writer.records.count
+            for set in section {
+                let ownerOffset = targets[set.owner]
+                let moves = rotates && set.records.count > 1
+                for var record in set.records {
+                    (record.owner, record.ttl) = (set.owner, set.ttl)
+                    writer.append(record, at: ownerOffset)
+                    if !moves, let target = writer.lastTarget { targets[target.name] = target.offset }
+                }
+                let dataEnd = writer.records.count
+                let slot = set.records.first?.deadlineSlot ?? LeaseDeadlines.none
+                for rdata in set.signatures {
+                    let record = PlainRecord(
+                        owner: set.owner, type: .rrsig, ttl: set.ttl, deadlineSlot: slot, data: .bytes(rdata))
+                    writer.append(record, at: ownerOffset)
+                }
+                sets.append(SignedLayout.RRset(dataEnd: dataEnd, end: writer.records.count, rotates: moves))
+            }
+            return writer.records.count - start
+        }
+    }
+}
+
+/// Where the RRsets of an encoded response are. `SignedTable` is its packed form.
+struct SignedLayout: Sendable {
+    /// A set starts where the previous one ends. The numbers are record indices.
+    struct RRset: Sendable {
+        /// The end of the records, where the signatures start.
+        let dataEnd: Int
+        let end: Int
+        let rotates: Bool
+    }
+
+    let sets: [RRset]
+    let isCompactDenial: Bool
+}
+
+/// What a `ComposedAnswer` with signatures stores in addition to its records, or instead of them.
+enum SignedContent: Sendable {
+    case rrsets(SignedLayout)
+    /// Complete responses, of which each query gets one. `draws` holds indices into them, which are equally likely.
+    case alternatives([ComposedAnswer], draws: [Int])
+}
