@@ -29,7 +29,7 @@ import Testing
             #expect(answer.flags == [.response, .recursionDesired, .recursionAvailable, .checkingDisabled])
             #expect(answer.edns == nil)
             let seen = try #require(upstream.seen.first)
-            #expect(seen.message.flags == [.recursionDesired, .checkingDisabled])
+            #expect(seen.message.flags == [.recursionDesired, .authenticData, .checkingDisabled])
             #expect(seen.message.edns == EDNS(payloadSize: 1232))
         }
     }

@@ -36,10 +36,9 @@ struct ForwardedAnswer: Sendable {
 
     /// Encodes the relevant records of an upstream message. Returns nil if they don't fit in one message.
     ///
-    /// AA is cleared unless `preservesAA` is true. AD is cleared because regdns does not validate (RFC 6840 §5.8).
+    /// AA is cleared unless `preservesAA` is true. AD is the upstream's, because regdns does not validate.
     init?(_ message: Message, relevant: RelevantRecords, question: Question, ttlLimits: TTLLimits, preservesAA: Bool) {
-        var flags: MessageFlags = [.response, .recursionAvailable]
-        if preservesAA, message.flags.contains(.authoritative) { flags.insert(.authoritative) }
+        let flags = Self.storedFlags(message.flags, preservesAA: preservesAA)
         var writer = ResponseWriter(limit: 0xffff, id: 0, flags: flags, rcode: message.rcode, question: question)
         var shortest = UInt32.max
         for var record in relevant.answers {
@@ -82,10 +81,7 @@ struct ForwardedAnswer: Sendable {
         addresses = answerCount - response.addressCount..<answerCount
         rcode = response.rcode
         var bytes = Array(response.packet.prefix(records.last?.end ?? 0))
-        var flags: MessageFlags = [.response, .recursionAvailable]
-        if preservesAA, MessageFlags(rawValue: bytes.uint16(at: 2)).contains(.authoritative) {
-            flags.insert(.authoritative)
-        }
+        let flags = Self.storedFlags(MessageFlags(rawValue: bytes.uint16(at: 2)), preservesAA: preservesAA)
         // The header: ID, flags, NSCOUNT and ARCOUNT.
         bytes.put(0, at: 0)
         bytes.put(flags.rawValue | rcode.rawValue, at: 2)
@@ -103,6 +99,12 @@ struct ForwardedAnswer: Sendable {
         }
         self.bytes = bytes
         lifetime = shortest
+    }
+
+    /// Returns the flags that all clients share, given those of the upstream's response.
+    private static func storedFlags(_ received: MessageFlags, preservesAA: Bool) -> MessageFlags {
+        received.intersection(preservesAA ? [.authenticData, .authoritative] : .authenticData)
+            .union([.response, .recursionAvailable])
     }
 
     /// The age of a response, which determines the TTLs sent to the client.
@@ -137,6 +139,8 @@ struct ForwardedAnswer: Sendable {
         var flags = MessageFlags(rawValue: bytes.uint16(at: 2))
         if request.recursionDesired { flags.insert(.recursionDesired) }
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
+        // The signatures of a stale response may have expired since the upstream validated them.
+        if !request.acceptsAuthenticData || extendedError != nil { flags.remove(.authenticData) }
         if fitting.count < records.count { flags.insert(.truncated) }
         let answers = min(fitting.count, answerCount)
         // The header: ID, flags, then ANCOUNT, NSCOUNT and ARCOUNT. QDCOUNT stays 1.

@@ -57,7 +57,17 @@ struct RouteTable: Sendable {
     }
 
     /// Returns the route for a query. Does not allocate if there are no forward zones.
-    func route(for key: QuestionKey) -> UpstreamRoute { zones.isEmpty ? defaultRoute : route(for: key.ownerName) }
+    func route(for key: QuestionKey) -> UpstreamRoute {
+        guard !zones.isEmpty else { return defaultRoute }
+        let name = key.ownerName
+        // A validator needs the DS records or their denial from the parent zone (RFC 4035 §3.1.4.1), and the servers of
+        // a forward zone may know only the child.
+        if key.type == .ds, key.dnssecOK, !name.isRoot {
+            let parent = route(for: name.droppingFirst(1))
+            if !parent.cacheSource.isEmpty { return parent }
+        }
+        return route(for: name)
+    }
 
     /// Returns the route for a name. O(distinct label counts).
     func route(for name: OwnerName) -> UpstreamRoute {

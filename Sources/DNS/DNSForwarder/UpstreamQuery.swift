@@ -26,11 +26,12 @@ struct UpstreamQuery: Sendable {
     private let hasEDNS: Bool
 
     /// RD is always set, because responses are shared between clients and a non-recursive one would be useless to the
-    /// others.
+    /// others. For the same reason AD, which requests the validation result (RFC 6840 §5.7), is set for every server
+    /// that supports EDNS.
     init(_ request: ForwardRequest, id: UInt16, edns: EDNSContent) {
         hasEDNS = edns != .none
         let lengthWithOPT = Self.headerLength + request.questionBytes.count + OPTRecord.fixedLength
-        var flags: MessageFlags = .recursionDesired
+        var flags: MessageFlags = hasEDNS ? [.recursionDesired, .authenticData] : .recursionDesired
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
         var bytes = [UInt8](repeating: 0, count: Self.headerLength)
         bytes.reserveCapacity(lengthWithOPT)

@@ -49,7 +49,10 @@ extension Resolver {
                 lookup.notes?.use(member)
                 sections.answers.append(alias)
                 sections.answers += found.answers
-                if isQueriedType { (sections.end, sections.policy) = (found.end, found.policy) }
+                if isQueriedType {
+                    (sections.end, sections.policy) = (found.end, found.policy)
+                    sections.authorities = found.authorities
+                }
                 continue
             }
             let addresses = addresses(in: found.answers, for: alias, types: types, &lookup)

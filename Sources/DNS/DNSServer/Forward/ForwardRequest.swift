@@ -10,6 +10,8 @@ package struct ForwardRequest: Sendable {
     package let recursionDesired: Bool
     package let checkingDisabled: Bool
     package let dnssecOK: Bool
+    /// Whether the response may have the AD bit, because the query has DO or AD (RFC 6840 §5.8).
+    package private(set) var acceptsAuthenticData = false
     /// Whether the response must include an OPT record.
     package let hasEDNS: Bool
     /// The client's transport. Upstream, UDP is tried first either way.
@@ -37,6 +39,7 @@ package struct ForwardRequest: Sendable {
             questionBytes: questionBytes, recursionDesired: parsed.recursionDesired,
             checkingDisabled: parsed.checkingDisabled, dnssecOK: parsed.dnssecOK, hasEDNS: parsed.hasEDNS,
             transport: transport, limit: limit)
+        acceptsAuthenticData = parsed.dnssecOK || parsed.flags.contains(.authenticData)
     }
 
     /// Parses a client's raw message. Returns nil if the query should not be answered.
@@ -48,14 +51,14 @@ package struct ForwardRequest: Sendable {
             parsed: QueryParser.parse(bytes, length: query.count), message: bytes, transport: transport, limit: limit)
     }
 
-    /// Creates an internal request for resolving an alias or a target.
-    package init(lookup name: DomainName, type: RRType) {
+    /// Creates an internal request for resolving an alias or a target, with the DO and CD bits of the client's query.
+    package init(lookup name: DomainName, type: RRType, dnssecOK: Bool = false, checkingDisabled: Bool = false) {
         let question = Question(name: name, type: type)
         let number = type.rawValue
         self.init(
             id: 0, question: question,
             questionBytes: name.wire + [UInt8(number >> 8), UInt8(number & 0xff), 0, 1], recursionDesired: true,
-            checkingDisabled: false, dnssecOK: false, hasEDNS: false, transport: .udp, limit: 0xffff)
+            checkingDisabled: checkingDisabled, dnssecOK: dnssecOK, hasEDNS: false, transport: .udp, limit: 0xffff)
     }
 
     private init(

@@ -40,6 +40,9 @@ package struct QuestionKey: Hashable, Sendable {
     /// The length of the question section in bytes.
     package var questionLength: Int { name.count - 1 + Self.fixedLength }
 
+    /// Whether the query has the DO bit.
+    package var dnssecOK: Bool { name[name.count - 1] & Self.flags(dnssecOK: true, checkingDisabled: false) != 0 }
+
     /// The queried name. Allocates.
     package var ownerName: OwnerName { (try? OwnerName(wire: name.dropLast())) ?? .root }
 

@@ -19,6 +19,9 @@ struct ExternalAnswer: Sendable {
         let ttl: UInt32
         /// Uncompressed RDATA.
         let rdata: [UInt8]
+
+        /// The type that an RRSIG covers, or the type of any other record.
+        var coveredType: RRType { RRSIGFields.coveredType(type, rdata) }
     }
 
     /// The maximum TTL in seconds of the external records that complete one of our responses, as in SkyDNS.
@@ -45,11 +48,17 @@ struct ExternalAnswer: Sendable {
         return names
     }
 
+    /// Whether the authority section has the proofs that a validating client needs.
+    var hasProofs: Bool { authorities.contains { $0.type == .rrsig } }
+
+    /// The NSEC and NSEC3 records with their signatures. They also prove that a wildcard applies to an alias.
+    var proofs: [Record] { authorities.filter { $0.coveredType == .nsec || $0.coveredType == .nsec3 } }
+
     /// The records that belong to the first `names` of the chain: their CNAMEs, the DNAMEs above them, and signatures.
     func records(of names: ArraySlice<[UInt8]>) -> [Record] {
         records.filter { record in
             let owner = TreeName.folded(record.owner)
-            guard record.type == .dname else { return names.contains(owner) }
+            guard record.coveredType == .dname else { return names.contains(owner) }
             return names.contains { $0 != owner && TreeName.isSubdomain($0, of: owner) }
         }
     }

@@ -114,11 +114,12 @@ extension Resolver {
             var sections = follow(
                 names[index], types: [question.type], chain: chain, aliasOwner: names[index - 1], &lookup)
             sections.answers.insert(contentsOf: answer.records(of: names[..<index]).map(plain), at: 0)
+            sections.authorities += answer.proofs.map(plain).filter { !sections.authorities.contains($0) }
             return sections
         }
         var sections = Sections(answers: answer.records.map(plain))
         if answer.rcode == .nxDomain || answer.records.isEmpty { sections.end = .denied(answer.rcode, zone: nil) }
-        if lookup.forwardedAnswer != nil { sections.authorities = answer.authorities.map(plain) }
+        if lookup.forwardedAnswer != nil || answer.hasProofs { sections.authorities = answer.authorities.map(plain) }
         return sections
     }
 

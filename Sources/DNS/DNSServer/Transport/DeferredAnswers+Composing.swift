@@ -15,23 +15,27 @@ extension DeferredAnswers {
         if let forwarded = job.forwarded {
             known[ExternalQuestion(name: query.name, type: query.parsed.qtype)] = forwarded
         } else if case .external(let missing) = query.deferral {
-            known = await answers(to: missing)
+            known = await answers(to: missing, for: query.parsed)
         }
         for round in 1...Self.maxRounds {
             let outcome = await composeAgain(query, known)
             guard case .deferred(let deferral) = outcome else { return outcome.bytes }
             // Any other deferral means that the name's route has changed meanwhile.
             guard case .external(let missing) = deferral, round < Self.maxRounds else { break }
-            known.merge(await answers(to: missing)) { $1 }
+            known.merge(await answers(to: missing, for: query.parsed)) { $1 }
         }
         return failure(.servFail, nil, query)
     }
 
     /// Resolves external targets concurrently. Those beyond `maxLookups` count as failed, so that composing terminates.
-    func answers(to questions: Set<ExternalQuestion>) async -> [ExternalQuestion: ExternalAnswer] {
+    ///
+    /// - Parameter query: The client's query. Its DO and CD bits are passed on, so that it can validate the result.
+    func answers(to questions: Set<ExternalQuestion>, for query: ParsedQuery? = nil) async -> [ExternalQuestion:
+        ExternalAnswer]
+    {
         var answers = await withTaskGroup(of: (ExternalQuestion, ExternalAnswer).self) { group in
             for question in questions.prefix(Self.maxLookups) {
-                group.addTask { (question, await self.lookup(question)) }
+                group.addTask { (question, await self.lookup(question, for: query)) }
             }
             return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
         }
@@ -42,9 +46,11 @@ extension DeferredAnswers {
     }
 
     /// Fetches the whole response, because even a negative one may have CNAMEs that lead to another route.
-    private func lookup(_ question: ExternalQuestion) async -> ExternalAnswer {
+    private func lookup(_ question: ExternalQuestion, for query: ParsedQuery?) async -> ExternalAnswer {
         guard let name = try? DomainName(wire: question.name) else { return ExternalAnswer(rcode: .servFail) }
-        let request = ForwardRequest(lookup: name, type: question.type)
+        let request = ForwardRequest(
+            lookup: name, type: question.type, dnssecOK: query?.dnssecOK ?? false,
+            checkingDisabled: query?.checkingDisabled ?? false)
         let (outcome, server) = await forwarder.trace(request, to: question.stubZone)
         return ExternalAnswer(outcome, server: server, maxTTL: ExternalAnswer.maxTargetTTL)
     }
