@@ -80,6 +80,9 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/DNSUpdate",
+        ["Basics", "DNSServer", "DNSWire", "Metrics", "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Logging"]),
+    module(
         "DNS/DNSSEC",
         [
             "Basics", "Cryptography", "DNSServer", "DNSWire", "DNSZones", "Files", "Metrics", "ServerRuntime",

@@ -1,4 +1,4 @@
-package import DNSServer
+import DNSServer
 package import DNSWire
 
 /// Returns the current time in Unix seconds.
