@@ -77,8 +77,11 @@ package final class DNSServerService: Service {
     /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
     package func bind() async throws -> [SocketAddress] {
         let slowQueries = SlowQueryQueue(engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
+        let signingQueries = SlowQueryQueue(
+            label: "dns-signing", engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
         let deferred = DeferredAnswers(
-            view: view, engine: try makeEngine(stepBudget: nil), slowQueries: slowQueries, forwarder: forwarder,
+            view: view, engine: try makeEngine(stepBudget: nil), slowQueries: slowQueries,
+            signingQueries: signingQueries, forwarder: forwarder,
             stubs: stubs, allowed: configuration.allowRecursion, clock: clock, udpSizes: configuration.udpSizes)
         let group = MultiThreadedEventLoopGroup.singleton
         let tcp = try await TCPServer(
@@ -319,7 +322,6 @@ package final class DNSServerService: Service {
         guard let resources = resources.withLock({ $0 }) else { return [] }
         let tcp = resources.tcp.counters
         let deferred = resources.deferred.counts
-        let slow = resources.deferred.slowQueries.counts
         let xdp = resources.xdp.map(\.counts)
         return [
             (
@@ -372,13 +374,7 @@ package final class DNSServerService: Service {
                 "deferred_refused_total",
                 "DNS queries that got SERVFAIL because too many were waiting for other servers.", deferred.refused
             ),
-            ("slow_queries_waiting", "DNS queries waiting for the slow-query thread.", UInt64(slow.waiting)),
-            ("slow_queries_total", "DNS queries handed to the slow-query thread.", slow.submitted),
-            (
-                "slow_queries_rejected_total",
-                "Slow DNS queries answered with SERVFAIL because their queue was full or they timed out.", slow.rejected
-            ),
-        ]
+        ] + resources.deferred.queueCounts
     }
 
     /// The server for queries over connections, which the encrypted transports share. Nil until `bind` returns.

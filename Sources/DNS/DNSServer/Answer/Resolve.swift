@@ -97,6 +97,7 @@ extension Resolver {
     func sections(
         at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
+        if let sections = dnssecSections(at: location, owner: owner, types: types, &lookup) { return sections }
         var sections = exactSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         guard let first = sections.answers.first else {
             return registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)

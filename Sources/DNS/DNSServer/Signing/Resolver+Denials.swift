@@ -40,7 +40,7 @@ extension Resolver {
             guard let zone = onlineZone(authoritativeZone(of: name, type: lookup.type)) else { return }
             addDenial(rcode, of: name, in: zone, ttl: zone.served.authority.negativeTTL, to: &response, &lookup)
         case .notQueried where response.answers.isEmpty:
-            // Validators reject an empty response without a proof. The records may exist, so nobody may cache it.
+            // Validators reject an empty response without a proof. The records may exist, so its TTL is 0.
             guard let zone = onlineZone(authoritativeZone(of: lookup.question, type: lookup.type)) else { return }
             let authority = zone.served.authority
             response.authorities = ResponseRRset.group([

@@ -52,6 +52,7 @@ package final class DNSView: RegistryObserver, Sendable {
         var own: [ServedZone]
         var files: [ServedZone] = []
         var hosts: HostsTable?
+        var signing: OnlineSigning?
         /// Replaced zone tables, each with the epoch in which it was retired.
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
     }
@@ -205,6 +206,16 @@ package final class DNSView: RegistryObserver, Sendable {
         releaseZones()
     }
 
+    /// Replaces the signed zones and their keys, and invalidates all cached responses.
+    func setSigning(_ signing: OnlineSigning) {
+        parts.withLock { parts in
+            parts.signing = signing
+            serve(&parts, rebuilding: true)
+        }
+        routeObservers.notify()
+        releaseZones()
+    }
+
     /// Applies the settings that `ViewConfiguration.take` allows to change, and invalidates all cached responses.
     package func use(_ configuration: ViewConfiguration) {
         parts.withLock { parts in
@@ -232,7 +243,8 @@ package final class DNSView: RegistryObserver, Sendable {
         served.insert(contentsOf: parts.own.filter { !apexes.contains($0.authority.apex) }, at: 0)
         // The table cannot change meanwhile, because replacing it requires the `parts` lock.
         let next = ZoneTable(
-            served, hosts: parts.hosts, forwarding: configuration.forwarding, after: state.withLock { $0.zones },
+            served, hosts: parts.hosts, forwarding: configuration.forwarding, signing: parts.signing,
+            after: state.withLock { $0.zones },
             names: table, rebuilding: isNew)
         let defaults = configuration.defaults
         let previous = state.withLock { state in
