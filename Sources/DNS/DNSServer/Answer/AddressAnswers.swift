@@ -98,7 +98,7 @@ extension Resolver {
         for link in found where !types.contains(link.type) { shortest = lookup.shorter(shortest, link) }
         return found.filter { types.contains($0.type) }.map { address in
             var address = lookup.shorter(address, shortest)
-            address.owner = alias.owner
+            (address.owner, address.isExternal) = (alias.owner, false)
             return address
         }
     }

@@ -131,6 +131,7 @@ extension Resolver {
         var location: NameLocation?
         switch name {
         case .address(let host):
+            lookup.isOpenEnded = true
             sections.answers = [Self.address(host, at: owner)].compactMap { $0 }.filter { $0.type == lookup.type }
         case .node(let name):
             guard let node = domain.node(name) else { return .nxdomain(zone: zone) }

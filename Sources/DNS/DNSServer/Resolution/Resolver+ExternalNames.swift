@@ -107,7 +107,9 @@ extension Resolver {
         guard answer.rcode != .servFail else { return Sections(end: .unanswered) }
         func plain(_ record: ExternalAnswer.Record) -> PlainRecord {
             let data = PlainRecord.data(record.type, record.rdata)
-            return PlainRecord(owner: record.owner, type: record.type, ttl: ttl ?? record.ttl, data: data)
+            var plain = PlainRecord(owner: record.owner, type: record.type, ttl: ttl ?? record.ttl, data: data)
+            plain.isExternal = true
+            return plain
         }
         let names = question.type == .cname ? [] : answer.chain(from: TreeName.folded(question.name))
         for index in names.indices.dropFirst() where leaves(route, at: names[index], question.type, &lookup) {

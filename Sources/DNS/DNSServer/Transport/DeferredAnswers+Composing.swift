@@ -62,16 +62,20 @@ extension DeferredAnswers {
         @Sendable func compose(with engine: EngineBox) -> EngineBox.Outcome {
             run(engine) { $0.answer(query.bytes, externals: known, transport: query.transport, client: query.client) }
         }
-        guard let priority = query.slowPriority else {
-            return engine.withLock { engine in
-                defer { engine.flush(to: slowQueries.totals) }
-                return compose(with: engine)
+        func submit(to queue: SlowQueryQueue, _ priority: SlowQueryQueue.Priority) async -> EngineBox.Outcome {
+            await withCheckedContinuation { continuation in
+                queue.submit(priority) { engine in
+                    let outcome = engine.map(compose) ?? .response(self.failure(.servFail, nil, query))
+                    continuation.resume(returning: outcome)
+                }
             }
         }
-        return await withCheckedContinuation { continuation in
-            slowQueries.submit(priority) { engine in
-                continuation.resume(returning: engine.map(compose) ?? .response(self.failure(.servFail, nil, query)))
-            }
+        if let priority = query.slowPriority { return await submit(to: slowQueries, priority) }
+        let outcome = engine.withLock { engine in
+            defer { engine.flush(to: slowQueries.totals) }
+            return compose(with: engine)
         }
+        guard case .deferred(.sign(let priority)) = outcome else { return outcome }
+        return await submit(to: signingQueries, priority)
     }
 }
