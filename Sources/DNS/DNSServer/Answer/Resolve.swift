@@ -29,6 +29,7 @@ extension Resolver {
             }
             return .sections(sections(beyond: cut, of: name, types: types, chain: [name], &lookup), nil)
         }
+        if zone.presigned != nil { return findPresigned(zone: number, &lookup) }
         if let scheme = zone.authority.scheme, name != zone.authority.apex, exactLocation(of: name)?.file == nil {
             return scheme.find(&lookup, zone: number, using: self)
         }
@@ -77,7 +78,7 @@ extension Resolver {
 
     /// Whether `find` may synthesize a response for a name that has no data of its own.
     func isSynthesized(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
-        guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
+        guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.presigned == nil else { return false }
         if isLocalAlias(name) || (zone.authority.scheme != nil && name != zone.authority.apex) { return true }
         if let pattern = WildcardPattern(name, in: zone), matches(pattern, zone, &lookup) { return true }
         return VirtualName(name, domain: zone.authority.isDomain ? zone.authority.apex : nil) != nil

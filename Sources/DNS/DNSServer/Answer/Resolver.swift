@@ -96,6 +96,8 @@ struct Resolver {
         var node = node(of: name)
         let zone = zone(of: name).flatMap { zones.zones[$0] }
         let file = zone?.find(name, table)
+        // A pre-signed zone has no signatures for anything but its file.
+        if zone?.presigned != nil { return file.map { NameLocation(file: $0) } }
         let dynamic = zone == nil ? nil : dynamicRRsets(at: name)
         // A name in a zone file takes precedence over a derived name.
         if let treeNode = node, treeNode.isDerived, let file, file.hasRecords { node = nil }
@@ -123,6 +125,7 @@ struct Resolver {
         while let up = TreeName.parent(of: encloser), up.count >= zone.authority.apex.count {
             encloser = up
             let file = zone.find(up, table)
+            if file == nil, zone.presigned != nil { continue }
             guard file != nil || node(of: up) != nil || dynamicRRsets(at: up) != nil else { continue }
             guard let file, file.node.flags & NameNode.Flag.hasWildcard != 0 else { return nil }
             return zone.find([1, UInt8(ascii: "*")] + up, table).map { NameLocation(file: $0) }

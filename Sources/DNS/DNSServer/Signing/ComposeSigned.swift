@@ -42,6 +42,8 @@ extension Resolver {
     }
 
     private func signedResponse(_ sections: Sections, _ lookup: inout Lookup) -> SignedResponse {
+        var sections = sections
+        if zones.hasPresignedZones { addPresignedRecords(to: &sections, &lookup) }
         var response = SignedResponse(
             answers: answerSets(sections, &lookup), authorities: ResponseRRset.group(sections.authorities))
         addProof(of: sections.end, to: &response, &lookup)

@@ -13,9 +13,12 @@ struct OnlineSigning: Sendable {
         apexes = Dictionary(uniqueKeysWithValues: zones.apexRecords.map { ($0.key.wire, ($0.key, $0.value)) })
     }
 
-    /// Returns nil if the zone is not signed online.
+    /// Whether there is a key for the zone with this apex.
+    func hasKey(for apex: [UInt8]) -> Bool { apexes[apex] != nil }
+
+    /// Returns nil if the zone is not signed online. A pre-signed zone never is.
     func onlineZone(_ zone: ServedZone) -> OnlineZone? {
-        guard let apex = apexes[zone.authority.apex] else { return nil }
+        guard zone.presigned == nil, let apex = apexes[zone.authority.apex] else { return nil }
         return OnlineZone(served: zone, apex: apex.name, apexRecords: apex.records, signer: signer, mode: denialMode)
     }
 }

@@ -18,6 +18,7 @@ final class ZoneTable: Sendable {
     let hosts: HostsTable?
     /// Nil if the server has no signer.
     let signing: OnlineSigning?
+    let hasPresignedZones: Bool
     let reader: ZoneReader
     private let stamps: [UInt32]
     private let apexes: FixedNames
@@ -85,7 +86,10 @@ final class ZoneTable: Sendable {
         self.lastStamp = lastStamp
         enclosers = Self.enclosers(of: served.map(\.authority.apex) + forwarding.zones)
         boundaries = Self.boundaries(apexes, zones, forwarding, names)
-        reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts) { signing?.onlineZone($0) != nil }
+        reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts) {
+            $0.presigned != nil || signing?.onlineZone($0) != nil
+        }
+        hasPresignedZones = served.contains { $0.presigned != nil }
     }
 
     // SAFETY: the epochs keep a table alive while any reader can see it.
