@@ -58,7 +58,7 @@ extension DNSView {
             lookup.type = type
             guard case .sections(let sections, _) = resolver.find(&lookup) else { continue }
             for record in sections.answers where TreeName.folded(record.owner) == name {
-                rrsets[record.type, default: []].insert(RDATA.canonical(type: record.type, record.data.uncompressed))
+                rrsets[record.type, default: []].insert(RDATA.canonical(type: record.type, record.data.wireData))
             }
         }
         let isServed =
@@ -77,7 +77,7 @@ extension DNSView {
 
 extension PlainRecord.Data {
     /// The RDATA without compression.
-    fileprivate var uncompressed: [UInt8] {
+    fileprivate var wireData: [UInt8] {
         func bytes(_ words: UInt16...) -> [UInt8] { words.flatMap { [UInt8($0 >> 8), UInt8(truncatingIfNeeded: $0)] } }
         switch self {
         case .ipv4(let address): return RDATA.a(address)
