@@ -205,8 +205,8 @@ let apis: [Target] = [
     module(
         "APIs/Transfer",
         [
-            "APISupport", "Backup", "Basics", "ConsulAPI", "EtcdAPI", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON",
-            "RegistryStore", "SourceAttributes",
+            "APISupport", "Backup", "Basics", "ConsulAPI", "DNSWire", "EtcdAPI", "HTTPAdmin", "HTTPServer",
+            "HealthChecks", "JSON", "RegistryStore", "SourceAttributes",
         ]),
 ]
 

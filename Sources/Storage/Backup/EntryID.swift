@@ -5,12 +5,13 @@ import JSON
 package struct EntryID: Hashable, Sendable {
     /// The raw value is the field that marks such an entry in a backup line.
     package enum Kind: String, Sendable {
-        case instance, definition, key, directory, drain, policy
+        case instance, definition, key, directory, drain, policy, record
         case consulNode = "consul_node"
     }
 
     package let kind: Kind
-    /// The service name, key, path or node name. For a drain, `instance/<ID>` or `host/<address>`.
+    /// The service name, key, path or node name. For a drain, `instance/<ID>` or `host/<address>`. For a record,
+    /// its name, type and data.
     package let name: [UInt8]
     /// The instance ID; empty for other kinds.
     package let instance: [UInt8]

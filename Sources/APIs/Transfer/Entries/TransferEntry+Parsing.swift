@@ -64,10 +64,16 @@ extension TransferEntry {
             self.init(kind: .drain(try DrainRecord(exported: drain)))
         } else if json.member("policy") != nil {
             self.init(kind: try Self.policy(json))
+        } else if let record = json.member("record") {
+            do throws(RegistryError) {
+                self.init(kind: .record(try DynamicRecord(record)))
+            } catch {
+                throw .invalid(error, in: "record")
+            }
         } else {
             throw .expected(
                 "an object with \"instance\", \"definition\", \"key\", \"directory\", \"drain\", \"policy\", "
-                    + "\"consul_node\" or \"consul_session\"")
+                    + "\"record\", \"consul_node\" or \"consul_session\"")
         }
     }
 

@@ -1,14 +1,18 @@
 import Basics
+import DNSWire
 import JSON
 import RegistryStore
 
 extension TransferEntry {
-    /// Converts a stored drain or routing policy. Returns nil for other records, such as the reports of TTL checks.
+    /// Converts a stored drain, routing policy or dynamic record. Returns nil for other entries, such as the reports of
+    /// TTL checks.
     init?(record entry: Entry) {
         if let record = DrainRecord(entry) {
             self.init(kind: .drain(record))
         } else if let policy = RoutingPolicy(entry) {
             self.init(kind: .policy(service: RoutingPolicy.service(ofKey: entry.key), policy))
+        } else if let record = DynamicRecord(entry) {
+            self.init(kind: .record(record))
         } else {
             return nil
         }
@@ -66,5 +70,21 @@ extension DrainRecord.Target {
         case "host": self = .host(ServiceHost(text: name))
         default: return nil
         }
+    }
+}
+
+extension DynamicRecord {
+    /// The name of the record in a backup, such as `laptop.skydns.local. A 10.0.0.7`.
+    var entryName: String { "\(owner) \(type) \(RecordText.format(type: type, rdata: canonicalData))" }
+
+    /// Returns the store key of the record with this `entryName`, or nil if the name is not valid.
+    static func key(entryName: [UInt8]) -> [UInt8]? {
+        let parts = entryName.split(separator: UInt8(ascii: " "), maxSplits: 2).map {
+            String(decoding: $0, as: UTF8.self)
+        }
+        guard parts.count == 3, let owner = try? OwnerName(parts[0]), let type = RRType(name: parts[1]),
+            let rdata = try? RecordText.parse(type: type, text: parts[2])
+        else { return nil }
+        return try? DynamicRecord(owner: owner, type: type, ttl: 0, rdata: rdata, keyName: "", updatedAt: 0).key
     }
 }

@@ -56,6 +56,8 @@ package struct TransferEntry: Sendable {
         case drain(DrainRecord)
         /// The routing policy of a service, whose name is lowercased.
         case policy(service: String, RoutingPolicy)
+        /// A DNS record from a dynamic update.
+        case record(DynamicRecord)
     }
 
     package var kind: Kind
@@ -75,6 +77,7 @@ package struct TransferEntry: Sendable {
         case .consulSession: "Consul session \(names)"
         case .drain: "drain of \(names)"
         case .policy: "policy of \(names)"
+        case .record: "record \(names)"
         }
     }
 
@@ -90,6 +93,7 @@ package struct TransferEntry: Sendable {
         case .consulSession(let session): ("consul_session", [bytes(session.member("ID"))])
         case .drain(let record): ("drain", [Array(record.target.entryName.utf8)])
         case .policy(let service, _): ("policy", [Array(service.utf8)])
+        case .record(let record): ("record", [Array(record.entryName.utf8)])
         }
     }
 
@@ -98,7 +102,7 @@ package struct TransferEntry: Sendable {
         switch kind {
         case .instance: identity.names.last.map { String(decoding: $0, as: UTF8.self) }
         case .key(let key): (try? JSONValue.parse(key.value))?.member("id")?.stringValue
-        case .definition, .directory, .consulNode, .consulSession, .drain, .policy: nil
+        case .definition, .directory, .consulNode, .consulSession, .drain, .policy, .record: nil
         }
     }
 
@@ -143,6 +147,7 @@ package struct TransferEntry: Sendable {
         case .consulNode(let value), .consulSession(let value): return [(identity.kind, value)]
         case .drain(let record): return [("drain", record.exported)]
         case .policy(let service, let policy): return [("policy", .string(service)), ("value", policy.json)]
+        case .record(let record): return [("record", record.json)]
         }
     }
 

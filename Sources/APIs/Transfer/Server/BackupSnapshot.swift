@@ -51,7 +51,7 @@ struct BackupSnapshot: Sendable {
         for node in snapshot.entries(in: tenant.with(.consul)).compactMap(consul.exportedNode) {
             try await body(TransferEntry(kind: .consulNode(node)))
         }
-        let records = snapshot.entries(in: tenant.with(.health)) + snapshot.entries(in: tenant.with(.policies))
+        let records = [Namespace.Kind.health, .policies, .records].flatMap { snapshot.entries(in: tenant.with($0)) }
         for record in records.compactMap(TransferEntry.init(record:)) { try await body(record) }
         for directory in directories where !expires(directory.path) {
             try await body(TransferEntry(kind: .directory(directory.path)))

@@ -9,7 +9,8 @@ import SourceAttributes
 /// Converts everything in one namespace to export entries.
 ///
 /// Entries are produced in the order that `import` needs: definitions, Consul nodes and sessions, drains,
-/// policies, instances, keys, directories. Drains precede instances, so that a drained instance never resolves.
+/// policies, dynamic records, instances, keys, directories. Drains precede instances, so that a drained instance never
+/// resolves.
 struct NamespaceExport {
     let registry: Registry
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
@@ -27,8 +28,9 @@ struct NamespaceExport {
         // Read all lists first, so that a slow client still gets the entries as of one point in time.
         let definitions = Self.entries(registry, namespace.with(.definitions))
         let consulEntries = Self.entries(registry, namespace.with(.consul))
-        let healthRecords = Self.entries(registry, namespace.with(.health))
-        let policies = Self.entries(registry, namespace.with(.policies))
+        let records = [Namespace.Kind.health, .policies, .records].flatMap {
+            Self.entries(registry, namespace.with($0))
+        }
         let registrations = Self.entries(registry, namespace)
         let outsideKeys = outsideKeyspace.map { Self.entries($0, namespace) } ?? []
         let directories = Keyspace.explicitDirectories(in: outsideKeyspace ?? registry, of: namespace)
@@ -40,7 +42,7 @@ struct NamespaceExport {
         for session in consulEntries.compactMap(consul.exportedSession) {
             try await emit(TransferEntry(kind: .consulSession(session)))
         }
-        for entry in (healthRecords + policies).compactMap(TransferEntry.init(record:)) { try await emit(entry) }
+        for entry in records.compactMap(TransferEntry.init(record:)) { try await emit(entry) }
         // When entries share an instance ID, the last one written owns it, so export the others first.
         try await instancesAndKeys(registrations.filter(\.isIDOwnedByAnotherEntry), emit)
         try await instancesAndKeys(registrations.filter { !$0.isIDOwnedByAnotherEntry }, emit)

@@ -119,6 +119,9 @@ struct NamespaceRestorer: Sendable {
         case .policy(let service, let policy):
             let put = try transfer.policies.put(policy, of: service, in: tenant, checksCapacity: !isDryRun)
             return try await commit(to: transfer.writer) { .write([put]) }
+        case .record(let record):
+            let put = try transfer.put(record, in: tenant)
+            return try await commit(to: transfer.writer) { .write([put]) }
         case .key(let key):
             guard key.consul == nil || ConsulAPI.isKV(key.key) else {
                 throw Self.restoreError.with(detail: "consul: expected a key below /consul/kv/")
@@ -234,6 +237,12 @@ struct NamespaceRestorer: Sendable {
             return try await commit(to: location.writer) {
                 planDelete(location.entry(RoutingPolicy.key(of: name)), at: location)
             }
+        case .record:
+            guard let key = DynamicRecord.key(entryName: id.name) else {
+                throw Self.restoreError.with(detail: "name: expected the name, type and data of a record")
+            }
+            let location = mainLocation(tenant.with(.records))
+            return try await commit(to: location.writer) { planDelete(location.entry(key), at: location) }
         case .consulNode:
             if !isDryRun { try await transfer.consul.pruneNode(name, in: tenant) }
             return RestoreResult(.ok)

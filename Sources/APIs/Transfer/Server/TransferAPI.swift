@@ -103,6 +103,7 @@ package struct TransferAPI: Sendable {
         case .drain(let record): try await write(record, in: namespace)
         case .policy(let service, let policy):
             try await Self.apply(policies.put(policy, of: service, in: namespace), writer)
+        case .record(let record): try await Self.apply(put(record, in: namespace), writer)
         case .definition: throw Self.failure.with(detail: "definition: use PUT /api/v1/definitions/{service}")
         case .directory: throw Self.failure.with(detail: "directory: use PUT /v2/keys/{path}?dir=true")
         }

@@ -26,7 +26,7 @@ struct EntryUpload: Sendable {
         case .instance(_, let details):
             return BodyValidator.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
         case .definition(let service, let text): return BodyValidator.refusal(ofDefinition: text, of: service)
-        case .key, .directory, .consulNode, .consulSession, .drain, .policy: return nil
+        case .key, .directory, .consulNode, .consulSession, .drain, .policy, .record: return nil
         }
     }
 
@@ -34,7 +34,7 @@ struct EntryUpload: Sendable {
         switch entry.kind {
         case .instance(_, let details): details != nil || !entry.checks.isEmpty
         case .key(let key): key.key.first != UInt8(ascii: "/") || key.consul != nil
-        case .consulNode, .consulSession, .drain, .policy: true
+        case .consulNode, .consulSession, .drain, .policy, .record: true
         case .definition, .directory: false
         }
     }
@@ -54,7 +54,7 @@ struct EntryUpload: Sendable {
             return try await server.send(.POST, "/api/v1/instances", type: Self.json, body: body)
         case .key(let key) where !hasTransferAPI:
             return try await putV2(key.key, form: "value=" + Self.encoded(key.value), entry.lease)
-        case .instance, .key, .consulNode, .consulSession, .drain, .policy:
+        case .instance, .key, .consulNode, .consulSession, .drain, .policy, .record:
             return try await server.send(.POST, TransferAPI.importPath, type: Self.json, body: entry.line)
         }
     }
