@@ -26,6 +26,7 @@ enum AllRoutes {
         ).addRoutes(to: &table)
         HealthAPI(registry: registry, writer: registry, health: health).addRoutes(to: &table)
         PoliciesAPI(registry: registry, writer: registry).addRoutes(to: &table)
+        RecordsAPI(registry: registry, writer: registry).addRoutes(to: &table)
         DefinitionsAPI(registry: registry, writer: registry).addRoutes(to: &table)
         OperationsAPI(registry: registry, build: .init(version: "1"), providers: .init()).addRoutes(to: &table)
         // The explanations themselves are covered by the DNS server's `ExplanationTests`.
@@ -65,6 +66,7 @@ enum AllRoutes {
         "Amalgam8API.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "TransferAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
+        "RecordsAPI.swift",
         // Forwards the routes of its sources.
         "CatalogsPart.swift",
     ]

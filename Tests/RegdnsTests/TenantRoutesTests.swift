@@ -46,6 +46,7 @@ struct TenantRoutesTests {
         "PUT /api/v1/hosts/{address}/drain": [RouteRequest(path: "/api/v1/hosts/10.0.0.1/drain")],
         "DELETE /api/v1/hosts/{address}/drain": [RouteRequest(path: "/api/v1/hosts/10.0.0.2/drain")],
         "GET /api/v1/drains": [RouteRequest(path: "/api/v1/drains")],
+        "GET /api/v1/records": [RouteRequest(path: "/api/v1/records")],
         "GET /api/v1/policies": [RouteRequest(path: "/api/v1/policies")],
         "GET /api/v1/policies/{service}": [RouteRequest(path: "/api/v1/policies/web")],
         "PUT /api/v1/policies/{service}": [RouteRequest(path: "/api/v1/policies/web", body: "{}")],
@@ -90,6 +91,7 @@ struct TenantRoutesTests {
             "GET /ui/": [RouteRequest(path: "/ui/"), RouteRequest(path: "/ui/?ns=theirs&q=10.0.0")],
             "GET /ui/service": [RouteRequest(path: "/ui/service?name=web&ns=theirs")],
             "GET /ui/instance": [RouteRequest(path: "/ui/instance?id=ID&ns=theirs")],
+            "GET /ui/records": [RouteRequest(path: "/ui/records?ns=theirs")],
             "GET /ui/keys": [RouteRequest(path: "/ui/keys?ns=theirs&prefix=/skydns/local/skydns/web/")],
             "GET /ui/key": [RouteRequest(path: "/ui/key?ns=theirs&key=/skydns/local/skydns/web/ID")],
             "GET /ui/changes": [RouteRequest(path: "/ui/changes")],
@@ -220,6 +222,10 @@ struct TenantRoutesTests {
             _ = await Self.ask(router, .put, "/api/v1/definitions/web", definition, token: others)
             _ = await Self.ask(router, .put, "/api/v1/hosts/10.0.0.2/drain", #"{"reason":"broken"}"#, token: others)
             _ = await Self.ask(router, .put, "/api/v1/policies/web", #"{"weighted":true}"#, token: others)
+            let record = try DynamicRecord(
+                owner: OwnerName("laptop.skydns.local"), type: .a, ttl: 60, rdata: [10, 0, 0, 1], keyName: "dhcp",
+                updatedAt: 0)
+            try registry.apply([record.put(in: Namespace(others))])
             // An invalid service value, so that the list of skipped values is not empty.
             try registry.apply([
                 .put(

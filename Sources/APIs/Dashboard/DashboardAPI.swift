@@ -93,6 +93,7 @@ package struct DashboardAPI: Sendable {
         add(.get, .instance) { pageRequest throws(APIError) in try await instance(pageRequest) }
         add(.get, .keys) { pageRequest in await keys(pageRequest) }
         add(.get, .key) { pageRequest throws(APIError) in try await key(pageRequest) }
+        add(.get, .records) { pageRequest in await records(pageRequest) }
         add(.get, .changes) { pageRequest in await changes(pageRequest) }
         add(.get, .resolve) { pageRequest throws(APIError) in await resolve(pageRequest) }
         add(.get, .cluster) { pageRequest throws(APIError) in try await cluster(pageRequest) }
@@ -122,18 +123,18 @@ package struct DashboardAPI: Sendable {
     }
 
     /// The namespaces to list: all of them for an operator who has not selected one, and otherwise the request's.
-    private func namespaces(_ pageRequest: PageRequest) -> [Namespace] {
+    func namespaces(_ pageRequest: PageRequest, of kind: Namespace.Kind = .registrations) -> [Namespace] {
         guard pageRequest.visibility == .all, pageRequest.untrimmed("ns").isEmpty else {
-            return [pageRequest.namespace]
+            return [pageRequest.namespace.with(kind)]
         }
-        return registry.namespaces().filter { $0.kind == .registrations }
+        return registry.namespaces().filter { $0.kind == kind }
     }
 
     /// The namespaces that an operator's namespace field suggests. A tenant gets none.
     func namespaceSuggestions(_ pageRequest: PageRequest) -> [String] {
         guard pageRequest.visibility == .all else { return [] }
         let tenants = Set(
-            registry.namespaces().filter { $0.kind == .registrations || $0.kind == .consul }.map(\.tenant))
+            registry.namespaces().filter { [.registrations, .consul, .records].contains($0.kind) }.map(\.tenant))
         return Array(tenants.sortedIgnoringCase().prefix(FilterChoices.limit))
     }
 

@@ -2,5 +2,5 @@
 
 /// The description of the API, as JSON.
 enum DescriptionText {
-    static let whole = part1 + part2
+    static let whole = part1 + part2 + part3
 }

@@ -18,6 +18,7 @@ tags:
   - {name: services, description: 'List services and watch them for changes'}
   - {name: health, description: 'Report TTL checks, and drain instances and hosts'}
   - {name: policies, description: 'Per-service routing policies, which select and order the instances in DNS responses'}
+  - {name: records, description: 'DNS records from dynamic updates (RFC 2136)'}
   - {name: lookup, description: 'Resolve a name and explain the result'}
   - {name: definitions, description: 'Per-service documents that exist independently of instances'}
   - {name: transfer, description: 'Export and import everything in a namespace'}
@@ -415,6 +416,30 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/records:
+    get:
+      operationId: ListRecords
+      tags: [records]
+      summary: List dynamic records
+      description: >-
+        Lists the records that dynamic updates have added, ordered by name with its labels read from the root. A page
+        has at most 1,000 records and about 4 MiB.
+      parameters:
+        - {name: name, in: query, description: 'List only the records at exactly this name', schema: {type: string}, example: laptop.skydns.local}
+        - {name: after, in: query, description: 'The value of next in the previous page', schema: {type: string}}
+      responses:
+        <<: *tenant
+        '200':
+          description: One page of records
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [records]
+                properties:
+                  records: {type: array, items: {$ref: '#/components/schemas/DynamicRecord'}}
+                  next: {type: string, description: 'Present if there is another page. Pass it as after'}
   /api/v1/lookup:
     get:
       operationId: Lookup
@@ -536,6 +561,7 @@ paths:
                 key: {description: 'A key, with its value in value or value_base64'}
                 drain: {description: 'A drain of an instance or a host'}
                 policy: {description: 'The name of a service, with its routing policy in value'}
+                record: {description: 'A DNS record from a dynamic update'}
                 consul_node: {description: 'A node of the Consul API'}
                 consul_session: {description: 'A session of the Consul API'}
               example: {key: /config/color, value: blue}
@@ -1223,6 +1249,19 @@ components:
         weighted: {type: [boolean, 'null'], description: 'Order A and AAAA records by weight'}
         max_answers: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'The most addresses in a response'}
       example: {weighted: true, max_answers: 2}
+    DynamicRecord:
+      type: object
+      description: 'A DNS record from a dynamic update'
+      additionalProperties: false
+      required: [name, type, ttl, data, key_name, updated_at]
+      properties:
+        name: {type: string, description: 'The owner name in lower case, with a final dot'}
+        type: {enum: [A, AAAA, CNAME, SRV, TXT, PTR, DHCID]}
+        ttl: {type: integer, minimum: 0, maximum: 2147483647, description: 'The TTL in seconds'}
+        data: {type: string, description: 'The record data as in a zone file'}
+        key_name: {type: string, description: 'The TSIG key that signed the update'}
+        updated_at: {type: string, format: date-time, description: 'The time of the update'}
+      example: {name: laptop.skydns.local., type: A, ttl: 300, data: 10.0.0.7, key_name: dhcp, updated_at: '2026-01-02T03:04:05Z'}
     Definition:
       type: object
       description: 'A service definition. It may contain any additional fields'
@@ -1293,7 +1332,7 @@ components:
           description: >-
             The topic: the domain or zone (domain), the meaning of the name (name), an included instance (instance), an
             omitted instance (left_out), an instance's health, checks or drain (health), the routing policy (policy),
-            zone file records (record), a CNAME (alias), a subset of a large result (part), the
+            zone file or dynamic records (record), a CNAME (alias), a subset of a large result (part), the
             TTL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothing)
         text: {type: string, description: 'A human-readable explanation'}
         key: {type: string, description: 'Key of the instance concerned'}

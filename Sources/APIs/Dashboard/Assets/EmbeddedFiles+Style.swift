@@ -133,6 +133,7 @@ extension EmbeddedFiles {
         .space { width: 120px; }
         .time { width: 100px; }
         .trip { width: 100px; }
+        .date { width: 196px; }
         .metadata { width: 11%; }
         .data, .output { width: 42%; }
         .down { display: inline-block; padding: 1px 6px; border-radius: 4px; font-size: 12px; font-weight: 600;
@@ -272,7 +273,7 @@ extension EmbeddedFiles {
           td:empty { display: none; }
           td:not(:first-child)::before { content: attr(data-label); display: block; font-size: 12px;
           color: var(--soft); }
-          td.endpoint, td.names, td.problem, td.metadata, td.data, td.output { grid-column: 1 / -1; }
+          td.endpoint, td.names, td.problem, td.metadata, td.data, td.rdata, td.output { grid-column: 1 / -1; }
           td .down { font-size: 11px; }
           .facts div { grid-template-columns: 104px minmax(0, 1fr); padding: 6px 10px; }
           .filter label { flex: 1 1 30%; }

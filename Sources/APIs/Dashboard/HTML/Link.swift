@@ -12,6 +12,7 @@ struct Link: Sendable {
         case resolve = "/ui/resolve"
         case keys = "/ui/keys"
         case key = "/ui/key"
+        case records = "/ui/records"
         case changes = "/ui/changes"
         case cluster = "/ui/cluster"
         case sources = "/ui/sources"

@@ -13,7 +13,8 @@ struct Page: Sendable {
     }
 
     private static let views: [(destination: Link.Destination, title: String, needsServerAccess: Bool)] = [
-        (.services, "Services", false), (.keys, "Keys", false), (.changes, "Changes", false),
+        (.services, "Services", false), (.keys, "Keys", false), (.records, "Records", false),
+        (.changes, "Changes", false),
         (.resolve, "Resolve", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
 

@@ -48,7 +48,7 @@ struct ListFilter: Sendable {
     private func isIn(_ text: String) -> Bool { Self.contains(text, needle) }
 
     /// Substring search that ignores ASCII case. The needle is in lower case.
-    private static func contains(_ text: String, _ needle: [UInt8]) -> Bool {
+    static func contains(_ text: String, _ needle: [UInt8]) -> Bool {
         let bytes = text.utf8Span.span
         guard bytes.count >= needle.count else { return false }
         for start in 0...(bytes.count - needle.count) {
@@ -60,7 +60,7 @@ struct ListFilter: Sendable {
     }
 
     /// Converts the 26 ASCII letters from `A` (0x41) to lower case.
-    private static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
+    static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
 }
 
 /// Display values for an entry written through any API.
