@@ -22,7 +22,11 @@ extension Resolver {
     }
 
     /// Returns an SRV record for each member that has a host. Weights are computed per priority (see `SRVWeights`).
-    func serviceRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
+    ///
+    /// - Parameter withAddresses: Whether to fill the additional section.
+    func serviceRecords(
+        _ members: [Member], owner: [UInt8], withAddresses: Bool = true, _ lookup: inout Lookup
+    ) -> Sections {
         // A registration with only text has no target and must not count toward the weights.
         let members = members.filter { $0.registration.host != .none }
         var byPriority: [Int: SRVWeights] = [:]
@@ -47,7 +51,7 @@ extension Resolver {
             sections.answers.append(record.weighted(like: member))
             lookup.notes?.use(
                 member, priority: priority(of: member), weights: weights, records: sections.answers.suffix(1))
-            addAddresses(of: member, target: target, seen: &seen, to: &sections, &lookup)
+            if withAddresses { addAddresses(of: member, target: target, seen: &seen, to: &sections, &lookup) }
         }
         return sections
     }

@@ -10,7 +10,7 @@ import Synchronization
 final class NameTable: @unchecked Sendable {
     /// The address of the slot array. Its first word is the mask, followed by the slots.
     private let array: Atomic<UInt>
-    private let seed: UInt64
+    let seed: UInt64
     /// The memory accounting for responses in this table and in the zones that share its hashes.
     let answers: AnswerMemory
     // Used only by the writer.

@@ -38,6 +38,9 @@ package final class StubMatcher: RegistryObserver, Sendable {
         state.withLock { $0.forwarding = configuration.forwarding }
     }
 
+    /// The apexes of all tenants' stub zones.
+    var zoneNames: Set<OwnerName> { state.withLock { Set($0.servers.values.flatMap(\.keys)) } }
+
     /// Whether there is any stub zone.
     @inline(__always)
     var isActive: Bool { active.load(ordering: .acquiring) }

@@ -1,0 +1,44 @@
+import RegistryStore
+import Synchronization
+
+/// The names of a tree whose records may have changed. Only the tree of a `ViewReplica` has such a log.
+struct TreeChangeLog: Sendable {
+    /// Exact and derived names, including those that no longer exist.
+    var names: Set<[UInt8]> = []
+    /// The entries that were removed or replaced. Their addresses may have lost a PTR record.
+    var removed: [Entry] = []
+
+    var isEmpty: Bool { names.isEmpty }
+
+    /// Records a node's own name and the names that are derived from it.
+    mutating func add(_ node: NameNode?, derived: [NameNode]) {
+        if let node { names.insert(node.name) }
+        for name in derived { names.insert(name.name) }
+    }
+}
+
+/// The Kubernetes services whose names a view has reserved. They are not in the registry, so a replica copies them.
+final class KubernetesServices: Sendable {
+    struct Service: Hashable {
+        let name: String
+        let namespace: String
+    }
+
+    struct State {
+        var services: Set<Service> = []
+        /// The number of changes.
+        var version = 0
+    }
+
+    private let current = Mutex(State())
+
+    var state: State { current.withLock { $0 } }
+
+    func set(_ name: String, namespace: String, exists: Bool) {
+        let service = Service(name: name, namespace: namespace)
+        current.withLock { state in
+            if exists { state.services.insert(service) } else { state.services.remove(service) }
+            state.version += 1
+        }
+    }
+}
