@@ -166,6 +166,30 @@ int cdatagram_send_one(int fd, const void *bytes, int length, const struct socka
   }
 }
 
+void cdatagram_send_many(const cdatagram_outgoing *datagrams, int count, const uint8_t *bytes) {
+  struct mmsghdr messages[CDATAGRAM_MAX_OUTGOING];
+  struct iovec iov[CDATAGRAM_MAX_OUTGOING];
+  _Alignas(struct cmsghdr) uint8_t control[CDATAGRAM_MAX_OUTGOING][CONTROL_SIZE];
+  bool is_sent[CDATAGRAM_MAX_OUTGOING] = {0};
+  if (count > CDATAGRAM_MAX_OUTGOING) count = CDATAGRAM_MAX_OUTGOING;
+  for (int first = 0; first < count; first++) {
+    if (is_sent[first]) continue;
+    int n = 0;
+    for (int i = first; i < count; i++) {
+      const cdatagram_outgoing *d = &datagrams[i];
+      if (d->fd != datagrams[first].fd) continue;
+      iov[n] = (struct iovec){(void *)(bytes + d->offset), d->length};
+      memset(control[n], 0, CONTROL_SIZE);
+      messages[n].msg_hdr = (struct msghdr){
+          .msg_name = (void *)&d->peer, .msg_namelen = d->peer_length, .msg_iov = &iov[n], .msg_iovlen = 1,
+          .msg_control = control[n], .msg_controllen = source_control(control[n], &d->local, d->interface_index)};
+      is_sent[i] = true;
+      n++;
+    }
+    send_all(datagrams[first].fd, messages, n);
+  }
+}
+
 void cdatagram_name_thread(const char *name) { pthread_setname_np(pthread_self(), name); }
 
 void cdatagram_request_short_slices(void) {

@@ -40,6 +40,20 @@ int cdatagram_want_local_address(int fd, int family);
 int cdatagram_send_one(int fd, const void *bytes, int length, const struct sockaddr_storage *peer, socklen_t peer_length,
                        const struct sockaddr_storage *local, unsigned interface_index);
 
+/// A datagram for cdatagram_send_many. The fields have the same meaning as the parameters of cdatagram_send_one.
+typedef struct {
+  int fd;
+  size_t offset, length;
+  struct sockaddr_storage peer;
+  socklen_t peer_length;
+  struct sockaddr_storage local;
+  unsigned interface_index;
+} cdatagram_outgoing;
+#define CDATAGRAM_MAX_OUTGOING 64
+/// Sends up to CDATAGRAM_MAX_OUTGOING datagrams, whose payloads are ranges of `bytes`, with one system call for each
+/// socket. Those that the kernel rejects are dropped.
+void cdatagram_send_many(const cdatagram_outgoing *datagrams, int count, const uint8_t *bytes);
+
 /// The maximum number of tokens that one call of cdatagram_poller_wait returns.
 #define CDATAGRAM_MAX_EVENTS 256
 /// Creates an epoll instance, and an eventfd for cdatagram_poller_wake that it reports as `wake_token`. Returns the
