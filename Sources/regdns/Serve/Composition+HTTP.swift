@@ -40,6 +40,7 @@ extension Composition {
         makeAmalgam8(registry, writer, dns.view, health).addRoutes(to: &routes)
         HealthAPI(registry: registry, writer: writer, health: health).addRoutes(to: &routes)
         PoliciesAPI(registry: registry, writer: writer).addRoutes(to: &routes)
+        RecordsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         let eureka = EurekaAPI(
             registry: registry, writer: writer, leases: leases, dialect: Amalgam8Dialect(clock: clock), clock: clock)
