@@ -181,7 +181,9 @@ struct ForwardedAnswer: Sendable {
             (ttlOffset: $0.ttl - questionEnd, end: $0.end - questionEnd, ttl: bytes.uint32(at: $0.ttl))
         }
         return ForwardCache.Response(
-            type: key.type, rcode: rcode, body: bytes[questionEnd...], records: offsets, answerCount: answerCount,
+            type: key.type, rcode: rcode,
+            isAuthenticated: MessageFlags(rawValue: bytes.uint16(at: 2)).contains(.authenticData),
+            body: bytes[questionEnd...], records: offsets, answerCount: answerCount,
             rotating: addresses, since: since, until: end)
     }
 

@@ -12,16 +12,19 @@ extension ForwardCache {
         /// Returns nil if the body is too large.
         ///
         /// - Parameters:
+        ///   - isAuthenticated: Whether the upstream set the AD bit.
         ///   - body: The answer and authority sections.
         ///   - rotating: The indices of the records that are rotated.
         ///   - since: When the TTLs started counting down, in monotonic milliseconds.
         ///   - end: When the response expires, on the same clock.
         package init?(
-            type: RRType, rcode: RCODE, body: ArraySlice<UInt8>, records: [Record], answerCount: Int,
+            type: RRType, rcode: RCODE, isAuthenticated: Bool = false, body: ArraySlice<UInt8>, records: [Record],
+            answerCount: Int,
             rotating: Range<Int>, since: Int64, until end: Int64
         ) {
             guard body.count <= BodyWriter.maxBytes else { return nil }
             var answer = ComposedAnswer(type: type, rcode: rcode, authoritative: false)
+            answer.isAuthenticated = isAuthenticated
             answer.cachedSince = since
             answer.validUntil = end - 1
             answer.rotating = rotating
