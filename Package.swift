@@ -118,7 +118,10 @@ let dns: [Target] = [
         ]),
     module(
         "DNS/DNSZones",
-        ["Basics", "DNSServer", "DNSWire", "Files", "ServerRuntime", "Settings", "Logging", "ServiceLifecycle"]),
+        [
+            "Basics", "DNSServer", "DNSWire", "Files", "Metrics", "ServerRuntime", "Settings", "Logging",
+            "ServiceLifecycle",
+        ]),
 ]
 
 let storage: [Target] = [

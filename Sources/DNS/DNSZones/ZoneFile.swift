@@ -9,12 +9,17 @@ struct ZoneFile: Sendable {
     let serial: UInt32
     let warnings: [ZoneFileProblem]
     let served: ServedZone
+    /// Whether the file is signed but is served without its signatures, because the registry adds names to the zone.
+    let hasUnusedSignatures: Bool
 
     /// Prepares the zone, which takes time proportional to its size.
     init(_ zone: Zone, _ view: DNSView) {
         origin = zone.origin
         serial = zone.soa.serial
         warnings = zone.warnings
+        hasUnusedSignatures = view.isRegistryZone(zone.origin) && zone.isSigned
+        var zone = zone
+        if hasUnusedSignatures { zone.removeSignatures() }
         served = view.prepare(zone)
     }
 }

@@ -1,7 +1,9 @@
+import Basics
 package import DNSServer
 import DNSWire
 import Files
 import Logging
+package import Metrics
 package import ServerRuntime
 import ServiceLifecycle
 package import Settings
@@ -21,6 +23,7 @@ package final class ZoneFiles: Service, ServerPart {
         var warnings: [UserError] = []
         var results: [ZoneSource: ZoneLoadResult] = [:]
         var selection = ZoneSelection()
+        var signedFileProblems: [SignedFileProblem] = []
     }
 
     /// The maximum number of problems that are listed individually.
@@ -40,6 +43,8 @@ package final class ZoneFiles: Service, ServerPart {
         try loadAll()
     }
 
+    private static var unixSeconds: Int64 { SystemTime.unixMilliseconds() / 1000 }
+
     private var locations: ZoneLocations { configuredLocations.withLock { $0 } }
 
     package var statusFields: [StatusField] {
@@ -48,12 +53,24 @@ package final class ZoneFiles: Service, ServerPart {
 
     package var degradations: [Degradation] { problems.map { .init(what: "zones", why: $0) } }
 
+    package func metrics() -> [MetricFamily] {
+        let samples = state.withLock { $0.selection.zones }.values.sorted { $0.origin < $1.origin }.compactMap { zone in
+            zone.served.presigned.map {
+                MetricSample(Int($0.validity.upperBound), labels: [("zone", zone.origin.textWithoutFinalDot)])
+            }
+        }
+        let help = "Time at which the first signature of a pre-signed zone expires, in seconds since the Unix epoch."
+        return samples.isEmpty
+            ? [] : [MetricFamily("regdns_zone_signature_end_timestamp_seconds", .gauge, help: help, samples: samples)]
+    }
+
     /// The current problems with the zone files.
     private var problems: [String] {
         let state = state.withLock { $0 }
         var all = state.directoryError.map { ["\($0.summary); still serving the previously loaded zones"] } ?? []
         all += state.warnings.map(\.line)
         all += state.selection.problems.sorted { $0.key < $1.key }.map(\.value.description)
+        all += state.signedFileProblems.map(\.description)
         guard all.count > Self.maxListedProblems else { return all }
         return Array(all.prefix(Self.maxListedProblems)) + ["\(all.count - Self.maxListedProblems) more (see the log)"]
     }
@@ -80,6 +97,10 @@ package final class ZoneFiles: Service, ServerPart {
             if let owner = owners[zone.origin] { throw source.duplicateError(zone: zone.origin, owner: owner) }
             owners[zone.origin] = source
             warnings += zone.warnings.map { UserError($0, remedy: "the zone still loads") }
+            let signatureProblems = zone.presigned.map {
+                SignedFileProblem.find(in: $0, of: zone.origin, file: source.file, now: unixSeconds)
+            }
+            warnings += (signatureProblems ?? []).map(\.error)
         }
         return warnings
     }
@@ -189,6 +210,11 @@ package final class ZoneFiles: Service, ServerPart {
 
     /// Stores the new state and logs any new problems.
     private func store(_ next: State) {
+        var next = next
+        // These problems depend on the time and on the registry, so every scan checks for them.
+        next.signedFileProblems = next.selection.zones.sorted { $0.key < $1.key }.flatMap { source, zone in
+            SignedFileProblem.find(in: zone, file: source.file, view: view, now: Self.unixSeconds)
+        }
         let old = state.withLock { state in
             defer { state = next }
             return state
@@ -202,6 +228,10 @@ package final class ZoneFiles: Service, ServerPart {
         for (source, problem) in next.selection.problems.sorted(by: { $0.key < $1.key })
         where problem != old.selection.problems[source] {
             logger.error("\(problem)")
+        }
+        let known = Set(old.signedFileProblems.map(\.identity))
+        for problem in next.signedFileProblems where !known.contains(problem.identity) {
+            logger.warning("\(problem)")
         }
     }
 

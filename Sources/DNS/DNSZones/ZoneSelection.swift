@@ -46,7 +46,9 @@ struct ZoneSelection: Sendable {
                     break
                 }
                 let wasChecked = new.served === old?.served && previous?.conflicts.contains(source) != true
-                guard checksAll || !wasChecked, let name = view.conflict(of: new.served) else {
+                // A pre-signed zone hides registrations, which `SignedFileProblem` reports.
+                guard checksAll || !wasChecked, new.served.presigned == nil, let name = view.conflict(of: new.served)
+                else {
                     chosen = new
                     break
                 }

@@ -7,6 +7,9 @@ extension DNSView {
         domains.isDomain(apex.wire) || configuration.nameScheme(of: apex.wire) != nil
     }
 
+    /// Whether `--dnssec-key` has a key for a zone.
+    package func hasSigningKey(for apex: OwnerName) -> Bool { base.zones.signing?.hasKey(for: apex.wire) == true }
+
     /// Returns a registered name that a pre-signed zone hides, or an ancestor of one.
     package func hiddenName(in zone: ServedZone) -> OwnerName? {
         let (zones, apex) = (base.zones, zone.authority.apex)

@@ -56,13 +56,11 @@ extension Resolver {
     private func signatures(
         for records: [PlainRecord], acceptsWildcard: (ZoneNode, [UInt8]) -> Bool
     ) -> [PlainRecord] {
-        // Records from another server come with their own signatures.
-        let alreadySigned = Set(records.filter { $0.type == .rrsig }.map { TreeName.folded($0.owner) })
         var seen: [[UInt8]: Set<RRType>] = [:]
         var signatures: [PlainRecord] = []
-        for record in records {
+        for record in records where !record.isExternal && record.type != .rrsig {
             let name = TreeName.folded(record.owner)
-            guard !alreadySigned.contains(name), seen[name, default: []].insert(record.type).inserted,
+            guard seen[name, default: []].insert(record.type).inserted,
                 let source = source(of: record.type, at: name),
                 source.node.name == name || acceptsWildcard(source, name)
             else { continue }

@@ -40,7 +40,12 @@ struct ZoneFileContents {
 
     mutating func add(owner: Int, type: RRType, ttl: UInt32, rdata: [UInt8], at location: ZoneFileParser.Location) {
         recordCount += 1
-        guard let set = owners[owner].sets.firstIndex(where: { $0.type == type }) else {
+        // Each signature has the TTL of the RRset that it covers (RFC 4034 §3), so they are not one set.
+        func isSameSet(_ set: Records) -> Bool {
+            set.type == type
+                && (type != .rrsig || RRSIGFields(set.rdata[0])?.coveredType == RRSIGFields(rdata)?.coveredType)
+        }
+        guard let set = owners[owner].sets.firstIndex(where: isSameSet) else {
             owners[owner].sets.append(Records(type: type, location: location, ttl: ttl, rdata: [rdata]))
             return
         }
