@@ -39,6 +39,7 @@ final class TLSHandler: ChannelDuplexHandler {
     private let handshakeLimit: TimeAmount?
     private var state = State.idle
     private var timer: Scheduled<Void>?
+    private var inputBuffer = ReusableBuffer()
 
     /// Outbound plaintext that has not been encrypted yet. `promise` completes when it has been written.
     private var plaintext = ByteBuffer()
@@ -118,10 +119,11 @@ final class TLSHandler: ChannelDuplexHandler {
             completeHandshake(context)
         }
         guard state == .active else { return }
-        var plaintext = context.channel.allocator.buffer(capacity: 0)
+        var plaintext = inputBuffer.take(capacity: TLSSession.minReadBytes, context.channel.allocator)
         let readResult = session.read(into: &plaintext)
-        let controlBytes = sendControlMessages(context)
-        unreadControlBytes = context.channel.isWritable ? 0 : unreadControlBytes + controlBytes
+        inputBuffer.retain(plaintext)
+        unreadControlBytes += sendControlMessages(context)
+        if unreadControlBytes > 0, context.channel.isWritable { unreadControlBytes = 0 }
         guard unreadControlBytes <= Self.maxUnreadControlBytes else {
             return fail(context, TLSError("the peer keeps sending TLS control messages without reading the replies"))
         }

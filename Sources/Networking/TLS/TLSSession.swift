@@ -3,7 +3,7 @@ import NIOCore
 
 // SAFETY, for this whole file:
 // - `TLSSession` is not Sendable and is used only on its channel's event loop. OpenSSL's error queue is per thread, so
-//   it is cleared before each call and read immediately after.
+//   it is cleared before each SSL call and read immediately after.
 // - The session owns its SSL, which owns both BIOs. All three are valid from `init` to `deinit`.
 // - BIO_write, BIO_read, SSL_write and SSL_read copy the bytes, retain no pointer, and are given the buffers' sizes.
 // - The SSL's ex data (`SSL_get_ex_data`) is either nil or one reference to a rejected certificate, which `TLSContext`
@@ -19,12 +19,16 @@ import NIOCore
         case failed(TLSFailure)
     }
 
+    /// The least space that `read` reserves.
+    static let minReadBytes = 512
+
     let context: TLSContext
     private let ssl: OpaquePointer
     /// The BIO that holds ciphertext from the peer.
     private let inputBIO: OpaquePointer
     /// The BIO that holds ciphertext for the peer.
     private let outputBIO: OpaquePointer
+    private var outputBuffer = ReusableBuffer()
 
     /// - Parameter host: For a client, the host that the server's certificate must match.
     init(_ context: TLSContext, host: TLSHost?) throws(TLSFailure) {
@@ -71,7 +75,6 @@ import NIOCore
     func receive(_ bytes: ByteBuffer) throws(TLSFailure) {
         let count = Int32(clamping: bytes.readableBytes)
         guard count > 0 else { return }
-        ERR_clear_error()
         let written = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(inputBIO, $0.baseAddress, count) }
         guard written == count else { throw .newest() }
     }
@@ -80,7 +83,8 @@ import NIOCore
     func takeOutput(_ allocator: ByteBufferAllocator) -> ByteBuffer? {
         let count = unsafe BIO_ctrl_pending(outputBIO)
         guard count > 0 else { return nil }
-        var bytes = allocator.buffer(capacity: count)
+        var bytes = outputBuffer.take(capacity: count, allocator)
+        defer { outputBuffer.retain(bytes) }
         _ = unsafe bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { space in
             max(0, Int(unsafe BIO_read(outputBIO, space.baseAddress, Int32(clamping: count))))
         }
@@ -101,9 +105,9 @@ import NIOCore
         while true {
             var count = 0
             var result: Int32 = 0
-            ERR_clear_error()
+            clearErrors()
             // Plaintext is never longer than its ciphertext; `SSL_pending` adds the rest of a partly read record.
-            let space = max(512, unsafe BIO_ctrl_pending(inputBIO) + Int(SSL_pending(ssl)))
+            let space = max(Self.minReadBytes, unsafe BIO_ctrl_pending(inputBIO) + Int(SSL_pending(ssl)))
             _ = unsafe text.writeWithUnsafeMutableBytes(minimumWritableBytes: space) { space in
                 result = unsafe SSL_read_ex(ssl, space.baseAddress, space.count, &count)
                 return count
@@ -124,7 +128,7 @@ import NIOCore
     /// Encrypts plaintext. The result is available from `takeOutput`.
     func write(_ text: ByteBuffer) throws(TLSFailure) {
         guard text.readableBytes > 0 else { return }
-        ERR_clear_error()
+        clearErrors()
         let result = unsafe text.withUnsafeReadableBytes { text in
             var count = 0
             return unsafe SSL_write_ex(ssl, text.baseAddress, text.count, &count)
@@ -150,6 +154,12 @@ import NIOCore
             version: unsafe String(cString: SSL_get_version(ssl)), applicationProtocol: name.isEmpty ? nil : name,
             serverName: unsafe host.map { unsafe String(cString: $0) }, peer: peer?.names,
             isResumed: unsafe SSL_session_reused(ssl) == 1)
+    }
+
+    /// Empties this thread's error queue. `ERR_clear_error` is slow even if the queue is empty, which it nearly always
+    /// is.
+    private func clearErrors() {
+        if ERR_peek_error() != 0 { ERR_clear_error() }
     }
 
     /// Returns the reason that the last OpenSSL call failed.
