@@ -59,7 +59,7 @@ struct CommandLineTests {
                 ["chek-config"],
                 "regdns: command line: 'chek-config' is not a regdns command; did you mean 'check-config'?"
             ),
-            (["keygen"], "regdns: command line: Missing expected argument '<gossip|token|user|dnssec>'"),
+            (["keygen"], "regdns: command line: Missing expected argument '<gossip|token|user|dnssec|tsig>'"),
             (["keygen", "dnssec", "a..b"], "regdns: NAME: 'a..b' is not a domain name"),
             (["members", "--anything"], "regdns: command line: Unknown option '--anything'"),
             (

@@ -63,7 +63,7 @@ struct ReloadTests {
             "dns-client-connections": "8",
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
             "forward-zone": "lan=127.0.0.1:1", "forward-ca": "/etc/ssl/certs/ca-certificates.crt",
-            "cache-prefetch": "false",
+            "cache-prefetch": "false", "tsig-key-file": "\(folder)/tsig", "update-policy": "dhcp=skydns.local",
             "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
             "allow-skew": "true", "preservation": "on",
         ]
@@ -86,6 +86,7 @@ struct ReloadTests {
             guarded, ["--namespace-domain", "team=team.test"] + (inCluster ? ["--gossip", "127.0.0.1:0"] : []))
         _ = try server.folder.write("one", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         _ = try await RegdnsProcess.run(["keygen", "dnssec", "--out", server.folder.path + "/Kskydns"])
+        _ = try server.folder.write("tsig", "key dhcp { algorithm hmac-sha256; secret c2VjcmV0; };")
         var others = Self.others(server.folder.path)
         // Cluster settings are rejected without gossip.
         if !inCluster { for spec in ClusterSettings.all { others[spec.name] = nil } }

@@ -6,9 +6,11 @@ import ClusterNode
 import DNSForwarder
 import DNSHosts
 import DNSSEC
+import DNSUpdate
 import DNSZones
 import ServerRuntime
 import Settings
+import TSIG
 import Telemetry
 
 /// `regdns check-config`: loads the configuration as `serve` would and prints each setting's value and origin.
@@ -61,6 +63,7 @@ struct CheckConfigCommand: AsyncParsableCommand {
     private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
         warnings += try settings.dnssec.checkFiles()
+        try settings.updates.check(keys: settings.tsig.loadKeys())
         warnings += try settings.hosts.checkFiles()
         warnings += try settings.discovery.check()
         warnings += try settings.forwarding.checkFiles()

@@ -6,6 +6,7 @@ import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSServer
+import DNSUpdate
 import DNSZones
 import Dashboard
 import EncryptedDNS
@@ -21,6 +22,7 @@ import RegistryService
 import RegistryStore
 import ServerRuntime
 import Settings
+import TSIG
 import Telemetry
 import UnixSignals
 
@@ -117,6 +119,12 @@ struct Composition: Sendable {
         let announcement = makeAnnouncer(logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
+        let tsig = try TSIGPart(settings.tsig, context: context, server: dns.server) { [clock] in
+            clock.unixMilliseconds() / 1000
+        }
+        let updates = try UpdatePart(
+            settings.updates, context: context, server: dns.server, keyring: tsig.keyring, registry: registry,
+            writer: writer, clock: clock)
         let health = makeHealth(registry, writer, gossip, store)
         let discovery = try CatalogsPart(
             settings.discovery,
@@ -176,6 +184,8 @@ struct Composition: Sendable {
         parts.add(metrics)
         parts.add(announcement)
         parts.add(http)
+        parts.add(tsig)
+        parts.add(updates)
         parts.add(dns.server.protection)
         parts.add(dns)
         parts.add(encryptedDNS)

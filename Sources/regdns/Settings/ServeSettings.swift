@@ -8,6 +8,7 @@ import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSServer
+import DNSUpdate
 import DNSZones
 import EncryptedDNS
 import EtcdAPI
@@ -17,6 +18,7 @@ import Persistence
 import RegistryService
 import ServerRuntime
 import Settings
+import TSIG
 import Telemetry
 
 /// The settings of `regdns serve`: the validated configuration of each feature.
@@ -27,6 +29,8 @@ struct ServeSettings: Sendable {
     let encryptedDNS: EncryptedDNSConfiguration
     let zones: ZoneLocations
     let dnssec: DNSSECConfiguration
+    let tsig: TSIGConfiguration
+    let updates: UpdateConfiguration
     let hosts: HostsConfiguration
     let forwarding: ForwardingConfiguration
     let registry: RegistryConfiguration
@@ -59,6 +63,8 @@ struct ServeSettings: Sendable {
         encryptedDNS = try EncryptedDNSConfiguration(values)
         zones = try ZoneLocations(values)
         dnssec = try DNSSECConfiguration(values)
+        tsig = TSIGConfiguration(values)
+        updates = UpdateConfiguration(values)
         hosts = HostsConfiguration(values)
         forwarding = try ForwardingConfiguration(values)
         registry = try RegistryConfiguration(values)

@@ -5,6 +5,7 @@ import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSServer
+import DNSUpdate
 import DNSZones
 import EncryptedDNS
 import EtcdAPI
@@ -13,6 +14,7 @@ import Persistence
 import RegistryService
 import ServerRuntime
 import Settings
+import TSIG
 import Telemetry
 
 // Each module declares its own settings. This file arranges them under the headings of `regdns serve --help`.
@@ -40,7 +42,7 @@ enum DNSSection: SettingSection {
     static let title = "DNS"
     static let settings: [SettingSpec] =
         [DNSSettings.domain.spec] + ZoneSettings.all + HostsSettings.all + DNSSettings.responses
-        + DNSSECSettings.all + ProtectionSettings.all
+        + DNSSECSettings.all + TSIGSettings.all + UpdateSettings.all + ProtectionSettings.all
 }
 
 enum ForwardingSection: SettingSection {

@@ -10,8 +10,8 @@ import Settings
 /// `regdns keygen`: generates a secret and prints it or writes it to a new file.
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keygen", abstract: "Generate a gossip key, a token, a user entry or a DNSSEC key.",
-        usage: "regdns keygen [<options>] <gossip|token|user|dnssec> [<NAME>]",
+        commandName: "keygen", abstract: "Generate a gossip key, a token, a user entry, or a DNSSEC or TSIG key.",
+        usage: "regdns keygen [<options>] <gossip|token|user|dnssec|tsig> [<NAME>]",
         discussion: CommandHelp.discussion(
             """
             'gossip' generates 32 random bytes in base64, for --gossip-key-file.
@@ -24,29 +24,38 @@ struct KeygenCommand: ParsableCommand {
             'dnssec' generates a key pair for --dnssec-key, for the zone NAME (default: skydns.local), and prints its \
             DS record. It writes BASENAME.key and BASENAME.private to the current directory, or to the directory or \
             base name in --out.
+
+            'tsig' generates the key NAME (default: tsig-key) for --tsig-key-file. nsupdate and BIND read the same file.
             """,
             examples: "regdns keygen gossip --out gossip.key", "regdns keygen token --out operator.token",
-            "regdns keygen user alice --namespace team --out users", "regdns keygen dnssec example.com"))
+            "regdns keygen user alice --namespace team --out users", "regdns keygen dnssec example.com",
+            "regdns keygen tsig dhcp --out dhcp.key"))
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {
         case gossip
         case token
         case user
         case dnssec
+        case tsig
     }
 
     enum Algorithm: String, ExpressibleByArgument, CaseIterable {
         case ecdsap256sha256
         case ed25519
+        case hmacSHA1 = "hmac-sha1"
+        case hmacSHA224 = "hmac-sha224"
+        case hmacSHA256 = "hmac-sha256"
+        case hmacSHA384 = "hmac-sha384"
+        case hmacSHA512 = "hmac-sha512"
 
         /// Also accepts BIND's upper-case names.
         init?(argument: String) { self.init(rawValue: argument.lowercased()) }
     }
 
-    @Argument(help: ArgumentHelp("The kind of secret.", valueName: "gossip|token|user|dnssec"))
+    @Argument(help: ArgumentHelp("The kind of secret.", valueName: "gossip|token|user|dnssec|tsig"))
     var kind: Kind
 
-    @Argument(help: ArgumentHelp("User name for 'keygen user', or zone for 'keygen dnssec'.", valueName: "NAME"))
+    @Argument(help: ArgumentHelp("The user name, DNSSEC zone or TSIG key name.", valueName: "NAME"))
     var name: String?
 
     @Option(help: ArgumentHelp("The user's namespace.", valueName: "NS"))
@@ -61,7 +70,9 @@ struct KeygenCommand: ParsableCommand {
     @Option(help: ArgumentHelp("Read the user's password from a file.", valueName: "FILE"), completion: .file())
     var passwordFile: String?
 
-    @Option(help: ArgumentHelp("The DNSSEC key's algorithm (default: ecdsap256sha256).", valueName: "NAME"))
+    @Option(
+        help: ArgumentHelp(
+            "The algorithm (default: ecdsap256sha256 for DNSSEC, hmac-sha256 for TSIG).", valueName: "NAME"))
     var algorithm: Algorithm?
 
     @Flag(help: "Generate a DNSSEC zone-signing key (flags 256) instead of a key-signing key (flags 257).")
@@ -75,14 +86,16 @@ struct KeygenCommand: ParsableCommand {
 
     func run() throws {
         let hasUserOptions = namespace != "default" || !prefix.isEmpty || passwordFile != nil
-        if kind == .dnssec, hasUserOptions {
+        if kind == .dnssec || kind == .tsig, hasUserOptions {
             throw UserError(
-                what: "keygen dnssec", why: "--namespace, --prefix and --password-file apply only to 'keygen user'",
-                remedy: "use 'regdns keygen dnssec ZONE'")
+                what: "keygen \(kind.rawValue)",
+                why: "--namespace, --prefix and --password-file apply only to 'keygen user'",
+                remedy: "use 'regdns keygen \(kind.rawValue) NAME'")
         }
-        if kind != .dnssec, algorithm != nil || zsk {
+        if kind != .dnssec, zsk || algorithm != nil && kind != .tsig {
             throw UserError(
-                what: "keygen \(kind.rawValue)", why: "--algorithm and --zsk apply only to 'keygen dnssec'",
+                what: "keygen \(kind.rawValue)",
+                why: "\(zsk ? "--zsk" : "--algorithm") does not apply to this kind of key",
                 remedy: "remove the option")
         }
         if kind == .gossip || kind == .token, name != nil || hasUserOptions {
@@ -95,6 +108,7 @@ struct KeygenCommand: ParsableCommand {
         case .token: try SecretOutput.write(Secret.urlSafe(), to: out, replacing: false)
         case .user: try makeUser()
         case .dnssec: try makeDNSSECKey()
+        case .tsig: try makeTSIGKey()
         }
     }
 
@@ -102,6 +116,10 @@ struct KeygenCommand: ParsableCommand {
         guard out != "-", out != "" else {
             throw UserError(
                 what: "--out", why: "a DNSSEC key consists of two files", remedy: "specify a directory or a base name")
+        }
+        guard [nil, .ecdsap256sha256, .ed25519].contains(algorithm) else {
+            throw UserError(
+                what: "--algorithm", why: "is not a DNSSEC algorithm", remedy: "use ecdsap256sha256 or ed25519")
         }
         let key = try GeneratedKey(
             zone: SettingValues.domainName(name ?? "skydns.local", location: "NAME"),

@@ -63,7 +63,8 @@ extension DNSView {
         }
         let isServed =
             zone.map { zone in
-                zone.authority.scheme == nil && zone.cut(above: name, table) == nil && !resolver.isLocalAlias(name)
+                zone.authority.scheme == nil && zone.presigned == nil && zone.cut(above: name, table) == nil
+                    && !resolver.isLocalAlias(name)
                     && (zone.authority.apex != Localhost.name || zone.authority.isDomain)
             } ?? ReverseName.isReverse(name)
         return NameContents(
