@@ -142,6 +142,24 @@ struct HTTP2ExchangeTests {
         #expect(fixture.budget.count == 0)
     }
 
+    @Test("Each request on a connection has its own body deadline")
+    func laterDeadlines() throws {
+        let fixture = try ExchangeFixture()
+        fixture.begin()
+        let streams = [Stream(), Stream()]
+        for stream in streams {
+            fixture.loop.advanceTime(by: .seconds(5))
+            fixture.connection.request(on: stream)
+                .begin(HTTP2Head(method: "PUT", scheme: "http", authority: "h", path: "/a", isWhole: false))
+        }
+        fixture.request.ended()
+        for (seconds, timeouts) in [(14, 0), (1, 1), (4, 1), (1, 2)] {
+            fixture.loop.advanceTime(by: .seconds(Int64(seconds)))
+            #expect(streams.count { $0.sent.first == "408 end" } == timeouts)
+        }
+        #expect(fixture.stream.sent.isEmpty)
+    }
+
     @Test func memoryIsBounded() throws {
         let fixture = try ExchangeFixture(heldBytes: 50)
         fixture.begin(isWhole: true)

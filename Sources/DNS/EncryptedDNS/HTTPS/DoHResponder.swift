@@ -54,7 +54,9 @@ final class DoHResponder: HTTPResponder {
     func allowsAnyHost(_ call: HTTPCall) -> Bool { call.origin.isTLS && (api == nil || serves(call)) }
 
     private func serves(_ call: HTTPCall) -> Bool {
-        call.path == DoHRequest.path && (api == nil || clients.allowsQueriesOnHTTPPort)
+        // A POST request has no query string, and comparing its whole target is cheaper.
+        (call.target == DoHRequest.path || call.path == DoHRequest.path)
+            && (api == nil || clients.allowsQueriesOnHTTPPort)
     }
 
     // MARK: Answering

@@ -8,11 +8,13 @@ final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
     let origin: HTTPCall.Origin
     let eventLoop: any EventLoop
     var date = HTTPDateField()
+    let bodyTimer: HTTP2BodyTimer
 
     init(_ setup: ConnectionSetup, _ channel: any Channel) {
         self.setup = setup
         origin = setup.origin(of: channel)
         eventLoop = channel.eventLoop
+        bodyTimer = HTTP2BodyTimer(timeout: TimeAmount(setup.limits.bodyTimeout), channel: channel)
     }
 
     func request(on stream: any HTTP2Stream) -> any HTTP2Request { HTTP2Exchange(self, stream) }
@@ -81,8 +83,7 @@ final class HTTP2Exchange: HTTP2Request {
     private var reservedBytes = 0
     /// Whether the server is shutting down, in which case long polls are cancelled immediately.
     private var isStopping = false
-    /// The body timeout, later reused for the hang check.
-    private var timer: Scheduled<Void>?
+    private var hangTimer: Scheduled<Void>?
     /// Cancels the task that is producing or streaming the response.
     private var cancelWork: (@Sendable () -> Void)?
     private var cancelsOnShutdown = true
@@ -109,11 +110,13 @@ final class HTTP2Exchange: HTTP2Request {
         }
         guard !request.isWhole else { return dispatch() }
         if head.wantsContinue { stream.send(status: 100, [], isLast: false) }
-        timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.bodyTimeout)) {
-            guard case .receiving = self.state else { return }
-            self.setup.counters.count(.bodyTimeout)
-            self.reject(.bodyTooSlow, of: self.request?.call)
-        }
+        connection.bodyTimer.add(self)
+    }
+
+    func bodyTimedOut() {
+        guard case .receiving = state else { return }
+        setup.counters.count(.bodyTimeout)
+        reject(.bodyTooSlow, of: request?.call)
     }
 
     func received(_ bytes: [UInt8]) {
@@ -127,14 +130,13 @@ final class HTTP2Exchange: HTTP2Request {
         }
         reservedBytes += bytes.count
         bodyByteCount += bytes.count
-        body += bytes
+        if body.isEmpty { body = bytes } else { body += bytes }
     }
 
     func ended() { if case .receiving = state { dispatch() } }
 
     private func dispatch() {
-        timer?.cancel()
-        timer = nil
+        connection.bodyTimer.remove(self)
         guard case (var call, .read(let handle))? = request else { return }
         state = .handling
         request = nil
@@ -146,7 +148,7 @@ final class HTTP2Exchange: HTTP2Request {
 
     /// Sends the hang report if a status request is still pending after `hangCheckDelay` and the server has hung.
     private func scheduleHangCheck() {
-        timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.hangCheckDelay)) {
+        hangTimer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.hangCheckDelay)) {
             guard case .handling = self.state else { return }
             guard let response = self.setup.hangReport.response() else { return self.scheduleHangCheck() }
             self.send(response)
@@ -166,11 +168,12 @@ final class HTTP2Exchange: HTTP2Request {
         release(reservedBytes)
     }
 
-    /// Marks the request as finished, and cancels its timer and task.
+    /// Marks the request as finished, and cancels its timers and task.
     private func finish() {
+        if case .receiving = state { connection.bodyTimer.remove(self) }
         state = .finished
-        timer?.cancel()
-        timer = nil
+        hangTimer?.cancel()
+        hangTimer = nil
         request = nil
         body = []
         connection.releaseShare(ofBody: bodyByteCount)
@@ -224,8 +227,10 @@ final class HTTP2Exchange: HTTP2Request {
     }
 
     private func sendHead(of response: HTTPResponse, isLast: Bool) {
-        var fields = response.headers.written.map {
-            (name: $0.name.lowercased(), value: HTTP1ResponseWriter.safe($0.value))
+        var fields: [(name: String, value: String)] = []
+        fields.reserveCapacity(response.headers.written.count + 2)
+        for field in response.headers.written {
+            fields.append((field.name.lowercased(), HTTP1ResponseWriter.safe(field.value)))
         }
         if response.status.mayHaveBody, case .bytes(let bytes) = response.body {
             fields.append(("content-length", String(bytes.count)))
@@ -254,7 +259,7 @@ extension HTTP2Exchange: ResponseSink {
         switch (part, state) {
         case (.head(let response), .handling):
             state = .streaming
-            timer?.cancel()
+            hangTimer?.cancel()
             release(reservedBytes)
             sendHead(of: response, isLast: false)
             done(true)

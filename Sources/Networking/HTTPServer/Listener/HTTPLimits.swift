@@ -40,5 +40,8 @@ package struct HTTPLimits: Sendable {
 
     package init() {}
 
-    func bodyLimit(of call: HTTPCall?) -> Int { call.flatMap { bodyBytesByPath[$0.path] } ?? bodyBytes }
+    func bodyLimit(of call: HTTPCall?) -> Int {
+        guard let call, !bodyBytesByPath.isEmpty else { return bodyBytes }
+        return bodyBytesByPath[call.path] ?? bodyBytes
+    }
 }

@@ -41,6 +41,11 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     struct Field: Sendable {
         let name: String
         let value: String
+
+        func isNamed(_ other: HeaderName) -> Bool {
+            // Comparing the lengths first avoids creating most of the spans.
+            name.utf8.count == other.text.utf8.count && HeaderBytes.isSame(name.utf8Span.span, other.text.utf8Span.span)
+        }
     }
 
     /// Headers added in code: those of a response, or of a request built by a test.
@@ -83,7 +88,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     package subscript(_ name: HeaderName) -> String? {
         get {
             var found: String?
-            for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
+            for field in written where field.isNamed(name) {
                 found = found.map { "\($0), \(field.value)" } ?? field.value
             }
             guard let received else { return found }
@@ -96,7 +101,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         }
         set {
             if received != nil { self = HTTPFields(all) }
-            written.removeAll { HeaderBytes.isSame($0.name.utf8Span.span, name.text.utf8Span.span) }
+            written.removeAll { $0.isNamed(name) }
             if let newValue { append(name, newValue) }
         }
     }
@@ -118,7 +123,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
 
     /// Tests the bytes of the first header with this name, without creating a string. Returns false if there is none.
     func first(_ name: HeaderName, satisfies test: (Span<UInt8>) -> Bool) -> Bool {
-        for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
+        for field in written where field.isNamed(name) {
             return test(field.value.utf8Span.span)
         }
         guard let received, let range = received.fieldRanges.first(where: { received.isNamed(name, $0) }) else {
