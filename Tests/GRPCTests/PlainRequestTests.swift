@@ -36,6 +36,8 @@ struct PlainRequestTests {
             private func answer() {
                 switch path {
                 case "/wait": break
+                case "/json", "/html":
+                    stream.send(status: 200, [("content-type", "text\(path)"), ("a", "b")], isLast: true)
                 case "/broken":
                     stream.send(status: 200, [], isLast: false)
                     stream.abort()
@@ -104,6 +106,16 @@ struct PlainRequestTests {
         #expect(answers.events == [["PUT http://h/early", "1 bytes", "closed"]])
         #expect(try wire.call(Self.fields("/next"), []).isEnded)
         #expect(wire.counters.streamsReset == 0)
+    }
+
+    @Test("Only the first content type is added to the HPACK dynamic table")
+    func indexing() throws {
+        let wire = try Wire(requests: RecordingFactory())
+        for path in ["/json", "/html", "/json"] {
+            let response = try wire.call(Self.fields(path), [])
+            #expect(response.head == [":status: 200", "content-type: text\(path)", "a: b"])
+        }
+        #expect(Set(wire.log.indexedHeaders) == [":status: 200", "content-type: text/json"])
     }
 
     @Test func abortedResponsesAreReset() throws {

@@ -150,6 +150,8 @@ final class FrameLog: ChannelInboundHandler {
 
     var streams: [HTTP2StreamID: Stream] = [:]
     var goAway: (HTTP2ErrorCode, String)?
+    /// The headers that were sent as a reference to an HPACK table or added to it.
+    var indexedHeaders: [String] = []
     var pings = 0
     var pingAcks = 0
 
@@ -158,6 +160,7 @@ final class FrameLog: ChannelInboundHandler {
         let id = frame.streamID
         switch frame.payload {
         case .headers(let headers):
+            indexedHeaders += headers.headers.filter { $0.indexable == .indexable }.map { "\($0.name): \($0.value)" }
             let lines = headers.headers.map { "\($0.name): \($0.value)" }
             if streams[id]?.head.isEmpty ?? true {
                 streams[id, default: .init()].head = lines

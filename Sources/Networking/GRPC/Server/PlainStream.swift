@@ -7,7 +7,8 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
     /// The estimated memory overhead of a request in bytes, excluding its headers.
     static let overheadBytes = 2_048
 
-    private weak var connection: ServerConnection?
+    /// The reference cycle ends when the stream closes. A weak reference would slow down every use of the connection.
+    private let connection: ServerConnection
     /// The request's handler. Nil after `closed` has been called.
     var request: (any HTTP2Request)?
     /// Whether the last frame of the response has been queued. It may not have been sent yet.
@@ -27,13 +28,12 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
     }
 
     func send(status: Int, _ fields: [(name: String, value: String)], isLast: Bool) {
-        connection?.send(status: status, fields, isLast: isLast, on: self)
+        connection.send(status: status, fields, isLast: isLast, on: self)
     }
 
     func send(_ bytes: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void) {
-        guard let connection else { return onWritten(false) }
         connection.send(bytes, isLast: isLast, on: self, onWritten: onWritten)
     }
 
-    func abort() { connection?.abort(self, .internalError) }
+    func abort() { connection.abort(self, .internalError) }
 }

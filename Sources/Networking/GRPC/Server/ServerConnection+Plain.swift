@@ -17,6 +17,7 @@ extension ServerConnection {
         var head = HTTP2Head(
             method: fields.method, scheme: fields.scheme, authority: fields.authority, path: fields.path, isWhole: isEnd
         )
+        head.fields.reserveCapacity(headers.count)
         var bytes = PlainStream.overheadBytes
         for (name, value, _) in headers {
             bytes += name.utf8.count + value.utf8.count
@@ -46,10 +47,21 @@ extension ServerConnection {
     func send(status: Int, _ fields: [(name: String, value: String)], isLast: Bool, on stream: PlainStream) {
         guard !stream.isFinished, stream.request != nil else { return }
         stream.isFinished = isLast
-        sendHeaders(
-            HPACKHeaders(unindexed: [(":status", String(status))] + fields.map { ($0.name, $0.value) }), isLast: isLast,
-            on: stream)
+        var headers = HPACKHeaders()
+        headers.reserveCapacity(fields.count + 1)
+        // Status 200 is in the static table.
+        headers.add(name: ":status", value: String(status), indexing: status == 200 ? .indexable : .nonIndexable)
+        for (name, value) in fields { headers.add(name: name, value: value, indexing: indexing(name, value: value)) }
+        sendHeaders(headers, isLast: isLast, on: stream)
         flushSoon()
+    }
+
+    /// Adds only the connection's first content type to the HPACK dynamic table. The client chooses the size of that
+    /// table, so values that vary could make it grow without limit.
+    private func indexing(_ name: String, value: String) -> HPACKIndexing {
+        guard name == "content-type" else { return .nonIndexable }
+        if indexedContentType == nil { indexedContentType = value }
+        return value == indexedContentType ? .indexable : .nonIndexable
     }
 
     func send(_ bytes: [UInt8], isLast: Bool, on stream: PlainStream, onWritten: @escaping (Bool) -> Void) {

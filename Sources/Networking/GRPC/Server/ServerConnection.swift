@@ -32,6 +32,8 @@ final class ServerConnection: HTTP2Connection {
     private(set) var phase = Phase.serving
     /// Handles requests that are not gRPC calls. If nil, they are rejected.
     let requests: (any HTTP2RequestHandlerFactory)?
+    /// The content type of the first plain response.
+    var indexedContentType: String?
     var memory: ConnectionMemoryBudget
     var unsentBytes = 0
     /// Whether a stream became unwritable because of the connection-wide limit on unsent bytes.
