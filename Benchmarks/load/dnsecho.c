@@ -1,7 +1,7 @@
-// dnsecho: what an answer costs at least. It sends every question back with the QR bit set, brought to the length that
-// real answers have, and looks nothing up: what is left is the kernel's work. One thread, one socket, batches of 64.
+// dnsecho: measures the kernel's share of a response's cost. It returns each query with the QR bit set and padded to
+// the size of a real response, without any lookup. One thread, one socket, batches of 64.
 //
-//   dnsecho OCTETS      binds a port of 127.0.0.1 that the kernel chooses and prints it
+//   dnsecho BYTES       binds a port of 127.0.0.1 that the kernel chooses and prints it
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
@@ -28,7 +28,7 @@ static int openSocket(void) {
     socklen_t length = sizeof address;
     int size = receiveBuffer, descriptor = socket(AF_INET, SOCK_DGRAM, 0);
     if (descriptor < 0) fail("socket");
-    // The default would lose questions of a burst.
+    // The default buffer would drop queries during a burst.
     if (setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &size, sizeof size)) fail("SO_RCVBUF");
     if (bind(descriptor, (struct sockaddr *)&address, sizeof address)) fail("bind");
     if (getsockname(descriptor, (struct sockaddr *)&address, &length)) fail("getsockname");
@@ -37,7 +37,7 @@ static int openSocket(void) {
     return descriptor;
 }
 
-// Waits for one question, takes those that are there as well, and returns how many.
+// Waits for a query, also reads those that are already queued, and returns their number.
 static int receive(int descriptor) {
     for (int i = 0; i < batchSize; i++) {
         parts[i] = (struct iovec){bytes[i], messageSize};
@@ -56,7 +56,7 @@ static void answer(int descriptor, int count, size_t length) {
     }
     for (int done = 0; done < count;) {
         int sent = sendmmsg(descriptor, messages + done, (unsigned)(count - done), 0);
-        // A client that is gone costs its own answer.
+        // Skip a response that the kernel rejects.
         done += sent > 0 ? sent : 1;
     }
 }
@@ -64,7 +64,7 @@ static void answer(int descriptor, int count, size_t length) {
 int main(int argc, char **argv) {
     long length = argc == 2 ? strtol(argv[1], NULL, 10) : 0;
     if (length < headerSize || length > messageSize) {
-        fprintf(stderr, "usage: dnsecho OCTETS   (of each answer, %d to %d)\n", headerSize, messageSize);
+        fprintf(stderr, "usage: dnsecho BYTES   (the size of each response, %d to %d)\n", headerSize, messageSize);
         return 2;
     }
     int descriptor = openSocket();

@@ -26,7 +26,7 @@
 
 enum {
     batchSize = 64,         // messages of one recvmmsg or sendmmsg
-    slotBits = 10,          // outstanding questions of one socket, at most
+    slotBits = 10,          // maximum outstanding queries per socket
     slotCount = 1 << slotBits,
     receiveSize = 8192,
     paddingBlock = 128,     // RFC 8467 §4.1
@@ -58,11 +58,11 @@ static struct {
     bool once, truncationAllowed, anyAnswer, yields, drains;
 } option = {.host = "127.0.0.1", .connections = 12, .window = 192, .seconds = 1, .warmup = 0.3};
 
-static uint8_t *wire;               // all questions as they are sent, one after the other
+static uint8_t *wire;               // all queries in wire format, concatenated
 static size_t wireLength, wireCapacity;
 static Query *queries;
 static uint32_t queryCount, queryCapacity, cursor, asked;
-static uint32_t *again, againCount; // once: questions whose answer was lost
+static uint32_t *again, againCount; // with -o: the queries whose response was lost
 static struct {
     uint64_t ok, badRcode, badCount, badQuestion, badAddress, unknown, lost, truncated, answers, octets, blocked;
 } count;
@@ -76,7 +76,7 @@ static void fail(const char *what) {
     exit(2);
 }
 
-// MARK: questions
+// MARK: queries
 
 static void append(const void *bytes, size_t length) {
     if (wireLength + length > wireCapacity) {
@@ -134,12 +134,12 @@ static void readQueries(void) {
         query->length = (uint16_t)(wireLength - query->offset);
     }
     fclose(file);
-    if (!queryCount) { fprintf(stderr, "dnsload: %s: no questions\n", option.queries); exit(2); }
+    if (!queryCount) { fprintf(stderr, "dnsload: %s: no queries\n", option.queries); exit(2); }
     cursor = option.first % queryCount;
     if (!(again = calloc(queryCount, sizeof *again))) fail("memory");
 }
 
-// The next question to ask; false when all were asked once.
+// Selects the next query. With -o, returns false when all have been sent.
 static bool nextQuery(uint32_t *query) {
     if (againCount) { *query = again[--againCount]; return true; }
     if (option.once && asked == queryCount) return false;
@@ -149,7 +149,7 @@ static bool nextQuery(uint32_t *query) {
     return true;
 }
 
-// Writes the next question with an id of its own; returns its length, 0 when there is none to ask.
+// Writes the next query with a unique ID. Returns its length, or 0 if there is none.
 static size_t arm(Connection *connection, uint8_t *to, uint64_t time) {
     uint32_t next;
     if (!connection->freeCount || !nextQuery(&next)) return 0;
@@ -240,7 +240,7 @@ static void receive(Connection *connection) {
     else receiveUDP(connection);
 }
 
-// Sends up to `wanted` questions and returns how many.
+// Sends up to `wanted` queries and returns how many.
 static int sendUDP(Connection *connection, int wanted, uint64_t time) {
     int messages = 0;
     while (messages < wanted && messages < batchSize) {
@@ -297,7 +297,7 @@ static Connection *openConnections(void) {
 
 // MARK: the run
 
-// One turn over all connections. `due`: at a fixed rate, how many questions should have been sent since the start.
+// One pass over all connections. At a fixed rate, `due` is the number of queries that should have been sent so far.
 static void turn(Connection *connections, uint64_t start, uint64_t *sent) {
     int each = option.window / option.connections > 0 ? option.window / option.connections : 1;
     for (int i = 0; i < option.connections; i++) {

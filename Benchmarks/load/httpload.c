@@ -192,7 +192,7 @@ static void enqueue(Connection *connection, uint32_t index) {
 // MARK: responses
 
 static void complete(Connection *connection) {
-    if (!connection->count) { errno = EPROTO; fail("a response that nobody asked for"); }
+    if (!connection->count) { errno = EPROTO; fail("a response without a request"); }
     Request *request = &requests[connection->outstanding[connection->first++ % depthMax]];
     connection->count--;
     connection->expectation = expectHead;
@@ -217,7 +217,7 @@ static bool hasToken(const char *value, size_t length, const char *token) {
 static void readHead(Connection *connection, const char *head, size_t length) {
     if (length < 12 || strncmp(head, "HTTP/1.1 ", 9)) { errno = EPROTO; fail("a response without status line"); }
     connection->status = atoi(head + 9);
-    if (connection->status < 100 || connection->status >= statusMax) { errno = EPROTO; fail("a strange status"); }
+    if (connection->status < 100 || connection->status >= statusMax) { errno = EPROTO; fail("an invalid status code"); }
     bool chunked = false;
     connection->remaining = 0;
     for (const char *line = head; (line = memmem(line, (size_t)(head + length - line), "\r\n", 2));) {
@@ -368,8 +368,8 @@ int main(int argc, char **argv) {
     }
     if (!option.requests || option.port < 1 || option.connections < 1 || option.connections > connectionsMax ||
         option.depth < 1 || option.depth > depthMax || optind != argc) {
-        fprintf(stderr, "usage: httpload -p PORT -q FILE [-s ADDRESS] [-c CONNECTIONS] [-d REQUESTS-IN-FLIGHT-EACH]\n"
-                        "  [-r RATE (round and round)] [-l SECONDS-AT-MOST] [-b BEARER-TOKEN] [-t (over TLS)]\n");
+        fprintf(stderr, "usage: httpload -p PORT -q FILE [-s ADDRESS] [-c CONNECTIONS] [-d REQUESTS-PER-CONNECTION]\n"
+                        "  [-r RATE (repeat the requests)] [-l MAX-SECONDS] [-b BEARER-TOKEN] [-t (over TLS)]\n");
         return 2;
     }
     signal(SIGTERM, stop);

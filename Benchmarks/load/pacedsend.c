@@ -1,10 +1,10 @@
-// pacedsend: sends prepared pieces over one TCP connection at a fixed rate, and costs its CPU as little as that can:
-// what measures times of answers runs on the same one. Ends at SIGTERM, or fails when the pieces run out.
+// pacedsend: sends prepared chunks over one TCP connection at a fixed rate. It uses little CPU time, because it shares
+// a CPU with the tool that measures latency. Exits on SIGTERM, or fails when the chunks run out.
 //
-//   pacedsend -p PORT -q FILE -r PIECES-A-SECOND
+//   pacedsend -p PORT -q FILE -r CHUNKS-PER-SECOND
 //
-// FILE has each piece after its length in four octets, the greatest first. Prints how many were sent and the seconds
-// that took on standard error, and everything that came back on standard output.
+// Each chunk in FILE has a 32-bit big-endian length prefix. Prints the number of chunks sent and the elapsed seconds on
+// standard error, and everything that it received on standard output.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { receivedMax = 64 << 20, silence = 200 };     // octets; milliseconds after which no answer is on its way
+enum { receivedMax = 64 << 20, silence = 200 };     // bytes; milliseconds to wait for a last response
 
 static uint8_t *received;
 static size_t receivedLength;
@@ -44,7 +44,7 @@ static void sleepUntil(double moment) {
 }
 
 static void receive(int fd) {
-    if (receivedLength == receivedMax) { errno = ENOBUFS; fail("answers"); }
+    if (receivedLength == receivedMax) { errno = ENOBUFS; fail("too much response data"); }
     ssize_t length = recv(fd, received + receivedLength, receivedMax - receivedLength, MSG_DONTWAIT);
     if (length == 0) { errno = ECONNRESET; fail("the server closed the connection"); }
     if (length > 0) receivedLength += (size_t)length;
@@ -73,11 +73,11 @@ int main(int argc, char **argv) {
         default: return 2;
     }
     if (!path || port < 1 || rate <= 0 || optind != argc) {
-        fprintf(stderr, "usage: pacedsend -p PORT -q FILE -r PIECES-A-SECOND\n");
+        fprintf(stderr, "usage: pacedsend -p PORT -q FILE -r CHUNKS-PER-SECOND\n");
         return 2;
     }
     size_t length, at = 0;
-    uint8_t *pieces = readFile(path, &length);
+    uint8_t *chunks = readFile(path, &length);
     if (!(received = malloc(receivedMax))) fail("memory");
     struct sigaction action = {.sa_handler = stop};     // without SA_RESTART: ends a sleep
     sigaction(SIGTERM, &action, NULL);
@@ -89,12 +89,12 @@ int main(int argc, char **argv) {
     double start = now();
     uint64_t sent = 0;
     while (!stopping) {
-        if (at + 4 > length) { errno = ENODATA; fail("no piece is left"); }
-        uint32_t size = (uint32_t)pieces[at] << 24 | (uint32_t)pieces[at + 1] << 16 | (uint32_t)pieces[at + 2] << 8
-            | pieces[at + 3];
+        if (at + 4 > length) { errno = ENODATA; fail("the file has no more chunks"); }
+        uint32_t size = (uint32_t)chunks[at] << 24 | (uint32_t)chunks[at + 1] << 16 | (uint32_t)chunks[at + 2] << 8
+            | chunks[at + 3];
         at += 4;
         for (size_t done = 0; done < size;) {
-            ssize_t some = send(fd, pieces + at + done, size - done, MSG_NOSIGNAL);
+            ssize_t some = send(fd, chunks + at + done, size - done, MSG_NOSIGNAL);
             if (some < 0 && errno != EINTR) fail("send");
             if (some > 0) done += (size_t)some;
         }

@@ -87,7 +87,7 @@ final class BenchNode: Sendable {
     static func start(_ name: String, at bind: GossipAddress, replicates: Bool) async throws -> BenchNode {
         let sight = Observations()
         var settings = GossipSettings(name: NodeName(name), bind: bind)
-        guard let key = GossipKey(bytes: key) else { throw BadOption("a key of 16 octets") }
+        guard let key = GossipKey(bytes: key) else { throw BadOption("a key of 16 bytes") }
         settings.keys = KeyChain(keys: [key])
         settings.meta = Array("role=regdns;v1".utf8)
         var environment = GossipEnvironment()
