@@ -270,7 +270,7 @@ let client: [Target] = [
         [
             "AccessControl", "Backup", "Basics", "ClusterNode", "Cryptography", "DNSClient", "DNSConnections", "DNSSEC",
             "DNSWire", "DockerSource", "Files", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "Memberlist",
-            "Persistence", "RegistryClient", "RegistryStore", "Replication", "ServerRuntime", "Settings", "TLS",
+            "Persistence", "RegistryClient", "RegistryStore", "Replication", "ServerRuntime", "Settings", "TLS", "TSIG",
             "Transfer", "ArgumentParser", "NIOCore", "NIOHTTP1", "NIOPosix", "Subprocess", "UnixSignals",
         ]),
     module(
