@@ -28,6 +28,13 @@ struct ExplanationTests {
             Question(name: try DomainName(name), type: type), for: namespace, from: ClientAddress(octets: client))
     }
 
+    @Test(arguments: [true, false])
+    func explainsThatAResponseIsSigned(isSigned: Bool) async throws {
+        let server = try SigningHarness(signing: isSigned ? ["skydns.local"] : []).server
+        let texts = try await explain(server, "web.skydns.local").reasons.map(\.text)
+        #expect(texts.contains { $0.hasPrefix("The response is signed with the keys of skydns.local") } == isSigned)
+    }
+
     @Test func explainsWhyATaggedInstanceIsExcluded() async throws {
         let server = try ViewHarness()
         try server.register("redis", "r", host: .ipv4(1), status: "DOWN")
