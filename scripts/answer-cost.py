@@ -18,6 +18,8 @@ BARS = {
 POLICY_CASES = ("2 weighted", "50 weighted", "3 of 4", "3 of 4 weighted", "40 of 50 weighted", "3 of 4 SRV",
                 "4 with failover")
 POLICY_RATIO = 1.2
+# Each of these queries is measured before and after its zone is signed, which may multiply its count by this ratio.
+SIGNING_RATIOS = {"A, DO": 1.3, "SRV, DO": 1.3, "NODATA, DO": 1.3, "50 members, DO": 1.3, "3 of 4, DO": 1.3, "A, no DO": 1.1}
 # What a thread that answers never calls. A batch of 64 may: hence the tolerance.
 FORBIDDEN = re.compile(r"^(_?swift_(retain|release|allocObject|slowAlloc|beginAccess)\b.*|malloc|calloc|realloc)$")
 CALLS_MAX = 0.1
@@ -58,6 +60,7 @@ def main() -> int:
     failed = 0
     # The services without a policy are only baselines, and get the limit of the largest one.
     limits = BARS | {f"{case}, no policy": BARS["50 members, EDNS"] for case in POLICY_CASES}
+    limits |= {f"{case}, unsigned": BARS["50 members, EDNS"] for case in SIGNING_RATIOS}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         kinds = [line.split("\t") for line in measure(Path(sys.argv[1]), folder)]
@@ -66,6 +69,8 @@ def main() -> int:
             instructions, calls = (value / int(count) for value in read(folder / f"profile.{number}"))
             if kind.endswith(", no policy"):
                 limits[kind.replace("no policy", "policy")] = int(instructions * POLICY_RATIO)
+            if (case := kind.removesuffix(", unsigned")) in SIGNING_RATIOS:
+                limits[f"{case}, signed"] = int(instructions * SIGNING_RATIOS[case])
             holds = instructions <= limits[kind] and calls <= CALLS_MAX
             failed += not holds
             print(f"{kind:<30}{instructions:>14.0f}{limits[kind]:>9}{calls:>17.2f}{'' if holds else '  FAIL'}")

@@ -13,12 +13,12 @@ import RegistryStore
     let memory = unsafe RawBlock.allocate((count + 1) * stride)
     let lengths: [Int]
 
-    init(_ type: RRType, edns: Bool, options: [UInt8] = [], name: (Int) -> String) throws {
+    init(_ type: RRType, edns: Bool, dnssecOK: Bool = false, options: [UInt8] = [], name: (Int) -> String) throws {
         var lengths: [Int] = []
         for number in 0..<Self.count {
             var query = [UInt8(number >> 8 & 255), UInt8(number & 255), 1, 0, 0, 1, 0, 0, 0, 0, 0, edns ? 1 : 0]
             query += try DomainName(name(number)).wire + [UInt8(type.rawValue >> 8), UInt8(type.rawValue & 255), 0, 1]
-            if edns { query += [0, 0, 41, 4, 208, 0, 0, 0, 0, 0, UInt8(options.count)] + options }
+            if edns { query += [0, 0, 41, 4, 208, 0, 0, dnssecOK ? 0x80 : 0, 0, 0, UInt8(options.count)] + options }
             unsafe memory.copy(query, at: number * Self.stride)
             lengths.append(query.count)
         }
@@ -144,9 +144,21 @@ for (index, policyCase) in PolicyCase.all.enumerated() {
         kinds.append(("\(policyCase.title), \(hasPolicy ? "policy" : "no policy")", queries))
     }
 }
+let firstSignedKind = kinds.count + SigningCase.all.count
+for state in ["unsigned", "signed"] {
+    for signingCase in SigningCase.all {
+        let queries = try Queries(signingCase.type, edns: true, dnssecOK: signingCase.dnssecOK) { number in
+            signingCase.service.map { "\($0).skydns.local" } ?? name(number)
+        }
+        kinds.append(("\(signingCase.title), \(state)", queries))
+    }
+}
 for (position, (kind, queries)) in kinds.enumerated() {
     // More names would change the probe lengths in the hash table, and with them the counts of the earlier kinds.
     if position == firstPolicyKind { try PolicyCase.register(in: registry) }
+    if position == firstSignedKind {
+        view.use(signer: ConstantSigner(signedZones: SignedZones(apexRecords: [domain: []])))
+    }
     // Warm up: the first pass composes and caches the responses.
     let bytes = unsafe answer(queries, engine, out, now: now)
     guard unsafe bytes == measure(queries, engine, out, now: now) else {
