@@ -14,7 +14,7 @@ import TSIG
 import Telemetry
 
 /// `regdns check-config`: loads the configuration as `serve` would and prints each setting's value and origin.
-struct CheckConfigCommand: AsyncParsableCommand {
+struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
     static let examples = (
         check: "regdns check-config --config /etc/regdns/regdns.yaml",
         template: "regdns check-config --template > regdns.yaml"
@@ -28,16 +28,29 @@ struct CheckConfigCommand: AsyncParsableCommand {
                 + "status 2 if any of them is invalid.\n\n" + SettingsHelp.precedence,
             examples: examples.check, examples.template))
 
-    @OptionGroup var options: SettingOptions
+    private struct OutputOptions: ParsableArguments {
+        @Option(name: .customLong("output"), help: ArgumentHelp("Output format.", valueName: "FORMAT"))
+        var format: OutputFormat?
 
-    @Option(help: ArgumentHelp("Output format.", valueName: "FORMAT"))
-    var output: OutputFormat?
+        @Flag(help: "Print a commented configuration file and exit.")
+        var template = false
+    }
 
-    @Flag(help: "Print a commented configuration file and exit.")
-    var template = false
+    private var options = SettingOptions()
+    private var output = OutputOptions()
+
+    // Like `ServeCommand`, this avoids an `@OptionGroup`, which makes debug builds start five times more slowly.
+    init() {}
+    init(from decoder: any Decoder) throws {
+        options = try SettingOptions(from: decoder)
+        output = try OutputOptions(from: decoder)
+    }
+    var customMirror: Mirror {
+        Mirror(self, children: Array(Mirror(reflecting: options).children) + Mirror(reflecting: output).children)
+    }
 
     func run() async throws {
-        if template { return StandardStreams.print(SettingTemplate.text(.server)) }
+        if output.template { return StandardStreams.print(SettingTemplate.text(.server)) }
         let (values, settings) = try await ServeSettings.load(options)
         let fileWarnings = try Self.checkFiles(settings, values)
         let notes = try await settings.gossip?.keys.fingerprints() ?? [:]
@@ -52,7 +65,7 @@ struct CheckConfigCommand: AsyncParsableCommand {
             StandardStreams.printError(
                 "regdns: warning: the store is unreachable; settings in \(key) would override those shown")
         }
-        switch output ?? .automatic {
+        switch output.format ?? .automatic {
         case .table: StandardStreams.print(SettingReport.table(rows))
         case .json: StandardStreams.print(SettingReport.json(rows))
         }
