@@ -93,6 +93,7 @@ struct Composition: Sendable {
         let dns = makeDNS(registry, forwarding, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
         let zones = try ZoneFiles(settings.zones, context: context, view: dns.view)
         let dnssec = try DNSSECPart(settings.dnssec, context: context)
+        dns.server.use(signer: dnssec.signer)
         try forwarding.loadUpstreams()
         let hosts = HostsPart(settings.hosts, context: context, server: dns.server)
         try await dns.bind()

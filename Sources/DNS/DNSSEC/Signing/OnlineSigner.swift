@@ -100,7 +100,9 @@ final class OnlineSigner: ZoneSigner {
             let types = encloser == zone && types.contains(.soa) ? types + apexTypes : types
             return hashed.records(denying: name, closestEncloser: encloser, encloserTypes: withRRSIG(types))
         case .noData(let name, let type, let types):
-            let types = (name == zone ? types + apexTypes : types).filter { $0 != type && $0 != .cname }
+            // A compact record is also the answer to an NSEC query, which denies nothing.
+            let denied: [RRType] = mode == .compact && type == .nsec ? [] : [type, .cname]
+            let types = (name == zone ? types + apexTypes : types).filter { !denied.contains($0) }
             if mode == .compact { return [compact.record(at: name, types: types)] }
             return hashed.records(matching: name, types: withRRSIG(types).filter { $0 != type })
         case .unsignedDelegation(let name):
