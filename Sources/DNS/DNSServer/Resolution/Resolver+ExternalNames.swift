@@ -42,6 +42,15 @@ extension Resolver {
         mayUse(route, &lookup) && lookup.flags.isRecursionDesired
     }
 
+    /// Whether this is a validator's DS query for the apex of a signed zone whose parent is on another server. The child
+    /// cannot answer it, so it is forwarded if the client is allowed recursion (RFC 4035 §3.1.4.1).
+    func forwardsDSQuery(zone number: Int, _ lookup: inout Lookup) -> Bool {
+        guard lookup.type == .ds, lookup.variant == .dnssec, zones.isSigned(number),
+            let parent = TreeName.parent(of: lookup.question), zone(of: parent) == nil
+        else { return false }
+        return resolvesDelegation(through: router.forwardRoute(of: parent), &lookup)
+    }
+
     /// Whether the client may query the domains of a tenant.
     func mayQuery(_ tenant: Int, _ lookup: Lookup) -> Bool {
         domains.isOpenToAll || (lookup.caller?.mayQuery(tenant) ?? domains.clients.allow(lookup.client, tenant))
