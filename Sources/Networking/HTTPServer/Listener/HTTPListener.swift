@@ -62,22 +62,13 @@ package final class HTTPListener: Service {
             responder: responder, limits: limits, counters: counters, budget: budget, hangReport: hangReport,
             connections: ConnectionSet(limit: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
             submit: { queue.submit($0) })
-        // Accepted connections inherit the listening socket's TCP keepalive options.
-        let keepAliveBootstrap = TCPKeepAlive.options.reduce(
-            ServerBootstrap(group: eventLoopGroup).serverChannelOption(.socketOption(.so_keepalive), value: 1)
-        ) { $0.serverChannelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value) }
-        let bootstrap =
-            keepAliveBootstrap
-            .serverChannelOption(.backlog, value: 1024)
-            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelOption(.allowRemoteHalfClosure, value: true)
-            .childChannelInitializer { channel in
-                guard admit?(channel) ?? true else { return channel.close() }
-                return channel.eventLoop.makeCompletedFuture { try setup.configure(channel) }
-            }
         var sockets: [any Channel] = []
         for address in addresses {
+            let bootstrap = bootstrap(eventLoopGroup, onlyIPv6: address.mustExcludeIPv4(among: addresses))
+                .childChannelInitializer { channel in
+                    guard admit?(channel) ?? true else { return channel.close() }
+                    return channel.eventLoop.makeCompletedFuture { try setup.configure(channel) }
+                }
             do {
                 sockets.append(try await listen(at: address, bootstrap))
             } catch {
@@ -88,8 +79,28 @@ package final class HTTPListener: Service {
         return HTTPListener(addresses, sockets, setup, queue, eventLoopGroup)
     }
 
+    private static func bootstrap(_ group: any EventLoopGroup, onlyIPv6: Bool) -> ServerBootstrap {
+        // Accepted connections inherit the listening socket's TCP keepalive options.
+        let keepAliveBootstrap = TCPKeepAlive.options.reduce(
+            ServerBootstrap(group: group).serverChannelOption(.socketOption(.so_keepalive), value: 1)
+        ) { $0.serverChannelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value) }
+        let bootstrap =
+            keepAliveBootstrap
+            .serverChannelOption(.backlog, value: 1024)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .childChannelOption(.allowRemoteHalfClosure, value: true)
+        guard onlyIPv6 else { return bootstrap }
+        return bootstrap.serverChannelOption(
+            ChannelOptions.Types.SocketOption(level: .ipv6, name: .ipv6_v6only), value: 1)
+    }
+
     private static func listen(at address: ListenAddress, _ bootstrap: ServerBootstrap) async throws -> any Channel {
         guard let descriptor = address.socket else {
+            // The system resolver rejects even `::` on a machine whose interfaces have only IPv4 addresses.
+            if let literal = try? SocketAddress(ipAddress: address.host, port: address.port) {
+                return try await bootstrap.bind(to: literal).get()
+            }
             return try await bootstrap.bind(host: address.host, port: address.port).get()
         }
         let socket = try await bootstrap.withBoundSocket(descriptor).get()

@@ -15,6 +15,13 @@ package struct ListenAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String { HostPort.text(host, port) }
+
+    /// Whether this is `[::]` and must not accept IPv4, because an IPv4 address in the list uses the same port.
+    func mustExcludeIPv4(among addresses: [ListenAddress]) -> Bool {
+        let isIPv6Wildcard = host.contains(":") && host.allSatisfy { $0 == ":" || $0 == "0" }
+        guard isIPv6Wildcard, socket == nil, port != 0 else { return false }
+        return addresses.contains { $0.port == port && !$0.host.contains(":") }
+    }
 }
 
 /// A failure to bind an address.
