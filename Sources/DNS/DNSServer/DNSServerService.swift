@@ -15,10 +15,10 @@ package final class DNSServerService: Service {
     package let totals = EngineTotals()
     package let protection: ResponseProtection
     private let configuration: DNSServerConfiguration
-    private let registry: Registry
-    private let clock: RegistryClock
+    let registry: Registry
+    let clock: RegistryClock
     private let forwarder: any QueryForwarder
-    private let stubs: StubMatcher?
+    let stubs: StubMatcher?
     private let logger: Logger
     private let handlers: HandlerTable
     private let resources: Mutex<Resources?> = Mutex(nil)
@@ -112,6 +112,8 @@ package final class DNSServerService: Service {
                 resources.workers += workers
             }
         }
+        let interfaces = (try? System.enumerateDevices().compactMap(\.address)) ?? []
+        view.setServerAddresses(listening: addresses, interfaces: interfaces)
         self.resources.withLock { $0 = resources }
         return addresses
     }

@@ -29,6 +29,7 @@ extension Resolver {
             }
             return .sections(sections(beyond: cut, of: name, types: types, chain: [name], &lookup), nil)
         }
+        if forwardsDSQuery(zone: number, &lookup) { return .forward }
         if zone.presigned != nil { return findPresigned(zone: number, &lookup) }
         if let scheme = zone.authority.scheme, name != zone.authority.apex, exactLocation(of: name)?.file == nil {
             return scheme.find(&lookup, zone: number, using: self)
@@ -169,6 +170,10 @@ extension Resolver {
     func soaRecord(
         of zone: ServedZone.Authority, owner: [UInt8], ttl: UInt32, _ lookup: inout Lookup
     ) -> PlainRecord {
+        let override = zones.authoritySettings.soaOverrides[zone.apex]
+        // A new serial counts as a change of the view, which invalidates the responses that depend on others.
+        if override != nil { lookup.dependsOnOthers = true }
+        let zone = zone.applying(override)
         var rdata = zone.mname + zone.rname
         // Without a serial from a zone file, the serial is the Unix time rounded down to the hour.
         let hour = lookup.unixSeconds / 3600 * 3600
@@ -186,12 +191,14 @@ extension Resolver {
     private func registrationSections(
         at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
-        if types == [.ns], let file = location.file, file.isApex, file.zone.authority.isDomain,
+        if types == [.ns], let file = location.file, file.isApex,
             TreeName.folded(owner) == file.zone.authority.apex
         {
-            return nameServerRecords(owner: owner, &lookup)
+            return apexNameServers(of: file.zone, owner: owner, &lookup)
         }
-        guard let node = location.node else { return Sections() }
+        guard let node = location.node else {
+            return Sections(answers: defaultNameServerAddresses(at: location, owner: owner, types: types))
+        }
         // The host of a reverse key is the target of a PTR record, not of an alias.
         let isReverse = ReverseName.isReverse(node.name)
         if isReverse, types == [.ptr] { return Sections(answers: keyPointers(at: node, owner: owner, &lookup)) }

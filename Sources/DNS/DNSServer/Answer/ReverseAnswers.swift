@@ -82,7 +82,7 @@ extension Resolver {
 
     /// The size of the largest service whose name is used in PTR records. Its addresses fit into one UDP response, and
     /// resolving them for every PTR query is cheap.
-    private static let maxPointerServiceSize = 16
+    static let maxPointerServiceSize = 16
 
     /// Returns the host name of a service if every address query for it returns `address`. Clients that confirm a PTR
     /// record with a forward lookup depend on that. A routing policy, a group or a hosts file can prevent it.

@@ -9,11 +9,14 @@ struct TreeChangeLog: Sendable {
     var removed: [Entry] = []
 
     var isEmpty: Bool { names.isEmpty }
+}
 
-    /// Records a node's own name and the names that are derived from it.
-    mutating func add(_ node: NameNode?, derived: [NameNode]) {
-        if let node { names.insert(node.name) }
-        for name in derived { names.insert(name.name) }
+extension ViewTree {
+    /// Adds a node's own name and the names that are derived from it to the log.
+    @inline(never)
+    mutating func logChange(at index: Index) {
+        let names = [name(of: index)] + derivedNodes(index).map(\.name)
+        changeLog?.names.formUnion(names)
     }
 }
 

@@ -18,6 +18,9 @@ extension ServedZone.Authority {
         scheme?.authority.mname ?? TreeName.make(labels: [Array("ns".utf8), Array("dns".utf8)], under: apex)
     }
 
+    /// Returns the default name server as a list, which is empty unless `isNeeded`.
+    func defaultNameServer(if isNeeded: Bool) -> [[UInt8]] { isNeeded ? defaultNameServer.map { [$0] } ?? [] : [] }
+
     /// Returns the SOA data that responses use.
     func applying(_ override: SOAOverride?) -> ServedZone.Authority {
         guard let override else { return self }
@@ -29,12 +32,20 @@ extension ServedZone.Authority {
 }
 
 extension ViewConfiguration {
-    /// Returns the default name server of a domain without a zone file, or nothing if it has none.
+    /// Builds the zones that are served unless a file has the same apex: the registry domains and `localhost`.
     ///
-    /// SkyDNS returns no NS record for its domain unless one is registered, and clients can observe that. The first
-    /// domain therefore has a default name server only while it can be transferred.
-    func defaultNameServer(ofDomain name: [UInt8], _ settings: AuthoritySettings) -> [[UInt8]] {
-        guard !settings.serverAddresses.isEmpty, name != domain.wire || settings.allowsTransfers else { return [] }
-        return authority(of: name).defaultNameServer.map { [$0] } ?? []
+    /// SkyDNS returns no NS record for its domain unless one is registered. The first domain therefore has a default
+    /// name server only while it can be transferred.
+    ///
+    /// - Parameter others: The names that exist regardless of registrations and zone files.
+    func builtInZones(
+        _ domains: Domains, others: [[UInt8]], settings: AuthoritySettings, _ table: NameTable
+    ) -> [ServedZone] {
+        let zones = domains.all.map { name, _ in
+            let authority = authority(of: name)
+            let hasServer = !settings.serverAddresses.isEmpty && (name != domain.wire || settings.allowsTransfers)
+            return ServedZone(authority, others: others + authority.defaultNameServer(if: hasServer), table: table)
+        }
+        return zones + (domains.isDomain(Localhost.name) ? [] : [Localhost.zone(table)])
     }
 }

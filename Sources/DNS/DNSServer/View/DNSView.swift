@@ -18,6 +18,7 @@ package final class DNSView: RegistryObserver, Sendable {
     let entryNames: EntryNames
     /// Notified after the zones, the hosts files or the configuration have changed.
     let routeObservers = ChangeObservers()
+    let kubernetesServices = KubernetesServices()
     /// Lock-free access to the registered names.
     let names: RegisteredNames
     /// Maps each domain to its tenant number. Nil if there are no client restrictions.
@@ -52,6 +53,7 @@ package final class DNSView: RegistryObserver, Sendable {
         var own: [ServedZone]
         var files: [ServedZone] = []
         var hosts: HostsTable?
+        var authority = AuthoritySettings()
         var signing: OnlineSigning?
         /// Replaced zone tables, each with the epoch in which it was retired.
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
@@ -79,7 +81,7 @@ package final class DNSView: RegistryObserver, Sendable {
         epochs = Epochs()
         guardedNames = domains.isOpenToAll ? nil : Self.names(of: domains, table)
         unsafe guarded = guardedNames?.slots
-        let own = Self.ownZones(configuration, domains, others: others, table)
+        let own = configuration.builtInZones(domains, others: others, settings: AuthoritySettings(), table)
         parts = Mutex(Parts(own: own))
         let zones = ZoneTable(own, forwarding: configuration.forwarding, after: nil, names: table)
         zonesAddress = unsafe Atomic(zones.reader.block.address)
@@ -89,13 +91,6 @@ package final class DNSView: RegistryObserver, Sendable {
                 tree: ViewTree(
                     entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults),
                 clock: clock))
-    }
-
-    private static func ownZones(
-        _ configuration: ViewConfiguration, _ domains: Domains, others: [[UInt8]], _ table: NameTable
-    ) -> [ServedZone] {
-        domains.all.map { ServedZone(configuration.authority(of: $0.name), others: others, table: table) }
-            + (domains.isDomain(Localhost.name) ? [] : [Localhost.zone(table)])
     }
 
     private static func names(of domains: Domains, _ table: NameTable) -> FixedNames {
@@ -173,7 +168,9 @@ package final class DNSView: RegistryObserver, Sendable {
             timers: (soa.refresh, soa.retry, soa.expire, soa.minimum), ttl: soa.ttl,
             negativeTTL: min(soa.ttl, soa.minimum), isDomain: domains.isDomain(zone.origin.wire),
             scheme: configuration.nameScheme(of: zone.origin.wire))
-        return ServedZone(authority, zone.rrsets, others: permanentNames, table: table)
+        let server = authority.defaultNameServer(
+            if: !zone.rrsets.contains { $0.type == .ns && $0.owner == zone.origin })
+        return ServedZone(authority, zone.rrsets, others: permanentNames + server, table: table)
     }
 
     /// Builds a placeholder for a zone whose file cannot be read. Registered names resolve, and all others get
@@ -226,11 +223,24 @@ package final class DNSView: RegistryObserver, Sendable {
                 return current
             }
             domains.use(configuration)
-            parts.own = Self.ownZones(now, domains, others: permanentNames, table)
+            parts.own = now.builtInZones(domains, others: permanentNames, settings: parts.authority, table)
             serve(&parts, rebuilding: true)
             configurations.add(1, ordering: .releasing)
         }
         routeObservers.notify()
+        releaseZones()
+    }
+
+    /// Changes the SOA and NS settings. Only a change of the SOA overrides can do without `rebuilding`.
+    func changeAuthority(rebuilding: Bool, _ change: (inout AuthoritySettings) -> Void) {
+        parts.withLock { parts in
+            change(&parts.authority)
+            if rebuilding {
+                parts.own = configuration.builtInZones(
+                    domains, others: permanentNames, settings: parts.authority, table)
+            }
+            serve(&parts, rebuilding: rebuilding)
+        }
         releaseZones()
     }
 
@@ -244,8 +254,7 @@ package final class DNSView: RegistryObserver, Sendable {
         // The table cannot change meanwhile, because replacing it requires the `parts` lock.
         let next = ZoneTable(
             served, hosts: parts.hosts, forwarding: configuration.forwarding, signing: parts.signing,
-            after: state.withLock { $0.zones },
-            names: table, rebuilding: isNew)
+            authority: parts.authority, after: state.withLock { $0.zones }, names: table, rebuilding: isNew)
         let defaults = configuration.defaults
         let previous = state.withLock { state in
             let previous = state.zones
@@ -310,6 +319,7 @@ package final class DNSView: RegistryObserver, Sendable {
     /// Reserves or releases the names of a Kubernetes service in the default namespace. A service without ready pods
     /// has no instances that would reserve them. Calls for one service must alternate.
     package func setKubernetesService(_ service: String, namespace: String, exists: Bool) {
+        kubernetesServices.set(service, namespace: namespace, exists: exists)
         let names = entryNames.reservations(
             ofService: service, kubernetesNamespace: namespace, tenant: Domains.defaultTenant)
         state.withLock { state in

@@ -234,7 +234,8 @@ struct ViewState {
     func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
         let entries = reverse[address].entries
         guard entries.count > ViewTree.sampleMembers else { return (entries, true) }
-        let start = Int.random(in: 0...(entries.count - ViewTree.sampleMembers))
+        // A replica must give the same records on every node.
+        let start = tree.changeLog == nil ? Int.random(in: 0...(entries.count - ViewTree.sampleMembers)) : 0
         return (Array(entries[start..<(start + ViewTree.sampleMembers)]), false)
     }
 }

@@ -101,6 +101,8 @@ struct ViewTree {
     var claims: [[UInt8]: Claim] = [:]
     var reserved: ReservedNames
     var dynamic = DynamicNames()
+    /// Nil unless this is the tree of a `ViewReplica`.
+    var changeLog: TreeChangeLog?
     /// The routing policies (`ViewTree+Policies`).
     var policies: [ServiceKey: RoutingPolicy] = [:]
     /// The services whose responses must be invalidated at the end of the current batch.
@@ -296,6 +298,7 @@ struct ViewTree {
 
     mutating func remove(_ entry: Entry, at name: [UInt8]) {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(entry) else { return }
+        changeLog?.removed.append(entry)
         let counts = entryNames.counts(of: entry, at: name)
         walkUp(index) {
             $0.below &-= 1
@@ -317,6 +320,7 @@ struct ViewTree {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
         guard !retainsResponses else { return }
+        changeLog?.removed.append(previous)
         if !hasKeyNames { hasKeyNames = current.isNamedByKey }
         let (before, after) = (entryNames.counts(of: previous, at: name), entryNames.counts(of: current, at: name))
         let renewed = renewedAnswer(at: index, current)
@@ -339,6 +343,7 @@ struct ViewTree {
         var index = start
         while index != Self.none {
             nodes[Int(index)].changed = upcomingChange
+            if changeLog != nil { logChange(at: index) }
             let answer = index == start ? renewed : nil
             nodes[Int(index)].published?.dropAnswers(&retired, epochs, renewed: answer)
             memberCache.recordChange(start, for: index, hasMoved: change != nil)
@@ -371,6 +376,7 @@ struct ViewTree {
     mutating func unassign(_ derived: NameNode) {
         changeBranch(of: derived.number) { $0.derivedNodes.removeAll { $0 == derived } }
         walkUp(derived.number)
+        changeLog?.names.insert(derived.name)
         derived.dropAnswers(&retired, epochs)
         table.remove(derived)
         retired.retire(name: derived, epochs)

@@ -64,6 +64,21 @@ struct ZoneReader {
         return reader
     }
 
+    /// Gives the zones that have an SOA override new templates, which the caller owns. Call this before publishing.
+    func overrideTemplates(of zones: [ServedZone?], with overrides: [[UInt8]: SOAOverride]) -> [NegativeTemplate] {
+        zones.enumerated().compactMap { number, zone in
+            guard let zone, let override = overrides[zone.authority.apex], let position = position(number) else {
+                return nil
+            }
+            let soa = zone.authority.applying(override)
+            let template = NegativeTemplate.make(
+                apex: soa.apex, mname: soa.mname, rname: soa.rname, serial: soa.serial, timers: soa.timers,
+                ttl: soa.negativeTTL)
+            unsafe block.store(template.block.address, at: position + EntryOffset.template)
+            return template
+        }
+    }
+
     /// Returns the offset of a zone's entry, or nil if the zone number is out of range.
     @inline(__always)
     private func position(_ zone: Int) -> Int? {

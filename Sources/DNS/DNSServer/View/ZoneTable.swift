@@ -19,7 +19,10 @@ final class ZoneTable: Sendable {
     /// Nil if the server has no signer.
     let signing: OnlineSigning?
     let hasPresignedZones: Bool
+    let authoritySettings: AuthoritySettings
     let reader: ZoneReader
+    /// The negative response templates of the zones that have an SOA override.
+    private let overriddenTemplates: [NegativeTemplate]
     private let stamps: [UInt32]
     private let apexes: FixedNames
     /// The apexes, and the names that mark forward zones.
@@ -34,7 +37,8 @@ final class ZoneTable: Sendable {
     /// - Parameter isNew: Whether to invalidate the responses of all zones.
     init(
         _ served: [ServedZone], hosts: HostsTable? = nil, forwarding: ForwardingRules = ForwardingRules(),
-        signing: OnlineSigning? = nil, after previous: ZoneTable?, names: NameTable, rebuilding isNew: Bool = false
+        signing: OnlineSigning? = nil, authority: AuthoritySettings = AuthoritySettings(), after previous: ZoneTable?,
+        names: NameTable, rebuilding isNew: Bool = false
     ) {
         var lastStamp = previous?.lastStamp ?? 0
         func nextStamp() -> UInt32 {
@@ -90,10 +94,18 @@ final class ZoneTable: Sendable {
             $0.presigned != nil || signing?.onlineZone($0) != nil
         }
         hasPresignedZones = served.contains { $0.presigned != nil }
+        var authority = authority
+        // The signature of such a zone's SOA covers its serial.
+        for zone in served where zone.presigned != nil { authority.soaOverrides[zone.authority.apex] = nil }
+        authoritySettings = authority
+        overriddenTemplates = reader.overrideTemplates(of: zones, with: authority.soaOverrides)
     }
 
     // SAFETY: the epochs keep a table alive while any reader can see it.
-    deinit { unsafe reader.block.free() }
+    deinit {
+        unsafe reader.block.free()
+        for template in overriddenTemplates { unsafe template.block.free() }
+    }
 
     /// Adds the marks of the forward zones that lie inside our zones. If both have the same apex, ours wins.
     private static func boundaries(

@@ -1,0 +1,208 @@
+import DNSWire
+import RegistryStore
+
+/// The records that registrations and dynamic updates add to a name.
+extension RecordSource {
+    /// Whether a name has more registrations than one tree read returns.
+    func hasTooManyMembers(_ name: [UInt8]) -> Bool {
+        guard let node = resolver.node(of: name) else { return false }
+        return resolver.view.readTree { $0.memberCount(of: node) } >= ViewTree.sampleMembers
+    }
+
+    /// Adds the registry's records to those of the zone file, which `result` already has.
+    func addRegistryRecords(at name: [UInt8], in context: Context, to result: inout Result, _ lookup: inout Lookup) {
+        let location = resolver.exactLocation(of: name)
+        let isReverse = ReverseName.isReverse(name)
+        if isReverse { addPointers(at: location, to: &result, &lookup) }
+        guard let location else { return }
+        addDynamicRecords(at: location, to: &result, &lookup)
+        guard let node = location.node else {
+            let types = Resolver.addressTypes
+            return add(resolver.defaultNameServerAddresses(at: location, owner: name, types: types), to: &result)
+        }
+        lookup.type = .a
+        lookup.dependsOnOthers = false
+        let members = members(of: node, in: context, &lookup)
+        if lookup.dependsOnOthers { result.depend(on: .everything) }
+        let grouped = Resolver.grouped(members)
+        let routed = resolver.applyingPolicy(to: grouped, &lookup).members
+        let mayAlias = !isReverse && result.rrsets.isEmpty && location.file?.hasRecords != true
+        if mayAlias, routed.count == 1, let alias = alias(of: routed[0], at: name, &result, &lookup) {
+            return add([alias], to: &result)
+        }
+        addAddresses(of: routed, at: name, to: &result, &lookup)
+        addServices(of: routed, at: name, to: &result, &lookup)
+        if grouped.contains(where: { !$0.registration.text.isEmpty }) {
+            addUnified(resolver.textRecords(grouped, owner: name, &lookup), to: &result)
+        }
+        if members.contains(where: \.registration.mail) {
+            addUnified(resolver.mailRecords(members, owner: name, &lookup).answers, to: &result)
+        }
+        let isStripped = members.contains { $0.registration.targetStrip > 0 && !resolver.names.isHostName($0.name) }
+        // A derived name above the member's own can change owner without any change in this subtree.
+        if isStripped { result.depend(on: .everything) }
+    }
+
+    /// Adds records whose TTL is limited to the default TTL if there are several, as in a response.
+    private func addUnified(_ records: [PlainRecord], to result: inout Result) {
+        add(records, to: &result)
+        guard let index = result.rrsets.firstIndex(where: { $0.type == records.first?.type }),
+            result.rrsets[index].rdata.count > 1
+        else { return }
+        result.rrsets[index].ttl = min(result.rrsets[index].ttl, resolver.configuration.ttl)
+    }
+
+    private func addDynamicRecords(
+        at location: Resolver.NameLocation, to result: inout Result, _ lookup: inout Lookup
+    ) {
+        guard let dynamic = location.dynamic, !dynamic.isEmpty else { return }
+        let name = lookup.question
+        if let alias = resolver.dynamicAlias(at: location, &lookup) {
+            return add([PlainRecord(owner: name, type: .cname, ttl: alias.ttl, data: .name(alias.rdata))], to: &result)
+        }
+        var sections = Resolver.Sections()
+        resolver.addDynamicRecords(
+            at: location, owner: name, types: Set(dynamic.dataTypes), chain: [name], mayAlias: false, to: &sections,
+            &lookup)
+        add(sections.answers, to: &result)
+    }
+
+    private func addPointers(at location: Resolver.NameLocation?, to result: inout Result, _ lookup: inout Lookup) {
+        lookup.type = .ptr
+        addUnified(resolver.reverseSections(inZoneAt: location, &lookup)?.answers ?? [], to: &result)
+        guard resolver.configuration.ptrNames == .service, let address = ReverseName.address(lookup.question) else {
+            return
+        }
+        var services: Set<[UInt8]> = []
+        for entry in resolver.view.entries(at: address).entries {
+            guard let service = resolver.view.entryNames.possibleNames(of: entry).first.flatMap(TreeName.parent(of:)),
+                let node = resolver.node(of: service),
+                resolver.view.readTree({ $0.memberCount(of: node) }) <= Resolver.maxPointerServiceSize
+            else { continue }
+            services.insert(service)
+        }
+        if !services.isEmpty { result.depend(on: .names(services)) }
+    }
+
+    private func addServices(of members: [Member], at name: [UInt8], to result: inout Result, _ lookup: inout Lookup) {
+        let existing = result.rrsets.first { $0.type == .srv }?.rdata ?? []
+        lookup.zoneFilePriorities = Set(existing.filter { $0.count > 2 }.map { Int($0[0]) << 8 | Int($0[1]) })
+        lookup.type = .srv
+        addUnified(resolver.serviceRecords(members, owner: name, withAddresses: false, &lookup).answers, to: &result)
+    }
+
+    // MARK: Aliases
+
+    /// Returns the CNAME that replaces all other records of a name with one registration, if there is one.
+    ///
+    /// Queries get a CNAME for some types and SRV, MX or TXT records for others, but a zone cannot hold both. The CNAME
+    /// is used unless the registration exists for those records: it has text, it is a mail server, or it has a port at
+    /// a name such as `_sip._tcp`.
+    private func alias(of member: Member, at name: [UInt8], _ result: inout Result, _ lookup: inout Lookup)
+        -> PlainRecord?
+    {
+        let registration = member.registration
+        guard let alias = resolver.aliasRecord(of: member, owner: name), let target = alias.target,
+            registration.text.isEmpty, !registration.mail, registration.port == 0 || name[1] != UInt8(ascii: "_")
+        else { return nil }
+        guard resolver.zone(of: TreeName.folded(target)) != nil else { return alias }
+        // A host in a registry domain is an alias only while it has an address.
+        return addresses(of: [member], at: name, mayAlias: true, &result, &lookup).isEmpty ? nil : alias
+    }
+
+    private func addAddresses(of members: [Member], at name: [UInt8], to result: inout Result, _ lookup: inout Lookup) {
+        let records = addresses(of: members, at: name, mayAlias: false, &result, &lookup)
+        for type in [RRType.a, .aaaa] { addUnified(records.filter { $0.type == type }, to: &result) }
+    }
+
+    /// Returns the answers to the A and the AAAA query, and adds the hosts that they depend on to `result`. External
+    /// hosts are not resolved.
+    private func addresses(
+        of members: [Member], at name: [UInt8], mayAlias: Bool, _ result: inout Result, _ lookup: inout Lookup
+    ) -> [PlainRecord] {
+        let targets = Set(members.compactMap { resolver.aliasRecord(of: $0, owner: name)?.target.map(TreeName.folded) })
+        guard !targets.isEmpty else { return members.compactMap { resolver.addressRecord(of: $0, owner: name) } }
+        var isDirect = targets.allSatisfy { isDirectTarget($0, &lookup) }
+        var records: [PlainRecord] = []
+        for type in [RRType.a, .aaaa] {
+            let budget = ViewTree.sampleMembers
+            (lookup.type, lookup.steps, lookup.chainBudget) = (type, 0, budget)
+            records +=
+                resolver.addressSections(
+                    of: members, owner: name, types: [type], chain: [name], mayAlias: mayAlias, &lookup
+                ).answers
+            if budget - lookup.chainBudget > targets.subtracting([name]).count { isDirect = false }
+        }
+        result.depend(on: isDirect ? .names(targets) : .everything)
+        return records
+    }
+
+    /// False if a host's addresses may come from a synthesized name or from a wildcard in a zone file.
+    private func isDirectTarget(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
+        guard let zone = resolver.zone(of: name).flatMap({ resolver.zones.zones[$0] }) else { return true }
+        return WildcardPattern(name, in: zone) == nil && !resolver.isSynthesized(name, &lookup)
+            && (zone.authority.serial == nil || resolver.exactLocation(of: name) != nil)
+    }
+
+    // MARK: Large sets
+
+    /// Returns the registrations of a name. For a set that queries only sample, it returns the first in table order.
+    private func members(of node: NameNode, in context: Context, _ lookup: inout Lookup) -> [Member] {
+        let ownOnly = !resolver.configuration.subtreeAnswers
+        let (count, hasFailover) = resolver.view.readTree { tree in
+            let policy = tree.serviceWithPolicy(namedBy: node).flatMap { tree.policies[$0] }
+            return (tree.memberCount(of: node), policy?.failover == true)
+        }
+        var bestPriority: Int?
+        if count < ViewTree.sampleMembers || ownOnly || hasFailover {
+            let members = resolver.members(below: node, ownOnly: ownOnly, &lookup)
+            guard lookup.isPartial else { return members }
+            if hasFailover { bestPriority = members.map(resolver.priority(of:)).min() }
+        }
+        resolver.noteSample(of: node, &lookup)
+        let wanted = max(maxRRsetSize, ViewTree.maxUnsampledMembers)
+        let defaults = resolver.configuration.defaults
+        let members = resolver.view.readTree { tree in
+            tree.firstMembers(of: node, count: wanted, ownOnly: ownOnly, in: context.table) { registration in
+                bestPriority.map { $0 == defaults.priority(registration.priority) } ?? true
+            }
+        }
+        return Resolver.collapse(members)
+    }
+}
+
+extension ViewTree {
+    /// Returns about `count` registrations of a name, in the order of their names in `records`. The tree's own order
+    /// depends on when they were registered, so it differs between nodes.
+    fileprivate func firstMembers(
+        of node: NameNode, count: Int, ownOnly: Bool, in records: RecordTable, where isWanted: (Registration) -> Bool
+    ) -> [Member] {
+        guard let scope = scope(of: node), let top = derivedNames.plain(name(of: scope.top)) else { return [] }
+        var members: [Member] = []
+        var visited: Set<Index> = []
+        func visit(_ index: Index) {
+            guard !self[index].leaf.isEmpty, isAt(index, orBelow: scope.top), visited.insert(index).inserted else {
+                return
+            }
+            let name = name(of: index)
+            for entry in self[index].leaf.entries where !scope.hidden.includes(entryNames.role(of: entry, at: name)) {
+                guard let registration = entry.registration, isWanted(registration),
+                    !ownOnly || isOwn(entry, at: index, of: scope.top)
+                else { continue }
+                members.append(Member(entry: entry, registration: registration, name: name))
+            }
+        }
+        visit(scope.top)
+        var steps = 0
+        records.forEach(withPrefix: PackedName.key(of: top)) { name in
+            if let index = index(of: name.name) { visit(index) }
+            steps += 1
+            return members.count < count && steps < Self.maxNamesPerReadWithHidden
+        }
+        return members
+    }
+}
+
+extension RegisteredNames {
+    fileprivate func isHostName(_ name: [UInt8]) -> Bool { derivedNames.kind(of: name) == .host }
+}

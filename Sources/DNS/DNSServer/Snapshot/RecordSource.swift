@@ -1,0 +1,147 @@
+import DNSWire
+import RegistryStore
+
+/// Computes the records that a transfer has at one name, with the same code that answers queries.
+struct RecordSource {
+    /// The zone that is being updated.
+    struct Context {
+        let zone: ServedZone
+        /// The lowercased targets of the zone file's NS records.
+        let nameServers: Set<[UInt8]>
+        /// The current records of all names for which `hasTooManyMembers` is false.
+        var table = RecordTable()
+    }
+
+    /// The records of a name, sorted by type.
+    struct Result {
+        var rrsets: [SnapshotRRset] = []
+        /// Nil if the records depend only on the name's own subtree.
+        var dependencies: NameDependencies.Inputs?
+
+        mutating func depend(on inputs: NameDependencies.Inputs) {
+            NameDependencies.Inputs.merge(inputs, into: &dependencies)
+        }
+    }
+
+    /// The limit on the size of an RRset with registrations in bytes, so that a secondary can send it in one message.
+    private static let maxRRsetBytes = 60_000
+    /// The size of a record with a compressed owner name, without its RDATA.
+    private static let recordOverhead = 12
+
+    let resolver: Resolver
+    /// The limit on the records of an RRset with registrations.
+    let maxRRsetSize: Int
+    private let stubs: StubMatcher?
+    private let deadlines: LeaseDeadlines
+
+    /// - Parameter view: The view of a `ViewReplica`. It must not change while this value is in use.
+    init(view: DNSView, stubs: StubMatcher?, deadlines: LeaseDeadlines, maxRRsetSize: Int) {
+        self.stubs = stubs
+        self.deadlines = deadlines
+        self.maxRRsetSize = maxRRsetSize
+        var lookup = Self.lookup(TreeName.root, tenant: nil, deadlines)
+        resolver = view.resolver(view.base, stubs: stubs, &lookup)
+    }
+
+    /// The client has no address, so that it sees only the unrestricted tenants in a reverse zone.
+    private static func lookup(_ name: [UInt8], tenant: Int?, _ deadlines: LeaseDeadlines) -> Lookup {
+        Lookup(
+            question: name, type: .a, client: ClientAddress(octets: []), tenant: tenant, deadlines: deadlines, now: 0,
+            unixSeconds: 0)
+    }
+
+    /// Returns the records at a lowercased name in the context's zone.
+    func records(at name: [UInt8], in context: Context) -> Result {
+        let zone = context.zone
+        let file = zone.names.find(name, resolver.table).map { ZoneNode(zone: zone, node: $0) }
+        var result = Result(rrsets: file.map(Self.rrsets(of:)) ?? [])
+        guard zone.presigned == nil else { return result }
+        if let cut = zone.cut(above: name, resolver.table) {
+            let isGlue = cut.isDelegation && context.nameServers.contains(name)
+            let isDelegation = cut.node.nameLength == name.count
+            result.rrsets.removeAll { set in
+                Resolver.addressTypes.contains(set.type) ? !isGlue : !(isDelegation && [.ns, .ds].contains(set.type))
+            }
+            return result
+        }
+        guard isAnswered(name, from: zone) else { return Result() }
+        var lookup = Self.lookup(name, tenant: resolver.domains.tenant(ofQuestion: name), deadlines)
+        if let listed = resolver.zones.hosts?.answer(for: name, types: [.a, .aaaa, .ptr]),
+            resolver.isListedForClient(name, &lookup)
+        {
+            result.rrsets.removeAll { $0.type != .ns }
+            add(listed.records, to: &result, limit: ViewTree.sampleMembers)
+        } else if file?[.cname] == nil, file?.hasRecords == true || !Self.hasWildcardLabel(name) {
+            addRegistryRecords(at: name, in: context, to: &result, &lookup)
+        }
+        if file?.isApex == true, file?[.ns] == nil {
+            lookup.type = .ns
+            add(resolver.apexNameServers(of: zone, owner: name, &lookup).answers, to: &result)
+        }
+        result.rrsets.sort { $0.type.rawValue < $1.type.rawValue }
+        return result
+    }
+
+    /// False if a closer zone, a forward zone, a stub zone or `--local` takes the name away from the zone.
+    private func isAnswered(_ name: [UInt8], from zone: ServedZone) -> Bool {
+        if name.count == zone.authority.apex.count { return true }
+        return resolver.zone(of: name).flatMap { resolver.zones.zones[$0] } === zone && !resolver.isLocalAlias(name)
+            && stubs?.zone(for: name, includingDefault: true) == nil
+    }
+
+    /// A secondary would treat a registered `*` as a DNS wildcard, which it is not.
+    private static func hasWildcardLabel(_ name: [UInt8]) -> Bool {
+        name.contains(UInt8(ascii: "*")) && TreeName.labels(of: name).contains { $0.elementsEqual("*".utf8) }
+    }
+
+    private static func rrsets(of file: ZoneNode) -> [SnapshotRRset] {
+        let sets = file.recordSets.reversed().map { set in
+            SnapshotRRset(type: set.type, ttl: set.ttl, rdata: (0..<set.count).map { file.zone.rdata(set, $0) })
+        }
+        return sets.sorted { $0.type.rawValue < $1.type.rawValue }
+    }
+
+    /// Adds records of one or more types to the RRsets of a name. Duplicates are merged, and each RRset gets the
+    /// smallest TTL of its records.
+    ///
+    /// If there are too many, those with the smallest RDATA are used. That is the same subset on every node, and it
+    /// prefers the SRV and MX records with the best priority. Records that the RRset already has are never dropped.
+    func add(_ records: [PlainRecord], to result: inout Result, limit: Int? = nil) {
+        guard let type = records.first?.type else { return }
+        guard records.allSatisfy({ $0.type == type }) else {
+            add(records.filter { $0.type == type }, to: &result, limit: limit)
+            return add(records.filter { $0.type != type }, to: &result, limit: limit)
+        }
+        let index = result.rrsets.firstIndex { $0.type == type }
+        var set = index.map { result.rrsets[$0] } ?? SnapshotRRset(type: type, ttl: .max, rdata: [])
+        for record in records { set.ttl = min(set.ttl, ttl(of: record)) }
+        var size = set.rdata.reduce(0) { $0 + Self.recordOverhead + $1.count }
+        let mayRepeat = records.count + set.rdata.count > 1
+        var known = Set(set.rdata.map { Self.canonical($0, type) })
+        for rdata in records.map(\.data.uncompressed).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+            guard set.rdata.count < limit ?? maxRRsetSize else { break }
+            guard size + Self.recordOverhead + rdata.count <= Self.maxRRsetBytes,
+                !mayRepeat || known.insert(Self.canonical(rdata, type)).inserted
+            else { continue }
+            size += Self.recordOverhead + rdata.count
+            set.rdata.append(rdata)
+        }
+        if let index { result.rrsets[index] = set } else if !set.rdata.isEmpty { result.rrsets.append(set) }
+    }
+
+    /// In a response, only its lease limits a record that has no TTL of its own. A transfer uses the default TTL.
+    private func ttl(of record: PlainRecord) -> UInt32 {
+        record.ttl == UInt32(Int32.max) && record.deadlineSlot != LeaseDeadlines.none
+            ? resolver.configuration.ttl : record.ttl
+    }
+
+    /// Lowercases the target in RDATA, because records that differ only in its case are duplicates (RFC 4343).
+    private static func canonical(_ rdata: [UInt8], _ type: RRType) -> [UInt8] {
+        switch type {
+        case .ns, .ptr, .cname: TreeName.folded(rdata)
+        case .mx: rdata.prefix(2) + TreeName.folded(Array(rdata.dropFirst(2)))
+        case .srv: rdata.prefix(6) + TreeName.folded(Array(rdata.dropFirst(6)))
+        default: rdata
+        }
+    }
+}

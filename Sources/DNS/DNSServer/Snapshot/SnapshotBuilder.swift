@@ -1,0 +1,145 @@
+import DNSWire
+import RegistryStore
+
+/// Maintains the records of every transferable zone, by recomputing the names that a change can affect.
+struct SnapshotBuilder {
+    /// A zone and its current records.
+    private struct ZoneState {
+        var zone: ServedZone
+        /// The targets of the zone file's NS records. Their addresses are glue if they are below a delegation.
+        var nameServers: Set<[UInt8]> = []
+        var table = RecordTable()
+    }
+
+    private let original: DNSView
+    private let registry: Registry
+    private let stubs: StubMatcher?
+    private let clock: RegistryClock
+    private let onChange: @Sendable () -> Void
+    private var replica: ViewReplica?
+    /// By apex.
+    private var zones: [[UInt8]: ZoneState] = [:]
+    private var dependencies = NameDependencies()
+    /// The inputs and the result of the previous refresh.
+    private var maxRRsetSize = 0
+    private var stubZones: Set<OwnerName> = []
+    private var previous: [OwnerName: ZoneSnapshot] = [:]
+
+    init(
+        view: DNSView, registry: Registry, stubs: StubMatcher?, clock: RegistryClock,
+        onChange: @escaping @Sendable () -> Void
+    ) {
+        original = view
+        self.registry = registry
+        self.stubs = stubs
+        self.clock = clock
+        self.onChange = onChange
+    }
+
+    /// See `ZoneSnapshotter.refresh`.
+    mutating func refresh(maxRRsetSize: Int) -> ZoneSnapshotter.Update? {
+        // Read these before the changes, which then include everything that has been loaded.
+        guard original.isFilled, original.isRegistryCurrent(now: clock.monotonicMilliseconds()) else { return nil }
+        let awaitsSource = original.awaitsSource
+        var changes = replica?.catchUp()
+        if changes == nil {
+            replica = nil
+            replica = ViewReplica(of: original, registry: registry, clock: clock, queue: .init(onChange: onChange))
+            changes = replica?.catchUp()
+        }
+        guard let view = replica?.view, var changes else { return nil }
+        let served = view.base.zones
+        let stubZones = Set((stubs?.zoneNames ?? []).filter { served.number(of: $0.wire, view.table) != nil })
+        if maxRRsetSize != self.maxRRsetSize || stubZones != self.stubZones { changes.affectsEverything = true }
+        (self.maxRRsetSize, self.stubZones) = (maxRRsetSize, stubZones)
+        let source = RecordSource(view: view, stubs: stubs, deadlines: registry.deadlines, maxRRsetSize: maxRRsetSize)
+        apply(changes, source)
+        return makeUpdate(source.resolver, awaitsSource: awaitsSource)
+    }
+
+    private mutating func apply(_ changes: ViewReplica.Changes, _ source: RecordSource) {
+        let served = source.resolver.zones.zones.compactMap(\.self).filter { $0.isTransferable && $0.authority.isKnown }
+        let replaced = served.filter { changes.affectsEverything || zones[$0.authority.apex]?.zone !== $0 }
+        guard !replaced.isEmpty || !changes.tree.isEmpty || served.count != zones.count else { return }
+        let apexes = Set(served.map(\.authority.apex))
+        zones = zones.filter { apexes.contains($0.key) }
+        var names = AffectedNames(resolver: source.resolver)
+        if changes.affectsEverything {
+            dependencies = NameDependencies()
+        } else {
+            names.add(changes.tree)
+            let dependents = replaced.isEmpty ? dependencies.dependents(of: changes.tree.names) : dependencies.all
+            for name in dependents { names.add(name) }
+        }
+        for zone in replaced {
+            let table = zones[zone.authority.apex]?.table ?? RecordTable()
+            zones[zone.authority.apex] = ZoneState(zone: zone, nameServers: zone.delegatedNameServers, table: table)
+            names.addAll(of: zone, previous: table)
+        }
+        if !replaced.isEmpty { names.addNamesOutsideSubtrees(of: replaced) }
+        for apex in apexes { recompute(names.takeKeys(ofZone: apex), inZone: apex, source) }
+    }
+
+    private mutating func recompute(_ keys: [[UInt8]], inZone apex: [UInt8], _ source: RecordSource) {
+        guard !keys.isEmpty, let state = zones[apex] else { return }
+        var table = state.table
+        var context = RecordSource.Context(zone: state.zone, nameServers: state.nameServers)
+        func records(_ key: [UInt8]) -> PackedName? {
+            let name = PackedName.name(ofKey: key[...])
+            let found = source.records(at: name, in: context)
+            if found.dependencies != nil || !dependencies.isEmpty { dependencies.set(found.dependencies, of: name) }
+            return PackedName(key: key, rrsets: found.rrsets)
+        }
+        // A very large set is represented by its first names in the table, so those are computed before it.
+        let large = keys.filter { source.hasTooManyMembers(PackedName.name(ofKey: $0[...])) }
+        let postponed = Set(large)
+        table.update(large.isEmpty ? keys : keys.filter { !postponed.contains($0) }, records: records)
+        context.table = table
+        table.update(large, records: records)
+        zones[apex]?.table = table
+    }
+
+    private mutating func makeUpdate(_ resolver: Resolver, awaitsSource: Bool) -> ZoneSnapshotter.Update {
+        var update = ZoneSnapshotter.Update()
+        for case let zone? in resolver.zones.zones where zone.isTransferable {
+            let authority = zone.authority
+            guard let apex = try? OwnerName(wire: authority.apex) else { continue }
+            let isLoading =
+                awaitsSource && authority.isDomain && resolver.domains.owner(of: apex.wire) == Domains.defaultTenant
+            guard !isLoading, let table = zones[apex.wire]?.table, let soa = authority.soa else {
+                update.unavailable.insert(apex)
+                continue
+            }
+            let snapshot = ZoneSnapshot(
+                apex: apex, soa: soa, hasFile: authority.serial != nil, isPresigned: zone.presigned != nil,
+                table: table)
+            update.zones[apex] = snapshot
+            if previous[apex]?.hasSameContent(as: snapshot) != true { update.changed.insert(apex) }
+        }
+        previous = update.zones
+        return update
+    }
+}
+
+extension ServedZone.Authority {
+    fileprivate var soa: Zone.SOA? {
+        guard let primary = try? DomainName(wire: mname), let mailbox = try? DomainName(wire: rname) else { return nil }
+        let data = SOAData(
+            primary: primary, mailbox: mailbox, serial: serial ?? 0, refresh: timers.0, retry: timers.1,
+            expire: timers.2, minimum: timers.3)
+        return Zone.SOA(data, ttl: ttl)
+    }
+}
+
+extension ServedZone {
+    /// The lowercased targets of all NS records, or none if the zone has no delegations.
+    fileprivate var delegatedNameServers: Set<[UInt8]> {
+        guard hasCuts else { return [] }
+        var targets: Set<[UInt8]> = []
+        names.forEach { node in
+            guard let set = ZoneNode(zone: self, node: node)[.ns] else { return }
+            for index in 0..<set.count { targets.insert(TreeName.folded(rdata(set, index))) }
+        }
+        return targets
+    }
+}

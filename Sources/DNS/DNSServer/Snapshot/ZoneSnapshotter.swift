@@ -1,0 +1,121 @@
+package import DNSWire
+import NIOPosix
+import RegistryStore
+import Synchronization
+
+/// Provides snapshots of the zones that can be transferred, and brings them up to date on request.
+///
+/// It applies the registry's changes to a private copy of the view (`SnapshotBuilder`). A snapshot therefore shows the
+/// state between two transactions, and building one blocks neither queries nor writers.
+package final class ZoneSnapshotter: Sendable {
+    /// The result of `refresh`.
+    package struct Update: Sendable {
+        /// The snapshots by apex.
+        package var zones: [OwnerName: ZoneSnapshot] = [:]
+        /// The zones in `zones` that are new, or whose records or SOA differ from the previous update.
+        package var changed: Set<OwnerName> = []
+        /// The zones that have no snapshot for now, because their file or a source has not been loaded.
+        package var unavailable: Set<OwnerName> = []
+    }
+
+    /// The default limit on the records that registrations add to one RRset. By default, BIND rejects a zone that has
+    /// a larger RRset.
+    package static let defaultMaxRRsetSize = 100
+    /// The valid values of that limit.
+    package static let maxRRsetSizes = 1...4_000
+
+    /// Yields when `refresh` may find a change, and once a second for the changes that have no event, such as the end
+    /// of loading. Elements are coalesced, and there must be only one consumer.
+    package let changes: AsyncStream<Void>
+    private let signal: AsyncStream<Void>.Continuation
+    private let ticker: Task<Void, Never>
+    private let view: DNSView
+    /// Nil after `stop`.
+    private let builder: Mutex<SnapshotBuilder?>
+    private let maxRRsetSize: Atomic<Int>
+    private let isStopped = Mutex(false)
+
+    /// Gives every domain NS records. The first `refresh` starts following the registry.
+    package convenience init(server: DNSServerService, maxRRsetSize: Int = defaultMaxRRsetSize) {
+        self.init(
+            view: server.view, registry: server.registry, stubs: server.stubs, clock: server.clock,
+            maxRRsetSize: maxRRsetSize)
+    }
+
+    init(view: DNSView, registry: Registry, stubs: StubMatcher?, clock: RegistryClock, maxRRsetSize: Int) {
+        let (changes, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        self.changes = changes
+        self.signal = signal
+        self.view = view
+        self.maxRRsetSize = Atomic(maxRRsetSize)
+        builder = Mutex(SnapshotBuilder(view: view, registry: registry, stubs: stubs, clock: clock) { signal.yield() })
+        view.changeAuthority(rebuilding: true) { $0.allowsTransfers = true }
+        view.routeObservers.add { signal.yield() }
+        ticker = Task {
+            repeat { signal.yield() } while (try? await Task.sleep(for: .seconds(1))) != nil
+        }
+    }
+
+    deinit { ticker.cancel() }
+
+    /// Removes the SOA overrides, ends `changes`, and frees the snapshots in the background.
+    package func stop() {
+        isStopped.withLock { isStopped in
+            guard !isStopped else { return }
+            isStopped = true
+            view.changeAuthority(rebuilding: true) { ($0.allowsTransfers, $0.soaOverrides) = (false, [:]) }
+        }
+        ticker.cancel()
+        signal.finish()
+        NIOThreadPool.singleton.submit { _ in self.builder.withLock { $0 = nil } }
+    }
+
+    /// Changes the limit on the records that registrations add to one RRset. It is clamped to `maxRRsetSizes`.
+    package func setMaxRRsetSize(_ count: Int) {
+        maxRRsetSize.store(count, ordering: .relaxed)
+        signal.yield()
+    }
+
+    /// Returns snapshots that include every change made before the call. The work is done on a pool thread, and is
+    /// proportional to the changes since the previous call.
+    ///
+    /// - Returns: Nil while the registry is not loaded or may be out of date, and after `stop`.
+    package func refresh() async -> Update? {
+        try? await NIOThreadPool.singleton.runIfActive { self.refreshNow() }
+    }
+
+    /// Like `refresh`, but blocks the calling thread.
+    func refreshNow() -> Update? {
+        guard !isStopped.withLock({ $0 }) else { return nil }
+        let range = Self.maxRRsetSizes
+        let limit = min(max(maxRRsetSize.load(ordering: .relaxed), range.lowerBound), range.upperBound)
+        return builder.withLock { $0?.refresh(maxRRsetSize: limit) }
+    }
+
+    /// Sets the serials and timers of the SOA records in all responses. Zones that are not listed, and pre-signed
+    /// zones, use their own.
+    package func setSOAOverrides(_ overrides: [OwnerName: SOAOverride]) {
+        let byWire = Dictionary(uniqueKeysWithValues: overrides.map { ($0.key.wire, $0.value) })
+        isStopped.withLock { isStopped in
+            guard !isStopped, view.base.zones.authoritySettings.soaOverrides != byWire else { return }
+            view.changeAuthority(rebuilding: false) { $0.soaOverrides = byWire }
+        }
+    }
+
+    /// Whether a name is the apex of a zone that can be transferred, even if it has no snapshot yet.
+    package func isTransferable(_ apex: OwnerName) -> Bool {
+        let zones = view.base.zones
+        guard let zone = zones.number(of: apex.wire, view.table).flatMap({ zones.zones[$0] }) else { return false }
+        return zone.authority.apex == apex.wire && zone.isTransferable
+    }
+
+    /// Whether `--namespace-clients` lets a client query a zone.
+    package func allows(_ client: ClientAddress, toQuery apex: OwnerName) -> Bool {
+        view.domains.owner(of: apex.wire).map { view.domains.clients.allow(client, $0) } ?? true
+    }
+}
+
+extension ServedZone {
+    /// False for `localhost`, and for a domain whose names are all synthesized.
+    var isTransferable: Bool { authority.scheme == nil && authority.apex != Localhost.name }
+}
