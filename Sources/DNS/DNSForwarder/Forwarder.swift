@@ -16,6 +16,8 @@ import Synchronization
 package final class Forwarder: QueryForwarder {
     /// The lock-free copy of the cache for worker threads.
     package let sharedCache: ForwardCache
+    /// Batches the responses that completion handlers send on the forwarding thread.
+    package let outbox = DatagramOutbox()
     /// The TCP, TLS and HTTPS connections to the upstreams. The forwarder's owner sets the CAs that they trust.
     package let connections: UpstreamConnections
     /// A millisecond clock that keeps running during system sleep, so that cached responses still expire.
@@ -39,8 +41,8 @@ package final class Forwarder: QueryForwarder {
         state = Mutex(State(configuration, sharedCache, random: random))
         thread = ForwardingThread(
             ForwardingLoop.Environment(
-                connections: connections, tap: ForwarderTap(configuration.taps), random: random, now: now,
-                maxSockets: configuration.maxInFlight))
+                connections: connections, outbox: outbox, tap: ForwarderTap(configuration.taps), random: random,
+                now: now, maxSockets: configuration.maxInFlight))
     }
 
     /// Every query in flight retains the forwarder, so none is left.

@@ -11,6 +11,7 @@ final class ForwardingLoop {
     /// What the loop needs from its forwarder.
     struct Environment: Sendable {
         let connections: UpstreamConnections
+        let outbox: DatagramOutbox
         let tap: ForwarderTap?
         let random: ForwarderRandom
         /// The forwarder's millisecond clock, for upstream health.
@@ -101,17 +102,26 @@ final class ForwardingLoop {
         while true {
             sockets.wait(until: thread.prepareToSleep() ? nextTimer : .distantPast, readable: &readable)
             thread.takeMessages(into: &messages)
-            for slot in readable { receive(from: slot) }
-            for message in messages {
-                switch message {
-                case .start(let flight, let forwarder): start(flight, for: forwarder)
-                case .streamResult(let serial, let result): receive(result, serial: serial)
-                case .stop: return
-                }
+            // There are two batches, so that the responses to clients do not wait for new upstream queries.
+            environment.outbox.batch {
+                for slot in readable { receive(from: slot) }
             }
+            guard environment.outbox.batch({ process(messages) }) else { return }
             messages.removeAll(keepingCapacity: true)
             fireTimers()
         }
+    }
+
+    /// Returns false if the loop must stop.
+    private func process(_ messages: [ForwardingThread.Message]) -> Bool {
+        for message in messages {
+            switch message {
+            case .start(let flight, let forwarder): start(flight, for: forwarder)
+            case .streamResult(let serial, let result): receive(result, serial: serial)
+            case .stop: return false
+            }
+        }
+        return true
     }
 
     // MARK: Queries

@@ -7,6 +7,8 @@ package import DNSWire
 package protocol QueryForwarder: AnyObject, Sendable {
     /// The lock-free cache in which the forwarder publishes responses for the worker threads.
     var sharedCache: ForwardCache { get }
+    /// The outbox for the UDP responses of completion handlers. The forwarder opens a batch around each run of them.
+    var outbox: DatagramOutbox { get }
 
     /// Returns the closest forward zone that contains `name`, if any, and the servers that its queries go to.
     func route(for name: OwnerName) -> ForwardRoute

@@ -228,6 +228,38 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     }
 }
 
+/// Deferred responses that are sent with one system call for each socket.
+struct OutgoingDatagrams {
+    private var datagrams: [cdatagram_outgoing] = []
+    /// The payloads, one after another.
+    private var bytes: [UInt8] = []
+    /// Retained so that their descriptors stay open.
+    private var sockets: [DatagramSocket] = []
+
+    var isEmpty: Bool { datagrams.isEmpty }
+    var isFull: Bool { datagrams.count >= CDATAGRAM_MAX_OUTGOING }
+
+    /// Adds a response. The batch must not be full.
+    mutating func append(_ response: [UInt8], to path: DatagramSocket.ReturnPath) {
+        guard let socket = path.socket else { return }
+        if sockets.last !== socket { sockets.append(socket) }
+        datagrams.append(
+            cdatagram_outgoing(
+                fd: socket.descriptor, offset: bytes.count, length: response.count, peer: path.peer,
+                peer_length: path.peerLength, local: path.local, interface_index: path.interface))
+        bytes += response
+    }
+
+    /// Sends and removes all responses.
+    mutating func send() {
+        // SAFETY: `append` recorded ranges that are within `bytes`, and the callee retains neither pointer.
+        unsafe cdatagram_send_many(datagrams, Int32(datagrams.count), bytes)
+        datagrams.removeAll(keepingCapacity: true)
+        bytes.removeAll(keepingCapacity: true)
+        sockets.removeAll(keepingCapacity: true)
+    }
+}
+
 /// An IP address for access lists; IPv4-mapped IPv6 counts as IPv4.
 package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
     /// The address as a number, with IPv4 in mapped form (RFC 4291 section 2.5.5.2). 0 means no address.
@@ -260,11 +292,11 @@ package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
             self.init(octets: [])
             return
         }
-        self.init(
-            octets: unsafe address.withSockAddr { pointer, size in
-                let bytes = unsafe UnsafeRawBufferPointer(start: pointer, count: size)
-                return unsafe address.family == AF_INET6 ? Array(bytes[8..<24]) : Array(bytes[4..<8])
-            })
+        var storage = sockaddr_storage()
+        unsafe address.withSockAddr { pointer, size in
+            _ = unsafe memcpy(&storage, pointer, min(size, MemoryLayout<sockaddr_storage>.size))
+        }
+        self.init(storage)
     }
 
     /// Returns the port of a socket address.
