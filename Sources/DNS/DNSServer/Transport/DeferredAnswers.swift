@@ -158,6 +158,7 @@ final class DeferredAnswers: Sendable {
         await withDiscardingTaskGroup { group in
             for await job in jobs { group.addTask { await self.process(job) } }
         }
+        forwarder.outbox.flush()
     }
 
     func stop() {
@@ -208,7 +209,7 @@ final class DeferredAnswers: Sendable {
             query.origin == .client
             ? protection.finish(response, for: query.bytes, transport: query.transport, client: query.client) : response
         switch query.path {
-        case .udp(let path): if !response.isEmpty { path.send(response) }
+        case .udp(let path): if !response.isEmpty { forwarder.outbox.send(response, to: path) }
         case .tcp(_, let deliver): deliver(response)
         }
     }
@@ -216,11 +217,13 @@ final class DeferredAnswers: Sendable {
     /// Passes a query and its response to the query taps.
     private func record(_ query: DeferredQuery, _ response: [UInt8]) {
         guard isTapped, query.origin != .handler else { return }
+        let milliseconds = clock.monotonicMilliseconds()
+        guard taps.withLock({ $0.isWanted(now: milliseconds) }) else { return }
         let now = SystemTime.unixNanoseconds()
         let metadata = QueryMetadata(
             endpoints: query.path.endpoints, isTCP: query.transport.isStream,
             queryTime: now - Int64(query.age / .nanoseconds(1)), answeredAt: now)
-        taps.withLock { $0.record(metadata, query.bytes, response, now: clock.monotonicMilliseconds()) }
+        taps.withLock { $0.record(metadata, query.bytes, response, now: milliseconds) }
     }
 
     /// Returns the size in bytes of the largest response that the client accepts.
