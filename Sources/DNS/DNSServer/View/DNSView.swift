@@ -105,9 +105,7 @@ package final class DNSView: RegistryObserver, Sendable {
     private static let replacementsPerLock = 10
 
     package func registryDidChange(_ batch: ChangeBatch) {
-        // A dynamic update is applied atomically, even if it removes many records.
-        let isUpdate = batch.changes.count < ViewState.longCount && batch.changes.first?.isDynamic == true
-        if batch.isLong, batch.onlyRemoves, !isUpdate { return postpone(removals: batch.changes) }
+        if batch.isLong, batch.onlyRemoves { return postpone(removals: batch.changes) }
         // Computing all names of a large batch up front would use too much memory.
         guard batch.changes.count < ViewState.longCount else {
             return state.withLock { if $0.apply(batch.changes[...]) { noteChange(&$0) } }
