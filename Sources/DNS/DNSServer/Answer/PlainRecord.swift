@@ -69,9 +69,13 @@ struct PlainRecord: Hashable {
         }
     }
 
-    /// Parses RDATA from a zone file or an upstream, so that its target can be compressed and followed.
+    /// Parses RDATA from a zone file or an upstream, so that its target can be compressed and followed, and equal
+    /// records from different origins are merged.
     static func data(_ type: RRType, _ rdata: [UInt8]) -> Data {
+        func number(_ bytes: ArraySlice<UInt8>) -> UInt64 { bytes.reduce(0) { $0 << 8 | UInt64($1) } }
         switch type {
+        case .a where rdata.count == 4: return .ipv4(UInt32(number(rdata[...])))
+        case .aaaa where rdata.count == 16: return .ipv6(number(rdata[..<8]), number(rdata[8...]))
         case .cname, .ns, .ptr: return .name(rdata)
         case .mx where rdata.count > 2: return .mx(UInt16(rdata[0]) << 8 | UInt16(rdata[1]), Array(rdata[2...]))
         case .srv where rdata.count > 6:

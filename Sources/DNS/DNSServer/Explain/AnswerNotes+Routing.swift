@@ -67,13 +67,5 @@ extension AnswerNotes.Selection {
 
 extension PlainRecord.Data {
     /// The data of a record in a parsed response, in the form that the resolver uses.
-    init(_ record: ResourceRecord) {
-        func number(_ bytes: ArraySlice<UInt8>) -> UInt64 { bytes.reduce(0) { $0 << 8 | UInt64($1) } }
-        let rdata = record.rdata
-        switch (record.type, rdata.count) {
-        case (.a, 4): self = .ipv4(UInt32(number(rdata[...])))
-        case (.aaaa, 16): self = .ipv6(number(rdata[..<8]), number(rdata[8...]))
-        default: self = PlainRecord.data(record.type, rdata)
-        }
-    }
+    init(_ record: ResourceRecord) { self = PlainRecord.data(record.type, record.rdata) }
 }

@@ -101,6 +101,8 @@ extension DNSView {
     ) -> Reply {
         var answer = answer
         answer.variant = lookup.variant
+        // A dynamic reverse name outside all zones depends on the view's change count, so any zone's stamp will do.
+        let zone = zone ?? (location?.dynamic == nil ? nil : 0)
         if let zone { answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone)) }
         if lookup.dependsOnOthers || location?.isSynthesized == true { answer.viewStamp = base.changes }
         let cacheType = location.flatMap { Self.cacheType(lookup, at: $0) }
@@ -121,7 +123,8 @@ extension DNSView {
     /// Whether responses of this type are cached. A fixed set keeps clients from growing a name's list without limit.
     private static func isCacheable(_ type: RRType) -> Bool {
         switch type {
-        case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .cds, .cdnskey, .any:
+        case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .cds, .cdnskey, .dhcid,
+            .any:
             true
         default: false
         }
