@@ -327,7 +327,7 @@ let testTargets: [Target] = [
     tests(
         "DNSServerTests",
         [
-            "DNSClient", "DNSForwarder", "DNSHosts", "DNSServer", "DNSWire", "DNSZones", "RegdnsTestKit",
+            "Basics", "DNSClient", "DNSForwarder", "DNSHosts", "DNSServer", "DNSWire", "DNSZones", "RegdnsTestKit",
             "RegistryStore", "SourceAttributes", "Logging", "NIOCore", "NIOPosix",
         ]),
     tests("DNSWireTests", ["DNSWire", "RegdnsTestKit"]),
