@@ -24,11 +24,13 @@ enum DNSExchange {
 
     /// Sends `query` and waits for its response until `deadline`. Cancellation is ignored because the wait is short.
     ///
-    /// - Parameter validate: Validates each received message on an event loop. Returning nil ignores the message and
-    ///   keeps waiting.
+    /// - Parameters:
+    ///   - source: The local address of a UDP socket, or nil to let the kernel choose.
+    ///   - validate: Validates each received message on an event loop. Returning nil ignores the message and keeps
+    ///     waiting.
     static func send<Response: Sendable>(
         _ query: [UInt8], to server: SocketAddress, over transport: DNSTransport, group: any EventLoopGroup,
-        until deadline: NIODeadline,
+        from source: SocketAddress? = nil, until deadline: NIODeadline,
         validate: @escaping @Sendable (_ message: [UInt8]) -> Response?
     ) async throws(Failure) -> Response {
         let loop = group.next()
@@ -37,15 +39,11 @@ enum DNSExchange {
         switch transport {
         case .udp:
             // Connect the socket so that the kernel drops datagrams from other senders and reports ICMP errors.
-            connected = DatagramBootstrap(group: loop)
-                .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: maxDatagramSize))
-                .channelInitializer { channel in
-                    channel.eventLoop.makeCompletedFuture {
-                        let handler = ResponseHandler(query, deadline: deadline, promise: promise, validate: validate)
-                        try channel.pipeline.syncOperations.addHandlers([DatagramPayload(), handler])
-                    }
-                }
-                .connect(to: server)
+            connected = connectDatagram(from: source, to: server, on: loop).flatMapThrowing { channel in
+                let handler = ResponseHandler(query, deadline: deadline, promise: promise, validate: validate)
+                try channel.pipeline.syncOperations.addHandlers([DatagramPayload(), handler])
+                return channel
+            }
         case .tcp:
             connected = ClientBootstrap(group: loop)
                 .connectTimeout(max(.milliseconds(1), deadline - .now()))
@@ -70,6 +68,19 @@ enum DNSExchange {
         }
         return try result.get()
     }
+
+    private static func connectDatagram(
+        from source: SocketAddress?, to server: SocketAddress, on loop: any EventLoop
+    ) -> EventLoopFuture<any Channel> {
+        let bootstrap = DatagramBootstrap(group: loop)
+            .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: maxDatagramSize))
+        guard let source else { return bootstrap.connect(to: server) }
+        return bootstrap.bind(to: source).flatMap { channel in
+            let connected = channel.connect(to: server)
+            connected.whenFailure { _ in channel.close(promise: nil) }
+            return connected.map { channel }
+        }
+    }
 }
 
 /// Unwraps the payload of each datagram on a connected socket.
@@ -92,6 +103,7 @@ private final class ResponseHandler<Response: Sendable>: ChannelInboundHandler {
     private let promise: EventLoopPromise<Result<Response, DNSExchange.Failure>>
     private let validate: @Sendable ([UInt8]) -> Response?
     private var timer: Scheduled<Void>?
+    private var isSent = false
     private var isDone = false
 
     init(
@@ -109,11 +121,16 @@ private final class ResponseHandler<Response: Sendable>: ChannelInboundHandler {
             self.finish(.failure(.timedOut))
             context.close(promise: nil)
         }
+        if context.channel.isActive { sendQuery(context) }
     }
 
     func handlerRemoved(context: ChannelHandlerContext) { finish(.failure(.closed)) }
 
-    func channelActive(context: ChannelHandlerContext) {
+    func channelActive(context: ChannelHandlerContext) { sendQuery(context) }
+
+    private func sendQuery(_ context: ChannelHandlerContext) {
+        guard !isSent else { return }
+        isSent = true
         let message = context.channel.allocator.buffer(bytes: query)
         context.writeAndFlush(wrapOutboundOut(message)).assumeIsolated().whenFailure { _ in
             self.finish(.failure(.unreachable))
