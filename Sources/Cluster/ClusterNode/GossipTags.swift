@@ -25,6 +25,8 @@ struct GossipTags: Hashable, Sendable {
     var sources: [String: Bool] = [:]
     /// For the sources whose initial load is tracked: whether this node knows that it is complete.
     var loadedSources: [String: Bool] = [:]
+    /// The encoded SOA serials of the zones that this node offers for transfer, at most 108 bytes.
+    var zoneSerials: String?
 
     /// Sets `keys` and `epoch` from a key chain.
     mutating func take(_ chain: KeyChain) {
@@ -48,7 +50,7 @@ struct GossipTags: Hashable, Sendable {
     /// The tag that marks a node that runs the checks in `InstanceHealth`. Earlier releases do not send it.
     fileprivate static let healthChecksTag = "h"
 
-    /// The encoded metadata: about 90 bytes, plus 9 per key and 10 per source.
+    /// The encoded metadata: about 90 bytes, plus 9 per key, 10 per source and 14 per transferable zone.
     var meta: [UInt8] {
         var tags = ReplicationTags.tags(origin: origin)
         tags["v"] = version
@@ -58,6 +60,7 @@ struct GossipTags: Hashable, Sendable {
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
         if revisionMark != 0 { tags["m"] = "\(revisionMark)" }
+        tags["z"] = zoneSerials
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
         for (tag, flags) in [("s", sources), ("sl", loadedSources)] where !flags.isEmpty {
             let names = flags.sorted { $0.key < $1.key }.prefix(Self.maxSources)
@@ -109,6 +112,9 @@ package struct PeerTags: Sendable {
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     package var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }
+    var zoneSerials: String? { tags?["z"] }
+    /// The origin ID of the peer's process, in hexadecimal.
+    var origin: String { tags?["o"] ?? "" }
     /// Whether the peer is an older release that mistakes other nodes' revisions for its own.
     var mistakesRevisions: Bool { isRegdns && revisionMark == .max && tags?[GossipTags.commonRevisionsTag] == nil }
     /// Returns whether the peer has access to a shared source, or nil if it is not configured with that source.
