@@ -80,6 +80,12 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/DNSTransfer",
+        [
+            "Basics", "DNSClient", "DNSServer", "DNSWire", "Files", "Metrics", "RegistryStore", "ServerRuntime",
+            "Settings", "TSIG", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+        ]),
+    module(
         "DNS/DNSUpdate",
         ["Basics", "DNSServer", "DNSWire", "Metrics", "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Logging"]),
     module(
@@ -387,6 +393,7 @@ let testTargets: [Target] = [
     tests(
         "EncryptedDNSTests", ["DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "TLS", "NIOCore", "NIOEmbedded"]),
     tests("DNSSECTests", ["DNSSEC", "DNSServer", "DNSWire", "Settings"]),
+    tests("DNSTransferTests", ["Basics", "DNSTransfer", "DNSWire", "RegistryStore"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),

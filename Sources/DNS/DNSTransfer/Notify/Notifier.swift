@@ -1,0 +1,139 @@
+import DNSWire
+import Logging
+import RegistryStore
+import Synchronization
+
+/// Sends NOTIFY to the secondaries (RFC 1996), and checks that none of them holds a later serial than this node's.
+final class Notifier: Sendable {
+    /// The result of one NOTIFY. The raw values are metric labels.
+    enum Outcome: String, CaseIterable {
+        case ok, rejected, unanswered
+    }
+
+    private struct State {
+        var secondaries: [Secondary] = []
+        /// How long after a change the secondaries are probed, in milliseconds.
+        var probeDelay: Int64 = 0
+        var schedule = NotifySchedule()
+        /// The zones that each secondary has been scheduled for at least once.
+        var known: [Secondary: Set<OwnerName>] = [:]
+        /// Why the last NOTIFY failed, by secondary and zone.
+        var failures: [Secondary: [OwnerName: SecondaryClient.Failure]] = [:]
+        var counts: [Secondary: [Outcome: Int]] = [:]
+    }
+
+    private let client: SecondaryClient
+    private let serials: SerialStore
+    private let clock: RegistryClock
+    private let logger: Logger
+    private let state = Mutex(State())
+
+    init(client: SecondaryClient, serials: SerialStore, clock: RegistryClock, logger: Logger) {
+        self.client = client
+        self.serials = serials
+        self.clock = clock
+        self.logger = logger
+    }
+
+    func use(_ configuration: TransferConfiguration) {
+        let secondaries = configuration.secondaries
+        state.withLock { state in
+            state.secondaries = secondaries
+            state.probeDelay = Int64(configuration.retry) * 1000
+            state.schedule.retain(secondaries)
+            state.known = state.known.filter { secondaries.contains($0.key) }
+            state.failures = state.failures.filter { secondaries.contains($0.key) }
+            state.counts = state.counts.filter { secondaries.contains($0.key) }
+        }
+    }
+
+    /// Schedules the messages for changed zones, new zones and new secondaries, and returns the jobs to perform now.
+    ///
+    /// - Parameter zones: All zones that can be transferred.
+    func startJobs(zones: Set<OwnerName>, changed: Set<OwnerName>) -> [NotifySchedule.Job] {
+        let now = clock.monotonicMilliseconds()
+        // A serial that only overtakes another node's causes no probe, or two nodes would overtake each other forever.
+        let overtaken = serials.withTable { table, _ in zones.filter { table[$0]?.isCurrent == false } }
+        return state.withLock { state in
+            for secondary in state.secondaries {
+                let new = zones.subtracting(state.known.updateValue(zones, forKey: secondary) ?? [])
+                state.failures[secondary] = state.failures[secondary]?.filter { zones.contains($0.key) }
+                for apex in new.union(changed) {
+                    let delay = new.contains(apex) ? 0 : state.probeDelay
+                    state.schedule.request(.init(secondary: secondary, apex: apex, kind: .probe), due: now + delay)
+                }
+                for apex in new.union(changed).union(overtaken) {
+                    state.schedule.request(.init(secondary: secondary, apex: apex, kind: .notify), due: now)
+                }
+            }
+            return state.schedule.start(now: now)
+        }
+    }
+
+    /// Performs a job that `startJobs` returned.
+    func perform(_ job: NotifySchedule.Job, publisher: ZonePublisher) async {
+        let needsRetry = job.kind == .notify ? await notify(job, publisher) : await probe(job)
+        state.withLock { $0.schedule.finish(job, needsRetry: needsRetry, now: clock.monotonicMilliseconds()) }
+    }
+
+    /// Returns whether to try again.
+    private func notify(_ job: NotifySchedule.Job, _ publisher: ZonePublisher) async -> Bool {
+        guard let version = await publisher.currentVersion(of: job.apex) else { return true }
+        var failure: SecondaryClient.Failure?
+        do { try await client.notify(job.secondary, of: version.soa) } catch { failure = error }
+        let outcome: Outcome = failure == nil ? .ok : failure == .noResponse ? .unanswered : .rejected
+        let previous = state.withLock { [failure] state in
+            state.counts[job.secondary, default: [:]][outcome, default: 0] += 1
+            defer { state.failures[job.secondary, default: [:]][job.apex] = failure }
+            return state.failures[job.secondary]?[job.apex]
+        }
+        var metadata: Logger.Metadata = ["secondary": "\(job.secondary)", "zone": "\(job.apex)"]
+        if let failure, failure != previous {
+            metadata["reason"] = "\(failure)"
+            logger.warning("cannot notify a secondary", metadata: metadata)
+        } else if failure == nil {
+            metadata["serial"] = "\(version.serial)"
+            logger.log(level: previous == nil ? .debug : .info, "secondary notified", metadata: metadata)
+        }
+        return failure == .noResponse
+    }
+
+    /// Overtakes a serial that the secondary has from another node or an earlier process. Returns whether to try again.
+    private func probe(_ job: NotifySchedule.Job) async -> Bool {
+        guard serials.withTable({ table, _ in table[job.apex] != nil }) else { return false }
+        let serial: Serial?
+        do { serial = try await client.serial(of: job.apex, at: job.secondary) } catch { return error == .noResponse }
+        guard let serial, serials.withTable({ table, _ in table[job.apex]?.knows(serial) == false }) else {
+            return false
+        }
+        serials.withTable { table, _ in table[job.apex]?.overtake(serial) }
+        logger.info(
+            "a secondary has a later serial; continuing after it",
+            metadata: ["secondary": "\(job.secondary)", "zone": "\(job.apex)", "serial": "\(serial)"])
+        state.withLock { state in
+            let now = clock.monotonicMilliseconds()
+            state.schedule.request(.init(secondary: job.secondary, apex: job.apex, kind: .notify), due: now)
+        }
+        return false
+    }
+
+    // MARK: Reporting
+
+    var pendingCount: Int { state.withLock { $0.schedule.pendingCount } }
+
+    var counts: [(secondary: Secondary, outcomes: [Outcome: Int])] {
+        state.withLock { state in state.secondaries.map { ($0, state.counts[$0] ?? [:]) } }
+    }
+
+    /// One line for each secondary that acknowledges no zone. A secondary need not mirror all of them.
+    var problems: [String] {
+        state.withLock { state in
+            state.secondaries.compactMap { secondary in
+                guard let failures = state.failures[secondary], failures.count >= state.known[secondary]?.count ?? 0,
+                    let first = failures.min(by: { $0.key < $1.key })
+                else { return nil }
+                return "cannot notify \(secondary): \(first.value)"
+            }
+        }
+    }
+}
