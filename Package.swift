@@ -292,11 +292,11 @@ let executable = Target.executableTarget(
     dependencies: dependencies(
         [
             "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSClient",
-            "DNSForwarder", "DNSHosts", "DNSSEC", "DNSServer", "DNSUpdate", "DNSWire", "DNSZones", "Dashboard",
-            "EncryptedDNS", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient",
-            "HTTPServer", "HealthChecks", "JSON", "LegacyCLI", "Persistence", "RegistryService", "RegistryStore",
-            "ServerRuntime", "Settings", "TSIG", "Telemetry", "Transfer", "ArgumentParser", "Logging", "NIOCore",
-            "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "DNSForwarder", "DNSHosts", "DNSSEC", "DNSServer", "DNSTransfer", "DNSUpdate", "DNSWire", "DNSZones",
+            "Dashboard", "EncryptedDNS", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin",
+            "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI", "Persistence", "RegistryService",
+            "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Telemetry", "Transfer", "ArgumentParser", "Logging",
+            "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: CompilerSettings.sizeOptimized)
 

@@ -64,6 +64,8 @@ struct ReloadTests {
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
             "forward-zone": "lan=127.0.0.1:1", "forward-ca": "/etc/ssl/certs/ca-certificates.crt",
             "cache-prefetch": "false", "tsig-key-file": "\(folder)/tsig", "update-policy": "dhcp=skydns.local",
+            "transfer": "dhcp", "notify": "127.0.0.1:9", "transfer-refresh": "30", "transfer-id": "7",
+            "transfer-max-rrset": "200",
             "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
             "allow-skew": "true", "preservation": "on",
         ]

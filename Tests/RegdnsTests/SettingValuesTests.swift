@@ -42,6 +42,7 @@ struct SettingValuesTests {
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             dns-https dns-https-plain dns-tls-cert dns-tls-key http-dns-query dns-client-connections
             hosts hosts-ttl subtree-answers ptr-names tsig-key-file update-policy
+            transfer notify transfer-refresh transfer-id transfer-max-rrset
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
             forward-zone forward-ca cache-prefetch
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients

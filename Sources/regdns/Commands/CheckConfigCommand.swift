@@ -6,6 +6,7 @@ import ClusterNode
 import DNSForwarder
 import DNSHosts
 import DNSSEC
+import DNSTransfer
 import DNSUpdate
 import DNSZones
 import ServerRuntime
@@ -77,6 +78,7 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
         warnings += try settings.dnssec.checkFiles()
         try settings.updates.check(keys: settings.tsig.loadKeys())
+        try settings.transfers.checkKeys()
         warnings += try settings.hosts.checkFiles()
         warnings += try settings.discovery.check()
         warnings += try settings.forwarding.checkFiles()

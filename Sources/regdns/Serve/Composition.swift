@@ -6,6 +6,7 @@ import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSServer
+import DNSTransfer
 import DNSUpdate
 import DNSZones
 import Dashboard
@@ -73,6 +74,19 @@ struct Composition: Sendable {
         traces = settings.traces.map { TraceExporter($0, context: context) }
     }
 
+    /// Call this after the cluster has chosen its revision marker.
+    func makeTransfers(
+        _ server: DNSServerService, _ keyring: TSIGKeyring, _ gossip: GossipService?
+    ) throws(UserError) -> TransferPart {
+        var peers: TransferEnvironment.Peers = settings.store.kind.isExternal ? .externalStore : .none
+        if let gossip { peers = .gossip(mark: gossip.revisionMark, exchange: { gossip.exchangeZoneSerials($0) }) }
+        let environment = TransferEnvironment(
+            peers: peers, dataDirectory: settings.data?.directory, listen: settings.dns.listen)
+        return try TransferPart(
+            settings.transfers, context: context, server: server, keyring: keyring, environment: environment,
+            clock: clock)
+    }
+
     func run() async throws {
         let log = logs.logger("main")
         for warning in settings.warnings { log.warning("\(warning)") }
@@ -126,6 +140,7 @@ struct Composition: Sendable {
         let updates = try UpdatePart(
             settings.updates, context: context, server: dns.server, keyring: tsig.keyring, registry: registry,
             writer: writer, clock: clock)
+        let transfers = try makeTransfers(dns.server, tsig.keyring, gossip)
         let health = makeHealth(registry, writer, gossip, store)
         let discovery = try CatalogsPart(
             settings.discovery,
@@ -187,6 +202,8 @@ struct Composition: Sendable {
         parts.add(http)
         parts.add(tsig)
         parts.add(updates)
+        // Stops after the DNS server, so that the serials it saves are final.
+        parts.add(transfers)
         parts.add(dns.server.protection)
         parts.add(dns)
         parts.add(encryptedDNS)

@@ -8,6 +8,7 @@ import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSServer
+import DNSTransfer
 import DNSUpdate
 import DNSZones
 import EncryptedDNS
@@ -31,6 +32,7 @@ struct ServeSettings: Sendable {
     let dnssec: DNSSECConfiguration
     let tsig: TSIGConfiguration
     let updates: UpdateConfiguration
+    let transfers: TransferConfiguration
     let hosts: HostsConfiguration
     let forwarding: ForwardingConfiguration
     let registry: RegistryConfiguration
@@ -65,6 +67,7 @@ struct ServeSettings: Sendable {
         dnssec = try DNSSECConfiguration(values)
         tsig = TSIGConfiguration(values)
         updates = UpdateConfiguration(values)
+        transfers = try TransferConfiguration(values)
         hosts = HostsConfiguration(values)
         forwarding = try ForwardingConfiguration(values)
         registry = try RegistryConfiguration(values)

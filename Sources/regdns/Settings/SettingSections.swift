@@ -5,6 +5,7 @@ import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSServer
+import DNSTransfer
 import DNSUpdate
 import DNSZones
 import EncryptedDNS
@@ -42,7 +43,7 @@ enum DNSSection: SettingSection {
     static let title = "DNS"
     static let settings: [SettingSpec] =
         [DNSSettings.domain.spec] + ZoneSettings.all + HostsSettings.all + DNSSettings.responses
-        + DNSSECSettings.all + TSIGSettings.all + UpdateSettings.all + ProtectionSettings.all
+        + DNSSECSettings.all + TSIGSettings.all + UpdateSettings.all + TransferSettings.all + ProtectionSettings.all
 }
 
 enum ForwardingSection: SettingSection {

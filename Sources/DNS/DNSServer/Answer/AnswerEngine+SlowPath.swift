@@ -14,6 +14,10 @@ extension AnswerEngine {
         _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer] = [:], notes: AnswerNotes? = nil
     ) -> AnswerResult {
         let parsed = request.parsed
+        // The handler's own query is composed without a step budget, so it is not deferred again.
+        if parsed.qtype == .soa, stepBudget != nil, let handler = handlers.first(where: { $0.accepts(parsed) }) {
+            return postpone(.handler(handler))
+        }
         counters.composed &+= 1
         let reply = view.resolve(
             foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,

@@ -6,7 +6,12 @@ extension DeferredAnswers {
     func serve(_ accepted: DeferredQuery, with handler: any MessageHandler) async {
         let request = HandlerRequest(
             bytes: accepted.bytes, client: accepted.client, isTCP: accepted.transport.isStream,
-            resolve: { await self.resolve($0, for: accepted) })
+            resolve: { bytes in
+                await handler.prepare(
+                    toResolve: HandlerRequest(
+                        bytes: bytes, client: accepted.client, isTCP: accepted.transport.isStream))
+                return await self.resolve(bytes, for: accepted)
+            })
         var responses = ResponseStream(maxMessageSize: limit(accepted), writer: accepted.streamWriter) {
             self.protection.finish(
                 $0, for: accepted.bytes, transport: accepted.transport, client: accepted.client, reserving: $1)

@@ -19,6 +19,10 @@ final class HandlerTable: MessageHandler {
         try await handler.respond(to: request, on: &responses)
     }
 
+    func prepare(toResolve request: HandlerRequest) async {
+        for handler in handlers.withLock({ $0 }) { await handler.prepare(toResolve: request) }
+    }
+
     private func handler(for query: ParsedQuery) -> (any MessageHandler)? {
         handlers.withLock { $0 }.first { $0.accepts(query) }
     }

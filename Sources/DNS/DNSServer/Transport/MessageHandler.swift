@@ -3,13 +3,21 @@ package import DNSWire
 /// Serves messages that the engine would otherwise reject, such as zone transfers and dynamic updates.
 ///
 /// Handlers are registered with `DNSServerService.add`. They are offered the messages that would get NOTIMP, NOTAUTH or
-/// REFUSED because of their opcode, signature, type or class. A handler must authorize the client itself.
+/// REFUSED because of their opcode, signature, type or class, and SOA queries, whose serial a handler may maintain. A
+/// handler must authorize the client itself.
 package protocol MessageHandler: Sendable {
     /// Returns whether this handler serves a message. It runs on a UDP thread or an event loop and must not block.
     func accepts(_ query: ParsedQuery) -> Bool
 
     /// Sends any number of responses over TCP, or at most one over UDP. If it throws, the client gets SERVFAIL.
     func respond(to request: HandlerRequest, on responses: inout ResponseStream) async throws
+
+    /// Called on all handlers before any of them uses `HandlerRequest.resolve`, to bring the view up to date.
+    func prepare(toResolve request: HandlerRequest) async
+}
+
+extension MessageHandler {
+    package func prepare(toResolve request: HandlerRequest) async {}
 }
 
 /// A message that a `MessageHandler` has accepted.
