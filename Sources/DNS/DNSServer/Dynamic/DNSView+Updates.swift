@@ -58,7 +58,7 @@ extension DNSView {
             lookup.type = type
             guard case .sections(let sections, _) = resolver.find(&lookup) else { continue }
             for record in sections.answers where TreeName.folded(record.owner) == name {
-                rrsets[record.type, default: []].insert(RDATA.canonical(type: record.type, record.data.wireData))
+                rrsets[record.type, default: []].insert(RDATA.canonical(type: record.type, record.data.uncompressed))
             }
         }
         let isServed =
@@ -74,18 +74,4 @@ extension DNSView {
 
     /// The number of dynamic records in the view.
     package var dynamicRecordCount: Int { read { $0.tree.dynamic.recordCount } }
-}
-
-extension PlainRecord.Data {
-    /// The RDATA without compression.
-    fileprivate var wireData: [UInt8] {
-        func bytes(_ words: UInt16...) -> [UInt8] { words.flatMap { [UInt8($0 >> 8), UInt8(truncatingIfNeeded: $0)] } }
-        switch self {
-        case .ipv4(let address): return RDATA.a(address)
-        case .ipv6(let high, let low): return RDATA.aaaa(high, low)
-        case .name(let rdata), .bytes(let rdata): return rdata
-        case .mx(let preference, let name): return bytes(preference) + name
-        case .srv(let priority, let weight, let port, let name): return bytes(priority, weight, port) + name
-        }
-    }
 }
