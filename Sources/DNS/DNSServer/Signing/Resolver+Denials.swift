@@ -122,7 +122,10 @@ extension Resolver {
         (lookup.notes, lookup.stepBudget, lookup.steps) = (nil, nil, 0)
         let location = location(of: name)
         var types = location?.file?.types ?? []
-        if let dynamic = location?.dynamic { types += dynamic.dataTypes + (dynamic.alias == nil ? [] : [.cname]) }
+        types += location?.dynamic?.dataTypes ?? []
+        if let location, dynamicAlias(at: location, &lookup) != nil, !isSynthesized(name, &lookup) {
+            types.append(.cname)
+        }
         if zones.hosts?.contains(name) == true || ReverseName.isReverse(name) || isSynthesized(name, &lookup) {
             types += Self.registeredTypes
         } else if let node = location?.node {
