@@ -4,10 +4,7 @@ import Catalogs
 import ClusterNode
 import DNSForwarder
 import DNSHosts
-import DNSSEC
 import DNSServer
-import DNSTransfer
-import DNSUpdate
 import DNSZones
 import Dashboard
 import EncryptedDNS
@@ -23,7 +20,6 @@ import RegistryService
 import RegistryStore
 import ServerRuntime
 import Settings
-import TSIG
 import Telemetry
 import UnixSignals
 
@@ -74,19 +70,6 @@ struct Composition: Sendable {
         traces = settings.traces.map { TraceExporter($0, context: context) }
     }
 
-    /// Call this after the cluster has chosen its revision marker.
-    func makeTransfers(
-        _ server: DNSServerService, _ keyring: TSIGKeyring, _ gossip: GossipService?
-    ) throws(UserError) -> TransferPart {
-        var peers: TransferEnvironment.Peers = settings.store.kind.isExternal ? .externalStore : .none
-        if let gossip { peers = .gossip(mark: gossip.revisionMark, exchange: { gossip.exchangeZoneSerials($0) }) }
-        let environment = TransferEnvironment(
-            peers: peers, dataDirectory: settings.data?.directory, listen: settings.dns.listen)
-        return try TransferPart(
-            settings.transfers, context: context, server: server, keyring: keyring, environment: environment,
-            clock: clock)
-    }
-
     func run() async throws {
         let log = logs.logger("main")
         for warning in settings.warnings { log.warning("\(warning)") }
@@ -106,8 +89,6 @@ struct Composition: Sendable {
         let forwarding = ForwardingPart(settings.forwarding, context: context, taps: dnstap.map { [$0.tap] } ?? [])
         let dns = makeDNS(registry, forwarding, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
         let zones = try ZoneFiles(settings.zones, context: context, view: dns.view)
-        let dnssec = try DNSSECPart(settings.dnssec, context: context)
-        dns.server.use(signer: dnssec.signer)
         try forwarding.loadUpstreams()
         let hosts = HostsPart(settings.hosts, context: context, server: dns.server)
         try await dns.bind()
@@ -134,13 +115,7 @@ struct Composition: Sendable {
         let announcement = makeAnnouncer(logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
-        let tsig = try TSIGPart(settings.tsig, context: context, server: dns.server) { [clock] in
-            clock.unixMilliseconds() / 1000
-        }
-        let updates = try UpdatePart(
-            settings.updates, context: context, server: dns.server, keyring: tsig.keyring, registry: registry,
-            writer: writer, clock: clock)
-        let transfers = try makeTransfers(dns.server, tsig.keyring, gossip)
+        let authoritative = try makeAuthoritativeParts(dns.server, registry, writer, gossip)
         let health = makeHealth(registry, writer, gossip, store)
         let discovery = try CatalogsPart(
             settings.discovery,
@@ -189,7 +164,6 @@ struct Composition: Sendable {
         parts.add(dnstap)
         parts.add(traces)
         parts.add(zones)
-        parts.add(dnssec)
         parts.add(hosts)
         parts.add(store)
         parts.add(store?.etcdAccess?.fullKeyspace.map(FullKeyspacePart.init))
@@ -200,10 +174,8 @@ struct Composition: Sendable {
         parts.add(metrics)
         parts.add(announcement)
         parts.add(http)
-        parts.add(tsig)
-        parts.add(updates)
-        // Stops after the DNS server, so that the serials it saves are final.
-        parts.add(transfers)
+        // These stop after the DNS server, so that the zone serials that they save are final.
+        for part in authoritative { parts.add(part) }
         parts.add(dns.server.protection)
         parts.add(dns)
         parts.add(encryptedDNS)
