@@ -394,6 +394,8 @@ let testTargets: [Target] = [
         "EncryptedDNSTests", ["DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "TLS", "NIOCore", "NIOEmbedded"]),
     tests("DNSSECTests", ["DNSSEC", "DNSServer", "DNSWire", "Settings"]),
     tests("DNSTransferTests", ["Basics", "DNSTransfer", "DNSWire", "RegistryStore"]),
+    tests("DNSUpdateTests", ["Cryptography", "DNSServer", "DNSUpdate", "DNSWire", "RegistryStore", "TSIG", "Logging"]),
+    tests("TSIGTests", ["Basics", "Cryptography", "DNSServer", "DNSWire", "TSIG", "Logging"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
