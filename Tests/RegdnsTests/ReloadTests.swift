@@ -64,7 +64,7 @@ struct ReloadTests {
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
             "forward-zone": "lan=127.0.0.1:1", "forward-ca": "/etc/ssl/certs/ca-certificates.crt",
             "cache-prefetch": "false", "tsig-key-file": "\(folder)/tsig", "update-policy": "dhcp=skydns.local",
-            "transfer": "dhcp", "notify": "127.0.0.1:9", "transfer-refresh": "30", "transfer-id": "7",
+            "transfer": "dhcp", "notify": "the DNS address of the server", "transfer-refresh": "30", "transfer-id": "7",
             "transfer-max-rrset": "200",
             "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
             "allow-skew": "true", "preservation": "on",
@@ -90,6 +90,7 @@ struct ReloadTests {
         _ = try await RegdnsProcess.run(["keygen", "dnssec", "--out", server.folder.path + "/Kskydns"])
         _ = try server.folder.write("tsig", "key dhcp { algorithm hmac-sha256; secret c2VjcmV0; };")
         var others = Self.others(server.folder.path)
+        others["notify"] = try #require(server.addresses["dns"])
         // Cluster settings are rejected without gossip.
         if !inCluster { for spec in ClusterSettings.all { others[spec.name] = nil } }
         try server.change(others.map { "\($0): \($1)\n" }.sorted().joined())
