@@ -15,7 +15,8 @@ package enum RegistrySettings {
     package static let namespaceCapacity = Setting(
         "namespace-capacity", "N", .integer(-1...Int.max), default: "-1",
         reloadable: true, variables: [DropInVariable("A8_NAMESPACE_CAPACITY")],
-        help: "Maximum instances per namespace; applies separately to definitions and plain keys. -1 means no limit.")
+        help: "Maximum instances per namespace; applies separately to definitions, plain keys and dynamic records. "
+            + "-1 means no limit.")
 
     package static let all = [leaseDefault.spec, minLease.spec, maxLease.spec, namespaceCapacity.spec]
 }
