@@ -55,7 +55,7 @@ static struct {
     double seconds, warmup, rate;
     uint32_t first;
     Transport transport;
-    bool once, truncationAllowed, anyAnswer, yields, drains;
+    bool once, truncationAllowed, anyAnswer, yields, drains, dnssecOK;
 } option = {.host = "127.0.0.1", .connections = 12, .window = 192, .seconds = 1, .warmup = 0.3};
 
 static uint8_t *wire;               // all queries in wire format, concatenated
@@ -97,7 +97,7 @@ static int typeCode(const char *name) {
 
 // Appends the OPT record of the query that starts at `offset`. Encrypted queries are padded, as real clients do.
 static void appendOPT(size_t offset) {
-    append((uint8_t[9]){0, 0, 41, (uint8_t)(option.edns >> 8), (uint8_t)option.edns}, 9);
+    append((uint8_t[9]){0, 0, 41, (uint8_t)(option.edns >> 8), (uint8_t)option.edns, 0, 0, option.dnssecOK << 7}, 9);
     if (option.transport != overTLS && option.transport != overHTTPS) { append((uint8_t[2]){0}, 2); return; }
     uint8_t padding = (uint8_t)(-(wireLength - offset + 6) % paddingBlock);
     append((uint8_t[6 + paddingBlock]){0, (uint8_t)(4 + padding), 0, 12, 0, padding}, 6u + padding);
@@ -377,7 +377,7 @@ static void run(void) {
 }
 
 int main(int argc, char **argv) {
-    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:w:r:d:W:P:e:f:tLHoTayD")) != -1;) switch (flag) {
+    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:w:r:d:W:P:e:f:tLHoTayDS")) != -1;) switch (flag) {
         case 's': option.host = optarg; break;
         case 'p': option.port = atoi(optarg); break;
         case 'q': option.queries = optarg; break;
@@ -394,6 +394,7 @@ int main(int argc, char **argv) {
         case 'H': option.transport = overHTTPS; break;
         case 'y': option.yields = true; break;
         case 'D': option.drains = true; break;
+        case 'S': option.dnssecOK = true; break;
         case 'o': option.once = true; option.warmup = 0; break;
         case 'T': option.truncationAllowed = true; break;
         case 'a': option.anyAnswer = true; break;
@@ -404,7 +405,7 @@ int main(int argc, char **argv) {
                         "  [-e EDNS-SIZE] [-c SOCKETS] [-w OUTSTANDING] [-r RATE] [-f FIRST]\n"
                         "  [-t (TCP) | -L (TLS) | -H (HTTPS)] [-o (each query once)] [-T (accept truncation)]\n"
                         "  [-a (accept any response)] [-y (yield the CPU to an upstream)]\n"
-                        "  [-D (wait for outstanding queries at the end)]\n");
+                        "  [-D (wait for outstanding queries at the end)] [-S (set the DO bit; needs -e)]\n");
         return 2;
     }
     signal(SIGTERM, stop);
