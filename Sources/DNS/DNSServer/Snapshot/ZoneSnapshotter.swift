@@ -1,5 +1,5 @@
 package import DNSWire
-import NIOPosix
+import Dispatch
 import RegistryStore
 import Synchronization
 
@@ -30,6 +30,8 @@ package final class ZoneSnapshotter: Sendable {
     private let signal: AsyncStream<Void>.Continuation
     private let ticker: Task<Void, Never>
     private let view: DNSView
+    /// Building a large zone takes seconds, which must not occupy a thread of a shared pool.
+    private let queue = DispatchQueue(label: "zone-snapshots")
     /// Nil after `stop`.
     private let builder: Mutex<SnapshotBuilder?>
     private let maxRRsetSize: Atomic<Int>
@@ -67,7 +69,7 @@ package final class ZoneSnapshotter: Sendable {
         }
         ticker.cancel()
         signal.finish()
-        NIOThreadPool.singleton.submit { _ in self.builder.withLock { $0 = nil } }
+        queue.async { self.builder.withLock { $0 = nil } }
     }
 
     /// Changes the limit on the records that registrations add to one RRset. It is clamped to `maxRRsetSizes`.
@@ -76,12 +78,14 @@ package final class ZoneSnapshotter: Sendable {
         signal.yield()
     }
 
-    /// Returns snapshots that include every change made before the call. The work is done on a pool thread, and is
+    /// Returns snapshots that include every change made before the call. The work is done in the background, and is
     /// proportional to the changes since the previous call.
     ///
     /// - Returns: Nil while the registry is not loaded or may be out of date, and after `stop`.
     package func refresh() async -> Update? {
-        try? await NIOThreadPool.singleton.runIfActive { self.refreshNow() }
+        await withCheckedContinuation { continuation in
+            queue.async { continuation.resume(returning: self.refreshNow()) }
+        }
     }
 
     /// Like `refresh`, but blocks the calling thread.
