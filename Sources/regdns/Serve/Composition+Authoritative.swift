@@ -3,6 +3,7 @@ import DNSSEC
 import DNSServer
 import DNSTransfer
 import DNSUpdate
+import Persistence
 import RegistryService
 import RegistryStore
 import ServerRuntime
