@@ -27,6 +27,8 @@ struct NameState {
 
     private let name: OwnerName
     private let isApex: Bool
+    /// Whether a service has the name. It has no other data while all its instances are unhealthy or drained.
+    private let isService: Bool
     private let other: RRsets
     /// The dynamic records by type and canonical RDATA. No inner dictionary is empty.
     private var current: [RRType: [[UInt8]: DynamicRecord]] = [:]
@@ -35,9 +37,10 @@ struct NameState {
     private var latest: [RRType: DynamicRecord] = [:]
     private var unseen: [DynamicRecord] = []
 
-    init(_ name: OwnerName, isApex: Bool, records: [DynamicRecord], other: RRsets) {
+    init(_ name: OwnerName, isApex: Bool, isService: Bool, records: [DynamicRecord], other: RRsets) {
         self.name = name
         self.isApex = isApex
+        self.isService = isService
         self.other = other
         for record in records { current[record.type, default: [:]][record.canonicalData] = record }
         stored = current
@@ -98,8 +101,9 @@ struct NameState {
     private mutating func add(_ record: DynamicRecord) throws(UpdateRejection) {
         let (type, data) = (record.type, record.canonicalData)
         // A record that was here before the other data can still be renewed.
-        if stored[type]?[data] == nil, let taken = other.keys.first(where: { Self.conflicts(type, with: $0) }) {
-            throw conflict(with: taken)
+        if stored[type]?[data] == nil {
+            if let taken = other.keys.first(where: { Self.conflicts(type, with: $0) }) { throw conflict(with: taken) }
+            if isService, Self.conflicts(type, with: .srv) { throw .prohibited("\(name) is the name of a service") }
         }
         // A CNAME and other types exclude each other, and the later addition is ignored (RFC 2136 §3.4.2.2). Concurrent
         // updates on two nodes can leave both. The CNAME is then hidden, and must not block the other types.

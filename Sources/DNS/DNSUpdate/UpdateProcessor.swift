@@ -116,7 +116,8 @@ struct UpdateProcessor: Sendable {
                 throw .prohibited("\(name) is delegated, aliased, reserved or in a pre-signed zone")
             }
             states[name] = NameState(
-                name, isApex: name == message.zone, records: log.registry.dynamicRecords(at: name, in: tenant),
+                name, isApex: name == message.zone, isService: contents.isService,
+                records: log.registry.dynamicRecords(at: name, in: tenant),
                 other: contents.otherRRsets)
         }
         return states

@@ -44,7 +44,7 @@ package final class TSIGPart: ServerPart {
         do {
             keyring.use(try configuration.loadKeys(allowsEmptyFiles: true))
             state.withLock { $0.problem = nil }
-            logger.info("TSIG keys loaded", metadata: ["keys": "\(keyring.keyCount)"])
+            logger.info("TSIG keys loaded", metadata: ["count": "\(keyring.keyCount)"])
         } catch {
             let problem = "\(error.line); the previous keys stay in use"
             state.withLock { $0.problem = problem }

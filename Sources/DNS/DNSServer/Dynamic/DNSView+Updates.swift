@@ -15,6 +15,8 @@ package struct NameContents: Sendable {
     /// The canonical RDATA that a query returns from the zone file and from registrations, by type. Zone file wildcards
     /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME.
     package let otherRRsets: [RRType: Set<[UInt8]>]
+    /// Whether this is the name of a service that has instances, even if none of them resolves now.
+    package let isService: Bool
 }
 
 extension DNSView {
@@ -69,7 +71,8 @@ extension DNSView {
             } ?? ReverseName.isReverse(name)
         return NameContents(
             tenant: tenant(ofRecordsAt: owner), zone: zone.flatMap { try? OwnerName(wire: $0.authority.apex) },
-            servesDynamicRecords: isServed, otherRRsets: rrsets)
+            servesDynamicRecords: isServed, otherRRsets: rrsets,
+            isService: read { $0.tree.reserved.isHeld(Reservation(.service, name)) })
     }
 
     /// The number of dynamic records in the view.

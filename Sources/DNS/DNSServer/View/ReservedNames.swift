@@ -63,6 +63,9 @@ struct ReservedNames {
     /// Whether exactly this name is reserved.
     func contains(_ reservation: Reservation) -> Bool { holders[reservation.id] != nil }
 
+    /// Whether exactly this name is reserved by an entry that still exists.
+    func isHeld(_ reservation: Reservation) -> Bool { holders[reservation.id] ?? 0 > 0 }
+
     /// Whether this name is reserved, or is derived from a reserved name.
     func covers(_ reservation: Reservation) -> Bool { contains(reservation) || derived[reservation.id] != nil }
 
