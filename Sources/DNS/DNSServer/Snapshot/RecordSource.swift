@@ -118,10 +118,11 @@ struct RecordSource {
         var size = set.rdata.reduce(0) { $0 + Self.recordOverhead + $1.count }
         let mayRepeat = records.count + set.rdata.count > 1
         var known = Set(set.rdata.map { Self.canonical($0, type) })
-        for rdata in records.map(\.data.uncompressed).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+        let added = records.map { Self.canonical($0.data.uncompressed, type) }
+        for rdata in added.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             guard set.rdata.count < limit ?? maxRRsetSize else { break }
             guard size + Self.recordOverhead + rdata.count <= Self.maxRRsetBytes,
-                !mayRepeat || known.insert(Self.canonical(rdata, type)).inserted
+                !mayRepeat || known.insert(rdata).inserted
             else { continue }
             size += Self.recordOverhead + rdata.count
             set.rdata.append(rdata)
@@ -136,6 +137,7 @@ struct RecordSource {
     }
 
     /// Lowercases the target in RDATA, because records that differ only in its case are duplicates (RFC 4343).
+    /// Secondaries do not preserve the case either.
     private static func canonical(_ rdata: [UInt8], _ type: RRType) -> [UInt8] {
         switch type {
         case .ns, .ptr, .cname: TreeName.folded(rdata)
