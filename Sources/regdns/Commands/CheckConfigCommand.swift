@@ -43,6 +43,8 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
     // Like `ServeCommand`, this avoids an `@OptionGroup`, which makes debug builds start five times more slowly.
     init() {}
     init(from decoder: any Decoder) throws {
+        // ArgumentParser checks that the first key type it is given covers all options.
+        _ = try decoder.container(keyedBy: FlagKey.self)
         options = try SettingOptions(from: decoder)
         output = try OutputOptions(from: decoder)
     }

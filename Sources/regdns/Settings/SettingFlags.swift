@@ -42,7 +42,8 @@ struct SettingFlags<Section: SettingSection>: ParsableArguments, CustomReflectab
     }
 }
 
-private struct FlagKey: CodingKey {
+/// A coding key for a flag of any name.
+struct FlagKey: CodingKey {
     let stringValue: String
     var intValue: Int? { nil }
 
