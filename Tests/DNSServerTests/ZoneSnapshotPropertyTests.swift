@@ -210,7 +210,8 @@ private struct SnapshotRun {
                 answers = answers.filter { $0.type == type && (type == .a || type == .aaaa) }
             }
             let hasSameTTL = isAlias || own.allSatisfy { $0.ttl == answers.map(\.ttl).min() }
-            guard Set(own.map(\.rdata)) != Set(answers.map(\.rdata)) || !hasSameTTL else { return nil }
+            let expected = Set(answers.map { RDATA.canonical(type: type, $0.rdata) })
+            guard Set(own.map(\.rdata)) != expected || !hasSameTTL else { return nil }
             return "\(name) \(type): \(answers.map { "\(ViewHarness.text($0)) \($0.ttl)" }), but the zone has \(shown)"
         }
     }
