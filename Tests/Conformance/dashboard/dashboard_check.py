@@ -304,6 +304,10 @@ def everybody_can_use_it(world):
               "/ui/changes", "/ui/cluster", "/ui/sources", "/ui/resolve?name=used.skydns.local", "/ui/register"]
     world.server.ask("PUT", "/v1/kv/used", b"\0binary")
     places += ["/ui/keys?prefix=/consul/kv/", "/ui/key?key=/consul/kv/used"]
+    record = {"name": "used.lan.skydns.local.", "type": "TXT", "ttl": 60, "data": '"%s"' % ("x" * 200),
+              "key_name": "dhcp", "updated_at": "2026-01-02T03:04:05Z"}
+    assert world.server.ask("POST", "/api/v1/import", {"record": record})[0] == 200
+    places += ["/ui/records", "/ui/records?q=used"]
     # Each page once, in one of the schemes and widths; the first three in both.
     for number, place in enumerate(places + places[:3]):
         scheme, width = ("light", 1440) if number % 2 == 0 else ("dark", 390)
