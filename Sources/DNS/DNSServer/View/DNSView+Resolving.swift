@@ -68,7 +68,10 @@ extension DNSView {
             if case .nxdomain = resolution, resolver.mayBeInUnreadSource(question, lookup) {
                 return .failure(.notReady)
             }
-            if variant == .dnssec { resolution = resolver.addingProof(to: resolution, &lookup) }
+            if variant == .dnssec {
+                resolution = resolver.addingProof(to: resolution, &lookup)
+                if let priority = lookup.slowPriority { return .slow(priority) }
+            }
             switch lookup.missingSignature {
             case .notCached(let priority)?: return .sign(priority)
             case .signingFailed?: return .failure(.other)
