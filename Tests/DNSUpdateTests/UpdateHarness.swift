@@ -32,7 +32,7 @@ final class UpdateHarness: Sendable {
         let log = UpdateLog(registry: registry, capacity: capacity)
         handler = UpdateHandler(
             processor: UpdateProcessor(writer: registry, log: log, clock: clock) {
-                view.contents(at: $0, deadlines: registry.deadlines)
+                view.contents(at: $0, deadlines: registry.deadlines, includesRRsets: $1)
             },
             keyring: TSIGKeyring(keys: [key], logger: logger) { Self.unixSeconds },
             policy: UpdatePolicy(grants: ["dhcp=lan.test", "dhcp=10.in-addr.arpa"].compactMap(UpdateGrant.parse)),

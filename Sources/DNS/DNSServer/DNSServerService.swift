@@ -71,7 +71,7 @@ package final class DNSServerService: Service {
         resources.withLock { $0?.deferred }?.allow(allowRecursion)
     }
 
-    /// Adds a handler after the existing ones. Call this before or after `bind`.
+    /// Adds a handler, which takes precedence over the existing ones. Call this before or after `bind`.
     package func add(_ handler: any MessageHandler) { handlers.add(handler) }
 
     /// Binds UDP and TCP on every address and returns the addresses with their actual ports.

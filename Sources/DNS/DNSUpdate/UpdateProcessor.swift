@@ -12,6 +12,9 @@ struct UpdateProcessor: Sendable {
         case replayed(RCODE)
     }
 
+    /// Calls `DNSView.contents`. Returns nil while the server is not ready.
+    typealias NameLookup = @Sendable (OwnerName, _ includesRRsets: Bool) -> NameContents?
+
     /// The most updates that may wait for their turn. Further ones get SERVFAIL.
     static let maxWaiting = 1024
     /// Clients have retransmitted or given up by then.
@@ -24,14 +27,10 @@ struct UpdateProcessor: Sendable {
     let writer: any RegistryWriter
     let log: UpdateLog
     let clock: RegistryClock
-    /// Describes a name, or returns nil while the server is not ready.
-    let contents: @Sendable (OwnerName) -> NameContents?
+    private let contents: NameLookup
     private let semaphore = AsyncSemaphore(1)
 
-    init(
-        writer: any RegistryWriter, log: UpdateLog, clock: RegistryClock,
-        contents: @escaping @Sendable (OwnerName) -> NameContents?
-    ) {
+    init(writer: any RegistryWriter, log: UpdateLog, clock: RegistryClock, contents: @escaping NameLookup) {
         self.writer = writer
         self.log = log
         self.clock = clock
@@ -88,7 +87,8 @@ struct UpdateProcessor: Sendable {
     private func authorize(
         _ message: UpdateMessage, key: OwnerName, _ policy: UpdatePolicy
     ) throws(UpdateRejection) -> Namespace {
-        guard writer.hasContent, let apex = contents(message.zone) else { throw .notReady }
+        // The apex of a domain has the records of all instances below it, which are expensive to collect.
+        guard writer.hasContent, let apex = contents(message.zone, false) else { throw .notReady }
         // Reverse names outside all zones are served individually, so the client may choose any zone for them.
         guard apex.zone.map({ $0 == message.zone }) ?? apex.servesDynamicRecords else {
             let reason = apex.zone.map { "this name is in the zone \($0)" } ?? "this server does not have the zone"
@@ -107,7 +107,7 @@ struct UpdateProcessor: Sendable {
         for case (let name, .add) in message.operations { additions.insert(name) }
         var states: [OwnerName: NameState] = [:]
         for name in message.names {
-            guard let contents = contents(name) else { throw .notReady }
+            guard let contents = contents(name, true) else { throw .notReady }
             // This also keeps an update out of another tenant's nested domain.
             if let zone = contents.zone, zone != message.zone {
                 throw UpdateRejection(.notZone, "\(name) is in the zone \(zone)")

@@ -2,11 +2,14 @@ import DNSServer
 import DNSWire
 
 /// Gives ordinary queries with a TSIG record their usual response, signed. A key grants no additional access.
+///
+/// Other handlers need the keyring, so they are added later and take precedence. A signed AXFR or IXFR query therefore
+/// arrives here only if transfers are off, and gets a signed REFUSED.
 struct SignedQueryHandler: MessageHandler {
     let keyring: TSIGKeyring
 
     func accepts(_ query: ParsedQuery) -> Bool {
-        query.disposition == .notAuth && query.qtype != .axfr && query.qtype != .ixfr && keyring.keyCount > 0
+        query.disposition == .notAuth && keyring.keyCount > 0
     }
 
     func respond(to request: HandlerRequest, on responses: inout ResponseStream) async throws {

@@ -28,17 +28,19 @@ extension DNSView {
 
     /// Describes a name, or returns nil if the registry or the name's zone file has not been loaded. It composes one
     /// response per type, so do not call it on a UDP thread or an event loop.
-    package func contents(at name: OwnerName, deadlines: LeaseDeadlines) -> NameContents? {
+    ///
+    /// - Parameter includesRRsets: False composes nothing and leaves `otherRRsets` empty.
+    package func contents(at name: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool = true) -> NameContents? {
         updateReader.withLock { reader in
             if reader == nil { reader = epochs.register() }
             guard let reader else { return nil }
             epochs.enter(reader)
             defer { epochs.leave(reader) }
-            return readContents(at: name, deadlines: deadlines)
+            return readContents(at: name, deadlines: deadlines, includesRRsets: includesRRsets)
         }
     }
 
-    private func readContents(at owner: OwnerName, deadlines: LeaseDeadlines) -> NameContents? {
+    private func readContents(at owner: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool) -> NameContents? {
         let (base, name, now) = (base, owner.wire, clock.monotonicMilliseconds())
         var lookup = Lookup(
             question: name, type: .cname, client: ClientAddress(octets: []), tenant: domains.tenant(ofQuestion: name),
@@ -55,7 +57,7 @@ extension DNSView {
         var rrsets: [RRType: Set<[UInt8]>] = [:]
         let file = zone?.find(name, table)
         let fileTypes = (file?.types ?? []).filter { !Self.registrationTypes.contains($0) }
-        for type in [.cname] + Self.registrationTypes + fileTypes where rrsets[.cname] == nil {
+        for type in [.cname] + Self.registrationTypes + fileTypes where includesRRsets && rrsets[.cname] == nil {
             var lookup = lookup
             lookup.type = type
             guard case .sections(let sections, _) = resolver.find(&lookup) else { continue }

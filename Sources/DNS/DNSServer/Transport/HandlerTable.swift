@@ -7,7 +7,7 @@ final class HandlerTable: MessageHandler {
 
     init(_ handlers: [any MessageHandler]) { self.handlers = Mutex(handlers) }
 
-    func add(_ handler: any MessageHandler) { handlers.withLock { $0.append(handler) } }
+    func add(_ handler: any MessageHandler) { handlers.withLock { $0.insert(handler, at: 0) } }
 
     func accepts(_ query: ParsedQuery) -> Bool { handler(for: query) != nil }
 

@@ -23,8 +23,8 @@ package final class UpdatePart: ServerPart {
     ) throws(UserError) {
         if let error = configuration.missingKey(where: { keyring.key(named: $0) == nil }) { throw error }
         let view = server.view
-        let processor = UpdateProcessor(writer: writer, log: UpdateLog(registry: registry), clock: clock) { name in
-            view.isFilled ? view.contents(at: name, deadlines: registry.deadlines) : nil
+        let processor = UpdateProcessor(writer: writer, log: UpdateLog(registry: registry), clock: clock) {
+            view.isFilled ? view.contents(at: $0, deadlines: registry.deadlines, includesRRsets: $1) : nil
         }
         handler = UpdateHandler(
             processor: processor, keyring: keyring, policy: configuration.policy,
