@@ -4,7 +4,7 @@ import DNSWire
 import RegistryStore
 import Synchronization
 
-/// Follows the zones' snapshots, and publishes a version of a zone, with a new serial, when somebody needs it.
+/// Follows the zones' snapshots, and publishes a version of a zone, with a new serial, on demand.
 ///
 /// It exists while transfers are enabled.
 final class ZonePublisher: Sendable {

@@ -2,7 +2,7 @@ import RegistryStore
 
 /// Issues the serials of one zone on one node. It is a pure state machine; the module's page explains the rules.
 ///
-/// A serial is issued only when somebody reads it after a change, so a burst of changes takes one serial.
+/// A serial is issued only when a client reads it after a change, so a burst of changes takes one serial.
 struct SerialCounter: Sendable {
     /// How the node shares the zone with other nodes.
     struct Policy: Hashable, Sendable {
