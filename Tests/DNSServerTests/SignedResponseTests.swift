@@ -106,6 +106,8 @@ import Testing
             try harness.server.put("/skydns/local/skydns/t/k\(number)", #"{"host":"10.0.0.1","text":"\#(text)"}"#)
         }
         let message = try harness.query("t.skydns.local", .txt, tcp: true).message
+        let canonicalSize = message.answers.dropLast().reduce(0) { $0 + $1.owner.wire.count + 10 + $1.rdata.count }
+        #expect(canonicalSize <= 58_000)
         #expect(try SigningHarness.verified(message.answers) == ["t.skydns.local TXT by skydns.local"])
         #expect((40..<70).contains(message.answers.count) && !message.flags.contains(.truncated))
     }

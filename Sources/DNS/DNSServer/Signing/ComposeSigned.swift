@@ -5,7 +5,8 @@ import RegistryStore
 extension Resolver {
     /// A response with more additional RRsets gets none, because each needs a signature and few fit in a datagram.
     private static let maxAdditionalSets = 32
-    /// The size in bytes at which an RRset is sampled. It leaves room for signatures and aliases.
+    /// The uncompressed size in bytes at which an RRset is sampled. It leaves room for signatures and aliases, and
+    /// Unbound cannot validate a set whose canonical form exceeds 64 KiB.
     private static let maxSetBytes = 58_000
     /// How long a response is cached for each of its alternatives, unless they reproduce the policy exactly.
     private static let millisecondsPerDraw: Int64 = 75
@@ -74,11 +75,11 @@ extension Resolver {
             for index in sets.indices { sets[index].ttl = ttl }
         }
         for index in sets.indices where sets[index].signatures.isEmpty && sets[index].records.count > 1 {
-            var size = sets[index].maxSize(question: lookup.question)
+            var size = sets[index].maxSize()
             while size > Self.maxSetBytes, sets[index].records.count > 1 {
                 let count = max(1, sets[index].records.count * Self.maxSetBytes / size)
                 sets[index].records = Array(sets[index].records.rotated().prefix(count))
-                size = sets[index].maxSize(question: lookup.question)
+                size = sets[index].maxSize()
                 lookup.markSampled()
             }
         }

@@ -126,6 +126,9 @@ extension Resolver {
         if let location, dynamicAlias(at: location, &lookup) != nil, !isSynthesized(name, &lookup) {
             types.append(.cname)
         }
+        if let location {
+            types += defaultNameServerAddresses(at: location, owner: name, types: Self.addressTypes).map(\.type)
+        }
         if zones.hosts?.contains(name) == true || ReverseName.isReverse(name) || isSynthesized(name, &lookup) {
             types += Self.registeredTypes
         } else if let node = location?.node {

@@ -22,7 +22,7 @@ struct ResponseRRset {
     var isAlias: Bool { type == .cname || type == .dname }
 
     /// The size in bytes of the records and signatures, if only an owner that equals `question` is compressed.
-    func maxSize(question: [UInt8]) -> Int {
+    func maxSize(question: [UInt8] = []) -> Int {
         let header = (owner == question ? 2 : owner.count) + 10
         return records.reduce(0) { $0 + header + $1.data.size } + signatures.reduce(0) { $0 + header + $1.count }
     }
