@@ -23,7 +23,8 @@ struct KeyTests {
     func shortScalar() throws {
         // The private key is 1, so the public key is the curve's base point.
         _ = try TestKeys.read(
-            "a. DNSKEY 256 3 13 axfR8uEsQkf4vOblY6RA8ncDfYEt6zOg9KE5RdiYwpZP40Li/hp/m47n60p8D54WK84zV2sxXs7LtkBoN79R9Q==",
+            "a. DNSKEY 256 3 13 axfR8uEsQkf4vOblY6RA8ncDfYEt6zOg9KE5RdiYwpZP"
+                + "40Li/hp/m47n60p8D54WK84zV2sxXs7LtkBoN79R9Q==",
             "Private-key-format: v1.3\nAlgorithm: 13\nPrivateKey: AQ==")
     }
 

@@ -81,7 +81,8 @@ struct KeyPair: Sendable {
             throw UserError(
                 what: basename + Self.privateSuffix,
                 why:
-                    "cannot create valid signatures: the key is damaged, or OpenSSL forbids \(dnskey.algorithm.mnemonic)",
+                    "cannot create valid signatures: the key is damaged, or OpenSSL forbids "
+                    + dnskey.algorithm.mnemonic,
                 remedy: "restore the file, or create a key with 'regdns keygen dnssec'")
         }
     }

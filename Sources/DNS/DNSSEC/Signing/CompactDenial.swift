@@ -24,8 +24,8 @@ struct CompactDenial {
             owner: owner, type: .nsec, ttl: ttl, rdata: [next.wire + TypeBitmap.encode(types + [.rrsig, .nsec])])
     }
 
-    /// Returns the first name in canonical order after `name` and all names below it (RFC 4471 §3.1.2). The apex follows
-    /// the last possible name.
+    /// Returns the first name in canonical order after `name` and all names below it (RFC 4471 §3.1.2). The apex
+    /// follows the last possible name.
     private func nameAfterSubtree(of name: OwnerName) -> OwnerName {
         var name = name
         while name != zone, let parent = name.parent {
