@@ -22,11 +22,14 @@ extension RecordSource {
         }
         lookup.type = .a
         lookup.dependsOnOthers = false
-        let members = members(of: node, in: context, &lookup)
+        let virtual = Self.virtualName(name, in: context.zone)
+        let ownOnly = !resolver.configuration.subtreeAnswers && virtual == nil
+        let members = members(of: node, ownOnly: ownOnly, in: context, &lookup)
         if lookup.dependsOnOthers { result.depend(on: .everything) }
         let grouped = Resolver.grouped(members)
         let routed = resolver.applyingPolicy(to: grouped, &lookup).members
-        let mayAlias = !isReverse && result.rrsets.isEmpty && location.file?.hasRecords != true
+        let isService = (virtual != nil || name[1] == UInt8(ascii: "_")) && routed.first?.registration.port != 0
+        let mayAlias = !isReverse && !isService && result.rrsets.isEmpty && location.file?.hasRecords != true
         if mayAlias, routed.count == 1, let alias = alias(of: routed[0], at: name, &result, &lookup) {
             return add([alias], to: &result)
         }
@@ -35,12 +38,22 @@ extension RecordSource {
         if grouped.contains(where: { !$0.registration.text.isEmpty }) {
             addUnified(resolver.textRecords(grouped, owner: name, &lookup), to: &result)
         }
+        if case .instance = virtual, !members.isEmpty, !result.rrsets.contains(where: { $0.type == .txt }) {
+            // A DNS-SD instance always has a TXT record (RFC 6763 section 6.1).
+            result.rrsets.append(SnapshotRRset(type: .txt, ttl: resolver.configuration.minTTL, rdata: [[0]]))
+        }
         if members.contains(where: \.registration.mail) {
             addUnified(resolver.mailRecords(members, owner: name, &lookup).answers, to: &result)
         }
         let isStripped = members.contains { $0.registration.targetStrip > 0 && !resolver.names.isHostName($0.name) }
         // A derived name above the member's own can change owner without any change in this subtree.
         if isStripped { result.depend(on: .everything) }
+    }
+
+    /// Recognizes names such as `_sip._tcp`, which follow other rules even if a key spells them.
+    private static func virtualName(_ name: [UInt8], in zone: ServedZone) -> VirtualName? {
+        guard zone.authority.isDomain, name.contains(UInt8(ascii: "_")) else { return nil }
+        return VirtualName(name, domain: zone.authority.apex)
     }
 
     /// Adds records whose TTL is limited to the default TTL if there are several, as in a response.
@@ -103,7 +116,7 @@ extension RecordSource {
     {
         let registration = member.registration
         guard let alias = resolver.aliasRecord(of: member, owner: name), let target = alias.target,
-            registration.text.isEmpty, !registration.mail, registration.port == 0 || name[1] != UInt8(ascii: "_")
+            registration.text.isEmpty, !registration.mail
         else { return nil }
         guard resolver.zone(of: TreeName.folded(target)) != nil else { return alias }
         // A host in a registry domain is an alias only while it has an address.
@@ -147,8 +160,7 @@ extension RecordSource {
     // MARK: Large sets
 
     /// Returns the registrations of a name. For a set that queries only sample, it returns the first in table order.
-    private func members(of node: NameNode, in context: Context, _ lookup: inout Lookup) -> [Member] {
-        let ownOnly = !resolver.configuration.subtreeAnswers
+    private func members(of node: NameNode, ownOnly: Bool, in context: Context, _ lookup: inout Lookup) -> [Member] {
         let (count, hasFailover) = resolver.view.readTree { tree in
             let policy = tree.serviceWithPolicy(namedBy: node).flatMap { tree.policies[$0] }
             return (tree.memberCount(of: node), policy?.failover == true)
