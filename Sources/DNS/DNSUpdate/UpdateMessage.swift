@@ -98,7 +98,7 @@ struct UpdateMessage: Sendable {
     private static func malformed(_ section: String, _ record: ResourceRecord) -> UpdateRejection {
         UpdateRejection(
             .formErr,
-            "the \(section) for \(record.owner) has class \(record.rrClass), type \(record.type), TTL \(record.ttl) and "
-                + "\(record.rdata.count) bytes of data, which is not a form of RFC 2136")
+            "the \(section) for \(record.owner) has class \(record.rrClass), type \(record.type), TTL \(record.ttl) "
+                + "and \(record.rdata.count) bytes of data, which is not a form of RFC 2136")
     }
 }

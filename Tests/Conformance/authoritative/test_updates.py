@@ -1,0 +1,140 @@
+"""Dynamic updates from nsupdate, and their replay after a restart, on another node and with external stores."""
+
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+
+from resolver.support import unused_port
+from servers import DOMAIN, wait_for
+from updates import TSIGKey, UpdateTest, resolve, send
+
+RECORDS = {
+    "A": "10.0.0.1",
+    "AAAA": "2001:db8::1",
+    "CNAME": "www.example.com.",
+    "SRV": f"1 2 80 a.{DOMAIN}.",
+    "TXT": '"one" "two"',
+    "PTR": f"a.{DOMAIN}.",
+    "DHCID": "AAIBY2/AuCccgoJbsaxcQc9TUapptP69",
+}
+ZONE = "$TTL 60\n@ SOA ns me 1 7200 900 86400 60\n@ NS ns\nns A 10.0.0.53\nsub NS ns\n"
+
+
+class NsupdateTest(UpdateTest):
+    def test_every_type_over_udp_and_tcp(self):
+        server = self.server(*self.flags)
+        for options in ((), ("-v",)):
+            additions = [f"add {kind}.{DOMAIN} 60 {kind} {data}" for kind, data in RECORDS.items()]
+            self.assertEqual(self.nsupdate(server, *additions, options=options), "NOERROR")
+            for kind, data in RECORDS.items():
+                self.assertEqual(resolve(server, kind, kind), [data])
+            deletions = [f"delete {kind}.{DOMAIN} {kind} {data}" for kind, data in RECORDS.items()]
+            self.assertEqual(self.nsupdate(server, *deletions, options=options), "NOERROR")
+            for kind in RECORDS:
+                self.assertEqual(server.query(f"{kind}.{DOMAIN}")["rcode_name"], "NXDOMAIN")
+        additions = [f"add h{host}.{DOMAIN} 60 A 10.0.0.1" for host in range(500)]
+        self.assertEqual(self.nsupdate(server, *additions), "NOERROR")
+        self.assertEqual(server.metric('regdns_update_records_total{change="added"}'), 514)
+
+    def test_prerequisites(self):
+        server, name = self.server(*self.flags), f"a.{DOMAIN}"
+        for commands, expected in (
+            ([f"prereq yxdomain {name}"], "NXDOMAIN"),
+            ([f"prereq nxdomain {name}", f"add {name} 60 A 10.0.0.1"], "NOERROR"),
+            ([f"prereq nxdomain {name}", f"add {name} 60 A 10.0.0.2"], "YXDOMAIN"),
+            ([f"prereq nxrrset {name} A", f"delete {name}"], "YXRRSET"),
+            ([f"prereq yxrrset {name} TXT", f"delete {name}"], "NXRRSET"),
+            ([f"prereq yxrrset {name} A 10.0.0.2", f"delete {name}"], "NXRRSET"),
+            ([f"prereq yxrrset {name} A 10.0.0.1", f"delete {name} A", f"add {name} 60 A 10.0.0.3"], "NOERROR"),
+        ):
+            self.assertEqual(self.nsupdate(server, *commands), expected, commands)
+        self.assertEqual(resolve(server, "a"), ["10.0.0.3"])
+
+    def test_acme_challenge_in_a_zone_file(self):
+        key, name = TSIGKey(self.folder, "acme"), "_acme-challenge.example.test."
+        (self.folder / "zone").write_text(ZONE)
+        flags = "--tsig-key-file", key.path, "--update-policy", f"acme={name}"
+        server = self.server(*flags, "--zone", f"example.test={self.folder}/zone")
+        for token in ("first", "second"):
+            self.assertEqual(self.nsupdate(server, f"add {name} 60 TXT {token}", key=key), "NOERROR")
+        self.assertEqual(resolve(server, name, "TXT"), ['"first"', '"second"'])
+        self.assertEqual(self.nsupdate(server, f"delete {name} TXT first", key=key), "NOERROR")
+        self.assertEqual(resolve(server, name, "TXT"), ['"second"'])
+        self.assertEqual(self.nsupdate(server, "add www.example.test 60 A 10.0.0.1", key=key), "REFUSED")
+        self.assertEqual(self.nsupdate(server, f"delete {name} TXT", signed=False), "REFUSED")
+        self.assertEqual(resolve(server, name, "TXT"), ['"second"'])
+
+    def test_other_data_is_protected(self):
+        (self.folder / "zone").write_text(ZONE)
+        server = self.server(*self.flags, "--zone", f"example.test={self.folder}/zone", "--update-policy", "dhcp=test")
+        server.register("web", "10.0.0.9:80")
+        server.register("drained", "10.0.0.8:80")
+        server.call("PUT", "/api/v1/hosts/10.0.0.8/drain", {})
+        self.assertEqual(resolve(server, "drained"), [])
+        for zone, command in (
+            (DOMAIN, f"add drained.{DOMAIN} 60 A 10.0.0.1"),
+            (DOMAIN, f"add web.{DOMAIN} 60 A 10.0.0.1"),
+            (DOMAIN, f"add web.{DOMAIN} 60 AAAA ::1"),
+            (DOMAIN, f"add web.{DOMAIN} 60 CNAME example.test."),
+            (DOMAIN, f"delete web.{DOMAIN}"),
+            ("10.in-addr.arpa", "add 9.0.0.10.in-addr.arpa 60 PTR example.test."),
+            ("example.test", "add ns.example.test 60 A 10.0.0.1"),
+            ("example.test", "delete ns.example.test A"),
+            ("example.test", "add a.sub.example.test 60 A 10.0.0.1"),
+        ):
+            self.assertEqual(self.nsupdate(server, f"zone {zone}", command), "REFUSED", command)
+        self.assertEqual(self.nsupdate(server, f"add a.web.{DOMAIN} 60 A 10.0.0.1"), "NOERROR")
+        self.assertEqual(resolve(server, "web"), ["10.0.0.9"])
+        self.assertEqual(resolve(server, "ns.example.test."), ["10.0.0.53"])
+
+    def test_a_reverse_zone_as_a_domain_is_found_by_nsupdate(self):
+        server = self.server(*self.flags, "--domain", DOMAIN, "--domain", "10.in-addr.arpa")
+        self.assertEqual(self.nsupdate(server, f"add 1.0.0.10.in-addr.arpa 60 PTR a.{DOMAIN}."), "NOERROR")
+        self.assertEqual(resolve(server, "1.0.0.10.in-addr.arpa.", "PTR"), [f"a.{DOMAIN}."])
+
+
+class ReplayTest(UpdateTest):
+    def test_after_a_restart(self):
+        server = self.server(*self.flags, persistent=True)
+        first, second = self.claim("a", "10.0.0.1"), self.claim("b", "10.0.0.2")
+        self.assertEqual([send(server, wire) for wire in (first, first, second)], ["NOERROR"] * 3)
+        self.assertEqual(self.nsupdate(server, f"delete a.{DOMAIN}"), "NOERROR")
+        server.stop()
+        server.start()
+        self.assertEqual(send(server, bytes([first[0] ^ 255]) + first[1:]), "NOERROR")
+        self.assertEqual((resolve(server, "a"), resolve(server, "b")), ([], ["10.0.0.2"]))
+
+    def check_replay(self, first, second):
+        wire = self.claim("a", "10.0.0.1")
+        self.assertEqual(send(first, wire), "NOERROR")
+        wait_for(lambda: resolve(second, "a") and second.metric("regdns_update_replay_entries"), "it is replicated")
+        self.assertEqual(self.nsupdate(second, f"delete a.{DOMAIN}"), "NOERROR")
+        self.assertEqual(send(second, wire), "NOERROR")
+        self.assertEqual(resolve(second, "a"), [])
+        wait_for(lambda: not resolve(first, "a"), "the deletion is replicated")
+
+    def check_store(self, store, address, *command):
+        """Two nodes that share a store recognize replays, and exactly one of their concurrent claims succeeds."""
+        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.directory())
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        nodes = [self.server(*self.flags, "--store", store, "--store-address", address, node=n) for n in ("n1", "n2")]
+        self.check_replay(*nodes)
+        with ThreadPoolExecutor(2) as pool:
+            for number in range(10):
+                claims = [self.claim(f"h{number}", f"10.0.0.{host}") for host in (1, 2)]
+                self.assertEqual(sorted(pool.map(send, nodes, claims)), ["NOERROR", "YXDOMAIN"])
+
+    def test_gossip(self):
+        self.check_replay(*self.cluster(2, *self.flags))
+
+    def test_etcd(self):
+        url, peer = (f"http://127.0.0.1:{unused_port()}" for _ in range(2))
+        self.check_store(
+            *("etcd", url, "etcd", "--listen-client-urls", url, "--advertise-client-urls", url),
+            *("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, f"--initial-cluster=default={peer}"),
+        )
+
+    def test_redis(self):
+        port = str(unused_port())
+        options = "--port", port, "--bind", "127.0.0.1", "--save", "", "--notify-keyspace-events", "Exg$"
+        self.check_store("redis", f"redis://127.0.0.1:{port}", "redis-server", *options)
