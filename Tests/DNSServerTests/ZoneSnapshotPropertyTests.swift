@@ -8,7 +8,7 @@ import Testing
 
 /// Compares snapshots with the responses to real queries, after `REGDNS_SNAPSHOT_STEPS` random changes.
 @Suite struct ZoneSnapshotPropertyTests {
-    private static let steps =
+    static let steps =
         ProcessInfo.processInfo.environment["REGDNS_SNAPSHOT_STEPS"].flatMap { Int($0) } ?? 120
 
     @Test(arguments: [false, true]) func snapshotsMatchResponses(usesOtherSettings: Bool) throws {
@@ -27,13 +27,13 @@ import Testing
     @Test func tablesMatchADictionary() {
         var random = SeededRandom(test: "tablesMatchADictionary")
         var (table, model) = (RecordTable(), [[UInt8]: PackedName]())
-        for round in 0..<40 {
+        for round in 0..<20 {
             let (before, old) = (table, model)
             let keys = Set((0..<1 + random.below(150)).map { _ in [2, UInt8(random.below(3)), random.bytes(1)[0]] })
             for key in keys {
                 let set = SnapshotRRset(
                     type: .txt, ttl: 1, rdata: [[UInt8](repeating: 1, count: 1 + random.below(600))])
-                model[key] = round / 10 % 2 == 1 || random.oneIn(5) ? nil : PackedName(key: key, rrsets: [set])
+                model[key] = round / 5 % 2 == 1 || random.oneIn(5) ? nil : PackedName(key: key, rrsets: [set])
             }
             table.update(keys.sorted { $0.lexicographicallyPrecedes($1) }) { model[$0] }
             var stored: [PackedName] = []

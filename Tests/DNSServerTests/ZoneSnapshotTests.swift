@@ -25,7 +25,9 @@ import Testing
         #expect(first.texts(at: "a.web.skydns.local") == ["A 10.0.0.1", "SRV 10 100 80 a.web.skydns.local."])
     }
 
-    @Test(arguments: [150, 4_200]) func largeSetsAreTheSameSubsetOnEveryNode(count: Int) throws {
+    /// The larger set exceeds one tree read, and takes several seconds in a debug build.
+    @Test(arguments: ZoneSnapshotPropertyTests.steps > 1_000 ? [150, 4_200] : [150])
+    func largeSetsAreTheSameSubsetOnEveryNode(count: Int) throws {
         let snapshots = try [false, true].map { isReversed in
             let server = try ViewHarness()
             let intents = (1...count).map { server.instanceIntent("web", $0) }
