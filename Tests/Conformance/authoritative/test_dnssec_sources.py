@@ -8,7 +8,16 @@ import dns.rcode
 import dns.update
 import dnsraw
 from updates import TSIGKey, exchange
-from validators import SOA, Case, Key, ValidationTest, is_authenticated, put, query, types
+from validators import (
+    SOA,
+    Case,
+    Key,
+    ValidationTest,
+    is_authenticated,
+    put,
+    query,
+    types,
+)
 
 DOMAIN = "corp.example"
 COMPACT_ANSWERS_OK = 0x4000
