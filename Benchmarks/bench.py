@@ -19,6 +19,7 @@ from harness.cachemiss import cachemiss  # noqa: E402
 from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
+from harness.dnssec import dnssec  # noqa: E402
 from harness.encrypted import encrypted  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
 from harness.forward import forward  # noqa: E402
@@ -37,14 +38,15 @@ from harness.report import Report  # noqa: E402
 from harness.service import service  # noqa: E402
 from harness.starter import Starter  # noqa: E402
 from harness.tcp import tcp  # noqa: E402
+from harness.transfer import transfer  # noqa: E402
 from harness.writes import writes  # noqa: E402
 from harness.xdp import xdp  # noqa: E402
 from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    alternatives, names, service, policy, missing, tcp, forward, cachemiss, encrypted, hosts, churn, heartbeats, etcd,
-    writes, memory, restart, fresh, zones, checks, growth, gossip, xdp)}
+    alternatives, names, service, policy, missing, tcp, forward, cachemiss, encrypted, hosts, dnssec, transfer, churn,
+    heartbeats, etcd, writes, memory, restart, fresh, zones, checks, growth, gossip, xdp)}
 # Without them a run ends within half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp"}
 

@@ -11,8 +11,10 @@ from .process import BenchError, Server, first_line, free_port, tail
 from .starter import Starter
 
 
-def knot(starter: Starter, zone: str, zone_file: Path, address: str = "127.0.0.1", xdp: str = "") -> Server:
-    """With `xdp`, Knot also serves its port on that interface through AF_XDP."""
+def knot(starter: Starter, zone: str, zone_file: Path, address: str = "127.0.0.1", xdp: str = "",
+         signs_online: bool = False) -> Server:
+    """With `xdp`, Knot also serves its port on that interface through AF_XDP. With `signs_online`, it signs responses
+    with an ECDSA P-256 key that it generates."""
     room, port = starter.room("knot"), free_port()
     xdp_section = f"xdp:\n    listen: {xdp}@{port}" if xdp else ""
     (room / "knot.conf").write_text(f"""
@@ -35,6 +37,7 @@ zone:
     zonefile-load: whole
     zonefile-sync: -1
     journal-content: none
+    {"module: mod-onlinesign" if signs_online else ""}
 """)
     return Server("knot", starter.spawn(["knotd", "-c", room / "knot.conf"], room), room / "log", port)
 
