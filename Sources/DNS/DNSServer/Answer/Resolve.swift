@@ -241,6 +241,7 @@ extension Resolver {
     private func finish(_ found: Sections, location: NameLocation?, _ lookup: inout Lookup) -> Resolution {
         if !lookup.missing.isEmpty { return .external(lookup.missing) }
         let location = lookup.externals.isEmpty && lookup.isCacheable ? location : nil
+        lookup.isCacheable = location != nil
         if found.answers.isEmpty, !found.end.isInconclusive {
             var answer = ComposedAnswer.noData(lookup.type)
             answer.validUntil = lookup.validUntil
