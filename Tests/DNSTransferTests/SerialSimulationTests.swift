@@ -92,6 +92,8 @@ private struct Simulation {
         let (now, data) = (now(index), nodes[index].data)
         let read = nodes[index].table[apex]?.serial(now: now)
         let serial = try #require(read)
+        // Like `SerialStore`, save before serving a serial that is above the ceiling.
+        if nodes[index].disk[apex].map(serial.isAfter) ?? true { save(index) }
         if let last = nodes[index].lastRead {
             try #require(serial.isAfter(last.serial) || serial == last.serial && data == last.data)
         }
@@ -140,7 +142,6 @@ private struct Simulation {
         // Without gossip, a node learns the secondary's serial by querying it.
         if !isGossiping, let secondary, secondary.serial != nodes[index].table[apex]?.issued {
             nodes[index].table[apex]?.overtake(secondary.serial)
-            save(index)
         }
         try refreshSecondary(from: index)
         try #require(secondary?.data == all)

@@ -1,4 +1,4 @@
-"""Knot, NSD and BIND as secondaries, and a transfer client. They listen on loopback and contact only their primaries."""
+"""Knot, NSD and BIND as secondaries on loopback that contact only their primaries, and a transfer client."""
 
 import base64
 import os
@@ -94,11 +94,11 @@ def exchange(address, message, tcp=False):
     return (dns.query.tcp if tcp else dns.query.udp)(message, host, 20, port, one_rr_per_rrset=True)
 
 
-def soa(address, zone=DOMAIN, key=None):
+def soa(address, zone=DOMAIN, key=None, tcp=False):
     message = dns.message.make_query(zone, "SOA")
     if key:
         message.use_tsig(key)
-    return exchange(address, message).answer[0][0]
+    return exchange(address, message, tcp).answer[0][0]
 
 
 class Secondary:
@@ -132,8 +132,9 @@ class Secondary:
 
         def has_caught_up():
             try:
-                return soa(self.address) == soa(primary.dns)
-            except (OSError, IndexError, dns.exception.DNSException):
+                # A secondary that is still starting refuses TCP immediately, but a UDP query would time out.
+                return soa(self.address, tcp=True) == soa(primary.dns)
+            except (OSError, EOFError, IndexError, dns.exception.DNSException):
                 return False
 
         try:
@@ -148,9 +149,7 @@ class Knot(Secondary):
     command = "knotd -c"
 
     def configuration(self, primaries):
-        remotes = "".join(
-            f"  - id: p{port}\n    address: {host}@{port}\n    key: mirror\n" for host, port in primaries
-        )
+        remotes = "".join(f"  - id: p{port}\n    address: {host}@{port}\n    key: mirror\n" for host, port in primaries)
         return f"""
 server:
     listen: 127.0.0.1@{self.port}

@@ -7,13 +7,15 @@ import ssl
 import subprocess
 import time
 
+import dns.edns
 import dns.flags
 import dns.message
 import dns.opcode
 import dns.rcode
+import dns.rdatatype
 import dns.tsig
 import dnsraw
-from resolver.support import unused_port
+from resolver import support
 from secondaries import (
     KEY,
     TransferTest,
@@ -28,8 +30,8 @@ from secondaries import (
     soa,
     transfer,
 )
-from validators import Key, put, sign_zone
 from servers import DOMAIN, wait_for
+from validators import Key, put, query, sign_zone
 
 OPEN = ("--transfer", "127.0.0.0/8")
 ZONE = "$ORIGIN example.test.\n$TTL 60\n@ SOA ns me {} 7200 900 86400 60\n@ NS ns\nns A 192.0.2.53\n{}\n"
@@ -91,6 +93,30 @@ class SerialTest(TransferTest):
         (directory / "copy").write_text("".join(f"{n} {ttl} IN {t} {data}\n" for n, t, ttl, data in records[:-1]))
         verify = ["dnssec-verify", "-z", "-o", "signed.test", directory / "copy"]
         subprocess.run(verify, check=True, capture_output=True, timeout=20)
+
+    def test_an_online_signed_zone_has_a_signed_serial_and_is_transferred_unsigned(self):
+        key = Key(self.directory(), DOMAIN)
+        server = self.server(*OPEN, "--dnssec-key", key.path)
+        for number in range(2):
+            server.register("web", f"10.0.0.{number}:80")
+            answer, denial = (query(server.dns, DOMAIN, "SOA").answer, query(server.dns, f"x.{DOMAIN}").authority)
+            self.assertEqual(answer[0][0], denial[0][0])
+            for section in (answer, denial):
+                signatures = next(rrset for rrset in section if rrset.covers == dns.rdatatype.SOA)
+                self.assertIn(str(key.tag), str(signatures))
+            records = transfer(server.dns)
+            self.assertEqual(serial_of(records[0]), answer[0][0].serial)
+        self.assertEqual({record[1] for record in records}, {"SOA", "NS", "A", "SRV"})
+
+    def test_other_soa_queries_are_unaffected(self):
+        external = support.record("example.org", "SOA", b"\0\0" + bytes(20))
+        upstream = self.upstream(lambda received: support.response(received, external))
+        server = self.server(*OPEN, "--forward", upstream.address)
+        self.assertEqual(soa(server.dns, "example.org").serial, 0)
+        self.assertEqual(query(server.dns, f"x.{DOMAIN}", "SOA").rcode(), dns.rcode.NXDOMAIN)
+        message = dns.message.make_query(DOMAIN, "SOA", options=[dns.edns.GenericOption(10, b"12345678")])
+        for tcp in (False, True):
+            self.assertEqual([option.otype for option in exchange(server.dns, message, tcp).options], [10])
 
 
 class ResponseTest(TransferTest):
@@ -185,7 +211,7 @@ class ResponseTest(TransferTest):
         self.assertEqual((response.rcode(), response.answer), (dns.rcode.SERVFAIL, []))
 
     def test_a_registry_that_is_not_loaded_is_not_transferred(self):
-        store, address = socket.create_server(("127.0.0.1", 0)), f"127.0.0.1:{unused_port()}"
+        store, address = (socket.create_server(("127.0.0.1", 0)), f"127.0.0.1:{support.unused_port()}")
         self.addCleanup(store.close)
         flags = f"--dns {address} --http 127.0.0.1:0 --etcd off --forward off --store redis --store-address"
         command = [os.environ["REGDNS"], "serve", *OPEN, *flags.split(), f"redis://127.0.0.1:{store.getsockname()[1]}"]

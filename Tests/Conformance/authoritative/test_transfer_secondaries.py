@@ -6,8 +6,8 @@ import subprocess
 
 from resolver.support import unused_port
 from secondaries import KEY, TransferTest, is_after, is_incremental, soa, transfer
-from validators import put
 from servers import DOMAIN, wait_for
+from validators import put
 
 INCREMENTAL, FALLBACK = (f'regdns_transfers_total{{type="{kind}"}}' for kind in ("ixfr", "fallback"))
 
@@ -44,7 +44,7 @@ class SecondaryTest(TransferTest):
                 for secondary in secondaries:
                     secondary.wait_until_equal(server)
             self.assertGreaterEqual(server.metric(INCREMENTAL), 6)
-            self.assertEqual((server.metric(FALLBACK), server.metric('regdns_transfers_aborted_total')), (fallbacks, 0))
+            self.assertEqual((server.metric(FALLBACK), server.metric("regdns_transfers_aborted_total")), (fallbacks, 0))
             if life == 0:
                 server.kill()
                 server.start("--dns", server.dns)
