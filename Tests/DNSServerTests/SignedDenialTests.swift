@@ -94,4 +94,17 @@ import Testing
         #expect(try !harness.query("t.skydns.local", .mx).isComposed)
         #expect(try !harness.query("other.skydns.local", .a, flags: 0).isComposed)
     }
+
+    @Test("Names that a client cannot make up are signed first, even if they are not stored")
+    func limitedNames() throws {
+        let harness = try Self.harness()
+        #expect(try harness.query("gone.example.org", .a).signingPriority == .high)
+        #expect(try harness.query("random.old.example.org", .a).signingPriority == .low)
+
+        let consul = try SigningHarness(signing: ["consul"], server: .withConsulNames())
+        try consul.server.register("web", "i1", host: .ipv4(0x0A00_0001))
+        #expect(try consul.query("web.service.consul", .aaaa).signingPriority == .high)
+        #expect(try consul.query("0a000002.addr.consul", .aaaa).signingPriority == .low)
+        #expect(try consul.query("random.service.consul", .aaaa).signingPriority == .low)
+    }
 }

@@ -128,6 +128,17 @@ import Testing
         #expect(seen.count == 5)
     }
 
+    @Test("A response that is not cached has one selection, which is signed last")
+    func uncachedSelection() throws {
+        let harness = try SigningHarness(files: ["example.org": "*.apps CNAME \(Self.web)."])
+        for number in 1...8 { try harness.server.register("web", "i\(number)", host: .ipv4(UInt32(number))) }
+        try harness.server.setPolicy("web", #"{"max_answers":2}"#)
+        let response = try harness.query("x.apps.example.org", .a)
+        #expect(response.signingPriority == .low && harness.signer.signatureCount == 1)
+        #expect(response.message.answers.map(\.type) == [.cname, .a, .a, .rrsig])
+        #expect(try SigningHarness.verified(response.message.answers).last == "\(Self.web) A by skydns.local")
+    }
+
     @Test("Selections that are drawn in advance follow the weights")
     func weights() {
         let plan = RoutingPlan(weights: [3, 1], isWeighted: true, limit: 1, additionals: [0..<0, 0..<0])
@@ -160,6 +171,10 @@ import Testing
         answer.records.removeLast()
         let flattened = try harness.query("x.skydns.local", .a, externals: [question: answer]).message.answers
         #expect(try SigningHarness.verified(flattened) == ["x.skydns.local A by skydns.local"] && flattened.count == 3)
+
+        try harness.server.put("/skydns/local/skydns/x/b", #"{"host":"www.example.org","port":80}"#)
+        let failed = try harness.query("x.skydns.local", .a, externals: [question: .init(rcode: .servFail)]).message
+        #expect(failed.rcode == .servFail && !failed.flags.contains(.authenticData))
     }
 
     @Test("A name from a hosts file is signed inside a signed zone")

@@ -106,9 +106,12 @@ struct SigningHarness {
     }
 
     /// - Parameter files: The text of each zone file after its SOA record, by apex.
-    init(signing apexes: [String] = ["skydns.local"], mode: DenialMode = .compact, files: [String: String] = [:]) throws
-    {
-        server = try ViewHarness()
+    init(
+        signing apexes: [String] = ["skydns.local"], mode: DenialMode = .compact, files: [String: String] = [:],
+        server: ViewHarness? = nil
+    ) throws {
+        let server = try server ?? ViewHarness()
+        self.server = server
         signing = try server.anotherReader()
         signing.engine.value.maySign = true
         signer = try FakeSigner(apexes, mode: mode)

@@ -35,18 +35,20 @@ class Sources:
         zone = directory / "zone"
         zone.write_text(SOA + f"www A 192.0.2.1\nout CNAME www.forwarded.{DOMAIN}.\n")
         (directory / "hosts").write_text(f"10.9.0.1 nas.home.{DOMAIN}\n")
-        upstream = cls.server("--zone", f"forwarded.{DOMAIN}={zone}")
+        upstream = cls.server("--zone", f"forwarded.{DOMAIN}={zone}", "--zone", f"stubbed.far.{DOMAIN}={zone}")
         cls.node = cls.server(
             *("--domain", DOMAIN, "--etcd", "127.0.0.1:0", "--dnssec-denial", cls.denial),
             *("--dnssec-key", cls.key.path, "--dnssec-key", child_key.path, "--hosts", directory / "hosts"),
             *("--zone", f"signed.{DOMAIN}={zone}", "--zone", f"unsigned.deep.{DOMAIN}={zone}"),
             *("--domain", nested_key.zone, "--dnssec-key", nested_key.path),
-            *("--forward-zone", f"forwarded.{DOMAIN}={upstream.dns}"),
+            *("--forward-zone", f"forwarded.{DOMAIN}={upstream.dns}", "--stubzones", "true"),
             *("--tsig-key-file", tsig.path, "--update-policy", f"dhcp={DOMAIN}"),
         )
         cls.node.register("web", "10.0.0.1:80")
         put(cls.node, f"a.flat.{DOMAIN}", host=f"www.forwarded.{DOMAIN}")
         put(cls.node, f"b.flat.{DOMAIN}", host="10.0.0.2")
+        host, port = dnsraw.hostport(upstream.dns)
+        put(cls.node, f"ns1.stubbed.far.{DOMAIN}.stub.dns.{DOMAIN}", host=host, port=port)
         update = dns.update.UpdateMessage(DOMAIN, keyring=tsig.key)
         update.add("laptop.dyn", 60, "A", "10.8.0.1")
         update.add("laptop.dyn", 60, "DHCID", "AAIBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA=")
@@ -65,13 +67,15 @@ class Sources:
             *(Case("ns.dns.nested", "MX"), Case("ns.dns.nested", "A", types="A")),
             *(Case("signed", "DS", types="DS"), Case("www.signed", "A", types="A")),
             *(Case("x.signed", "A", self.missing), Case("unsigned.deep", "DS"), Case("forwarded", "DS")),
+            *(Case("far", "DS"), Case("stubbed.far", "DS")),
         ]
         cases = [case._replace(name=f"{case.name}.{DOMAIN}") for case in cases]
         self.assert_unbound_validates(self.validator, cases)
         self.assert_delv_validates(self.node.dns, self.key, cases)
 
     def test_nested_zones_without_keys_are_provably_insecure(self):
-        for name in (f"www.unsigned.deep.{DOMAIN}", f"www.forwarded.{DOMAIN}", f"out.signed.{DOMAIN}"):
+        for prefix in ("www.unsigned.deep", "www.forwarded", "out.signed", "www.stubbed.far"):
+            name = f"{prefix}.{DOMAIN}"
             with self.subTest(name=name):
                 response = query(self.validator.address, name)
                 self.assertIn("A", types(response.answer).split(), self.validator.log()[-1500:])

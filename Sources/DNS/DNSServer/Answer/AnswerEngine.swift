@@ -301,6 +301,7 @@ struct AnswerEngine: ~Copyable {
         if zones.hasHosts, let result = unsafe answerFromHosts(parsed, query: query, to: output, client: client()) {
             return result
         }
+        if hasStubs, isStubDelegationQuery(parsed) { return unsafe compose(request(from: client())) }
         if let result = deferToStubZone(parsed) { return result }
         if let result = unsafe answerFromCache(parsed, hash: hash(slot), query: query, to: output, client: client()) {
             return result

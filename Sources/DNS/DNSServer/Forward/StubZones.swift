@@ -14,6 +14,8 @@ package struct StubZones: Sendable {
     private let zones: [OwnerName: StubZone]
     /// The distinct label counts of the zones, longest first. A match tries only these.
     private let depths: [Int]
+    /// The ancestors of the apexes, in wire format.
+    private let enclosers: Set<[UInt8]>
 
     /// No stub zones.
     package static let none = StubZones([:])
@@ -26,12 +28,16 @@ package struct StubZones: Sendable {
         }
         self.zones = zones
         self.depths = Set(zones.keys.map(\.labelCount)).sorted(by: >)
+        self.enclosers = ZoneTable.enclosers(of: zones.keys.map(\.wire))
     }
 
     /// Whether there are no stub zones.
     package var isEmpty: Bool { zones.isEmpty }
     /// All zones, ordered by name.
     package var all: [StubZone] { zones.values.sorted { $0.name < $1.name } }
+
+    /// Whether a zone lies below a lowercased name in wire format.
+    func hasZone(below name: [UInt8]) -> Bool { enclosers.contains(name) }
 
     /// Returns the closest zone that contains `name`. O(distinct label counts); does not allocate if the table is
     /// empty.

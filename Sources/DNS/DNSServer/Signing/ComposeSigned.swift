@@ -11,7 +11,7 @@ extension Resolver {
     /// How long a response is cached for each of its alternatives, unless they reproduce the policy exactly.
     private static let millisecondsPerDraw: Int64 = 75
 
-    /// Signs and encodes the sections. Returns nil if no RRset has a signature.
+    /// Signs and encodes the sections. Returns nil if they have nothing to sign and no signatures.
     func composeSigned(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer? {
         guard hasSignedData(sections, lookup) else { return nil }
         var answer: ComposedAnswer?
@@ -61,7 +61,8 @@ extension Resolver {
         additionals.removeAll { set in response.answers.contains { $0.type == set.type && $0.owner == set.owner } }
         // Glue is not signed, and a referral needs all of it.
         guard additionals.count <= Self.maxAdditionalSets || sections.answers.isEmpty else { return response }
-        for index in additionals.indices { sign(&additionals[index], &lookup) }
+        // Their owners are the targets of stored records, whatever the query name is.
+        for index in additionals.indices { sign(&additionals[index], origin: .stored, &lookup) }
         response.additionals = additionals.filter(\.isAlias) + additionals.filter { !$0.isAlias }
         return response
     }
@@ -98,7 +99,8 @@ extension Resolver {
     // MARK: Routing policies
 
     /// Composes a response whose records a policy selects for each query. Every selection needs its own signature, so
-    /// a number of them are drawn and signed in advance, and each query gets one of those.
+    /// a number of them are drawn and signed in advance, and each query gets one of those. A response that is not
+    /// cached serves only one query, so it has one selection.
     private func composeAlternatives(
         _ sections: Sections, of routed: RoutedRecords, policy: RoutingPolicy, _ lookup: inout Lookup
     ) -> ComposedAnswer? {
@@ -108,7 +110,7 @@ extension Resolver {
             weights: candidates.map { Double($0.weight) }, isWeighted: policy.weighted,
             limit: policy.maxAnswers ?? .max,
             additionals: candidates.map { _ in 0..<0 })
-        let (selections, isExact) = plan.draw(atMost: SignedTable.maxDraws)
+        let (selections, isExact) = plan.draw(atMost: lookup.isCacheable ? SignedTable.maxDraws : 1)
         guard lookup.canAfford(steps: Set(selections).count * plan.limit) else {
             return ComposedAnswer(type: lookup.type)
         }
@@ -137,6 +139,10 @@ extension Resolver {
                 alternatives.append(answer)
             }
             if let index = indices[selection] { draws.append(index) }
+        }
+        // Every such query may need a new signature, so these queries must not delay the ones that are cached.
+        if !lookup.isCacheable, case .notCached? = lookup.missingSignature {
+            lookup.missingSignature = .notCached(.low)
         }
         if !isExact || draws.count < selections.count {
             lookup.validUntil = min(lookup.validUntil, lookup.now + Self.millisecondsPerDraw * Int64(draws.count))

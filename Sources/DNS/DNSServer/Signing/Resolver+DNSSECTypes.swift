@@ -34,15 +34,23 @@ extension Resolver {
             answers: answers, unifiesTTL: false, end: answers.isEmpty ? .denied(.noError, zone: parent) : .records)
     }
 
-    /// Resolves an RRSIG or NSEC query in a zone that is signed online. Returns nil for any other query.
+    /// Resolves the queries whose records depend on the DO bit. Returns nil for any other query.
+    func resolveDNSSECQuery(_ lookup: inout Lookup) -> Resolution? {
+        guard lookup.variant == .dnssec, lookup.forwardedAnswer == nil else { return nil }
+        switch lookup.type {
+        case .ds: return resolveStubDelegation(&lookup)
+        case .rrsig, .nsec: return resolveSignatureQuery(&lookup)
+        default: return nil
+        }
+    }
+
+    /// Resolves an RRSIG or NSEC query. Returns nil unless the zone is signed online.
     ///
     /// Neither type follows aliases. An RRSIG query gets the signatures of the records that an ANY query gets. For
     /// anything else the result is negative, and `addingProof` turns a compact denial into the answer.
-    func resolveSignatureQuery(_ lookup: inout Lookup) -> Resolution? {
+    private func resolveSignatureQuery(_ lookup: inout Lookup) -> Resolution? {
         let (name, type) = (lookup.question, lookup.type)
-        guard lookup.variant == .dnssec, type == .rrsig || type == .nsec, lookup.forwardedAnswer == nil,
-            onlineZone(authoritativeZone(of: name, type: type)) != nil
-        else { return nil }
+        guard onlineZone(authoritativeZone(of: name, type: type)) != nil else { return nil }
         lookup.type = .any
         let found = findInHosts(&lookup) ?? findAny(&lookup)
         lookup.type = type

@@ -16,7 +16,7 @@ extension Resolver {
         var (rcode, location): (RCODE, NameLocation?) = (.noError, nil)
         switch resolution {
         // A validator looks for DS records at each name between two zones, so those names must exist.
-        case .nxdomain: if !zones.isAboveZone(name) { rcode = .nxDomain }
+        case .nxdomain: if !zones.isAboveZone(name), !isAboveStubZone(name, lookup) { rcode = .nxDomain }
         case .answer(let answer, let cachedAt) where answer.isNoData: location = cachedAt
         // A forward zone inside a signed zone is an unsigned delegation.
         case .forward where lookup.type == .ds && parentZone(ofApex: name) != nil: break
@@ -68,7 +68,8 @@ extension Resolver {
     ) {
         guard let owner = try? OwnerName(wire: name) else { return }
         let denial = denial(rcode, of: owner, in: zone, lookup)
-        let sets = proof(of: denial, in: zone, ttl: ttl, isStored(name) ? .stored : .synthesized, &lookup)
+        let origin = origin(of: name, exists: rcode != .nxDomain, lookup)
+        let sets = proof(of: denial, in: zone, ttl: ttl, origin, &lookup)
         response.isCompactDenial = zone.mode == .compact
         if response.isCompactDenial, lookup.type == .nsec || lookup.type == .rrsig {
             // Every name has an NSEC record and its signature, so these two types cannot be denied.
@@ -95,14 +96,16 @@ extension Resolver {
             let types = zone.mode == .compact ? [] : encloserTypes(of: parent, in: zone, lookup)
             return .noName(name, closestEncloser: parent, encloserTypes: types)
         }
-        if lookup.type == .ds,
-            zone.served.find(name.wire, table)?.isDelegation == true || parentZone(ofApex: name.wire) != nil
-        {
-            return .unsignedDelegation(name)
-        }
+        if lookup.type == .ds, isZoneCut(name.wire, in: zone, lookup) { return .unsignedDelegation(name) }
         // A negative result for RRSIG has shown that the name has no records at all.
         let isEmpty = lookup.type == .rrsig && zone.mode == .nsec3
         return .noData(name, type: lookup.type, types: isEmpty ? [] : possibleTypes(at: name.wire, lookup))
+    }
+
+    /// Whether a lowercased name is a delegation, or the apex of a nested zone, a forward zone or a stub zone.
+    private func isZoneCut(_ name: [UInt8], in zone: OnlineZone, _ lookup: Lookup) -> Bool {
+        zone.served.find(name, table)?.isDelegation == true || parentZone(ofApex: name) != nil
+            || (name != zone.apex.wire && isStubApex(name, lookup))
     }
 
     private func encloserTypes(of name: OwnerName, in zone: OnlineZone, _ lookup: Lookup) -> [RRType] {

@@ -36,12 +36,14 @@ extension Resolver {
     }
 
     /// Signs an RRset if it is authoritative data of a zone that is signed online.
-    func sign(_ set: inout ResponseRRset, _ lookup: inout Lookup) {
+    ///
+    /// - Parameter origin: Nil to derive it from the owner name.
+    func sign(_ set: inout ResponseRRset, origin: RRsetOrigin? = nil, _ lookup: inout Lookup) {
         let name = TreeName.folded(set.owner)
         guard set.signatures.isEmpty, !set.records.contains(where: \.isExternal),
             let zone = onlineZone(authoritativeZone(of: name, type: set.type))
         else { return }
-        sign(&set, in: zone, origin: isInvented(name, lookup) ? .synthesized : .stored, &lookup)
+        sign(&set, in: zone, origin: origin ?? self.origin(of: name, exists: true, lookup), &lookup)
     }
 
     /// Adds the signatures to an RRset, or else sets `lookup.missingSignature`.
@@ -72,13 +74,19 @@ extension Resolver {
     /// clock, which may be stepped.
     private static let maxSignedResponseSeconds: Int64 = 3600
 
-    /// Whether a lowercased name is in the registry, a zone file or a hosts file.
-    func isStored(_ name: [UInt8]) -> Bool { exactLocation(of: name) != nil || zones.hosts?.contains(name) == true }
-
-    /// Whether a lowercased name that has records is one of any number that a client can make up.
-    private func isInvented(_ name: [UInt8], _ lookup: Lookup) -> Bool {
-        guard !isStored(name) else { return false }
-        return lookup.isOpenEnded || coveringWildcard(name) != nil
+    /// Returns `.synthesized` if a lowercased name in a response is one of any number that a client can make up. A flood
+    /// of such names must not delay or evict the signatures of the others.
+    func origin(of name: [UInt8], exists: Bool, _ lookup: Lookup) -> RRsetOrigin {
+        // The aliases of a stored name lead to a limited number of others.
+        if isStored(lookup.question) || isStored(name) { return .stored }
+        let isInvented =
+            !exists || lookup.isOpenEnded || coveringWildcard(name) != nil
             || TreeName.labels(of: name).dropFirst().contains { WildcardPattern.isWildcard(Array($0)) }
+        return isInvented ? .synthesized : .stored
+    }
+
+    /// Whether a lowercased name is in the registry, a zone file or a hosts file.
+    private func isStored(_ name: [UInt8]) -> Bool {
+        exactLocation(of: name) != nil || zones.hosts?.contains(name) == true
     }
 }

@@ -9,10 +9,6 @@ struct SignedResponse {
     /// Whether the response has a compact denial (RFC 9824).
     var isCompactDenial = false
 
-    var hasSignatures: Bool {
-        [answers, authorities, additionals].contains { $0.contains { !$0.signatures.isEmpty } }
-    }
-
     /// Returns the lowercased name at which the CNAME chain from `question` ends.
     func lastName(from question: [UInt8]) -> [UInt8] {
         answers.reduce(question) { name, set in
@@ -41,7 +37,8 @@ struct SignedResponse {
         answer.body = encoder.writer.body
         answer.signed = .rrsets(SignedLayout(sets: encoder.sets, isCompactDenial: isCompactDenial))
         // RFC 4035 §3.1.6 allows AD for data that the server itself has signed, and SkyDNS sets it.
-        answer.isAuthenticated = (answers + authorities).allSatisfy(\.isSignedOnline)
+        let sets = answers + authorities
+        answer.isAuthenticated = !sets.isEmpty && sets.allSatisfy(\.isSignedOnline)
         return answer
     }
 

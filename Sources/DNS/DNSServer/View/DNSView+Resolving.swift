@@ -57,7 +57,7 @@ extension DNSView {
             {
                 return .failure(.notReady)
             }
-            var resolution = resolver.resolveSignatureQuery(&lookup) ?? resolver.resolve(&lookup)
+            var resolution = resolver.resolveDNSSECQuery(&lookup) ?? resolver.resolve(&lookup)
             if let priority = lookup.slowPriority { return .slow(Self.isCacheable(type) ? priority : .low) }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
             if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {

@@ -69,6 +69,14 @@ package final class StubMatcher: RegistryObserver, Sendable {
         }
     }
 
+    /// Whether a stub zone lies below a lowercased name. The same zones apply as in `zone(for:includingDefault:)`.
+    func hasZone(below name: [UInt8], includingDefault: @autoclosure () -> Bool) -> Bool {
+        guard isActive else { return false }
+        let owner = domains.owner(of: name)
+        guard owner != nil || includingDefault() else { return false }
+        return state.withLock { $0.tables[owner ?? Domains.defaultTenant]?.hasZone(below: name) == true }
+    }
+
     package func registryDidChange(_ batch: ChangeBatch) {
         var hasChanged = false
         defer { if hasChanged { observers.notify() } }

@@ -129,7 +129,8 @@ final class ZoneTable: Sendable {
         return builder.finish()
     }
 
-    private static func enclosers(of apexes: [[UInt8]]) -> Set<[UInt8]> {
+    /// Returns the ancestors of the apexes.
+    static func enclosers(of apexes: [[UInt8]]) -> Set<[UInt8]> {
         var names: Set<[UInt8]> = []
         for var name in apexes {
             while let up = TreeName.parent(of: name), names.insert(up).inserted { name = up }
