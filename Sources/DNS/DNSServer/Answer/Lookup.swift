@@ -137,8 +137,12 @@ extension Lookup {
     /// Marks the response as a sample of a larger set, so that it is cached only briefly.
     mutating func markSampled() {
         isPartial = true
-        validUntil = min(validUntil, now + Resolver.sampleMilliseconds)
+        let lifetime = variant == .dnssec ? Self.signedSampleMilliseconds : Resolver.sampleMilliseconds
+        validUntil = min(validUntil, now + lifetime)
     }
+
+    /// Every sample needs a new signature, and its client repeats the query over TCP, so it is cached for longer.
+    private static let signedSampleMilliseconds: Int64 = 1000
 }
 
 extension Lookup {
