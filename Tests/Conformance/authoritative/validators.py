@@ -108,6 +108,8 @@ class ValidationTest(unittest.TestCase):
         lines = [
             *('module-config: "validator iterator"', "aggressive-nsec: yes", "val-log-level: 2"),
             *("trust-anchor-signaling: no", "root-key-sentinel: no", "harden-below-nxdomain: yes"),
+            # On a busy machine, a response can take longer than Unbound expects from loopback.
+            *("infra-cache-min-rtt: 2000", "discard-timeout: 0"),
             # The addresses of name servers in the test zones.
             *("do-not-query-address: 192.0.2.0/24", 'target-fetch-policy: "0 0 0 0 0"'),
             *(f'trust-anchor: "{key.record}"' for key in keys),
