@@ -10,6 +10,8 @@ import Synchronization
 final class DeferredAnswers: Sendable {
     /// The maximum number of deferred queries. Further ones get SERVFAIL immediately.
     static let maxInFlight = 8192
+    /// How many of them may be UDP messages for a handler. Anyone can send those, and they must not starve the others.
+    static let maxHandlerDatagrams = maxInFlight / 4
 
     /// The configuration that deferred queries need, which is replaced whenever a route may have changed.
     final class Snapshot: Sendable {
@@ -57,6 +59,7 @@ final class DeferredAnswers: Sendable {
     /// Held while `current` is replaced, so that concurrent changes are applied in order.
     private let refreshing = Mutex(())
     private let inFlight = Atomic<Int>(0)
+    private let handlerDatagrams = Atomic<Int>(0)
     private let refusedAtLimit = Atomic<UInt64>(0)
     private let isStopping = Atomic<Bool>(false)
     private let jobs: AsyncStream<Job>
@@ -125,6 +128,13 @@ final class DeferredAnswers: Sendable {
         guard !isStopping.load(ordering: .sequentiallyConsistent) else { return reject(query) }
         switch query.deferral {
         case .forward, .stub: forward(query)
+        case .handler where query.transport == .udp:
+            guard handlerDatagrams.add(1, ordering: .relaxed).newValue <= Self.maxHandlerDatagrams else {
+                handlerDatagrams.subtract(1, ordering: .relaxed)
+                refusedAtLimit.add(1, ordering: .relaxed)
+                return reject(query)
+            }
+            start(Job(query: query))
         case .external, .handler, .slow, .sign: start(Job(query: query))
         }
     }
@@ -171,6 +181,7 @@ final class DeferredAnswers: Sendable {
             return complete(job.query, with: await compose(job))
         }
         await serve(job.query, with: handler)
+        if job.query.transport == .udp { handlerDatagrams.subtract(1, ordering: .relaxed) }
     }
 
     /// Calls one of an engine's `answer` methods inside an epoch.
