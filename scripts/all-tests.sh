@@ -13,10 +13,12 @@ if [ "${2:-}" != long ]; then
     skip+='|SerfTests|ConcurrencyTests/filling'
     export REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-10000}
     if [ -z "${REGDNS_SEED:-}" ]; then export REGDNS_SIM_SEEDS=${REGDNS_SIM_SEEDS:-10}; fi
+else
+    export REGDNS_SNAPSHOT_STEPS=${REGDNS_SNAPSHOT_STEPS:-5000} REGDNS_SERIAL_SEEDS=${REGDNS_SERIAL_SEEDS:-2000}
 fi
 # The split gives the lanes about the same duration. A test target that is not named here runs in the last lane.
-first='^(RegdnsTests\.[A-F]|EtcdStoreTests\.)'
-second='^(RegdnsTests\.[^A-F]|(Replication|Persistence|RegistryClient)Tests\.)'
+first='^(RegdnsTests\.[A-F]|(EtcdStore|EtcdAPI|ConsulAPI)Tests\.)'
+second='^(RegdnsTests\.[^A-F]|(Replication|Persistence|RegistryClient|RegistryStore)Tests\.)'
 
 run() { start_lane "$1" scripts/swift-test.sh "$1" "$lane_counts/$1" "${@:2}"; }
 run waiting-1 --filter "$first" --skip "$skip"

@@ -398,7 +398,12 @@ run_health() {
 run_resolver() { suite resolver 600 "$python" -B "$cases/run_unittests.py" resolver; }
 
 # DNSSEC, dynamic updates and zone transfers, with Unbound, delv, nsupdate, Kea, Knot, NSD and BIND.
-run_authoritative() { suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative; }
+# $AUTHORITATIVE_TESTS selects some of the suite's files.
+run_authoritative() {
+    local files
+    read -ra files <<<"${AUTHORITATIVE_TESTS:-}"
+    suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative "${files[@]}"
+}
 
 # What users of released versions have stored, and programs that were written against them.
 run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
