@@ -394,7 +394,9 @@ let testTargets: [Target] = [
         "EncryptedDNSTests", ["DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "TLS", "NIOCore", "NIOEmbedded"]),
     tests("DNSSECTests", ["DNSSEC", "DNSServer", "DNSWire", "Settings"]),
     tests("DNSTransferTests", ["Basics", "DNSTransfer", "DNSWire", "RegistryStore"]),
-    tests("DNSUpdateTests", ["Cryptography", "DNSServer", "DNSUpdate", "DNSWire", "RegistryStore", "TSIG", "Logging"]),
+    tests(
+        "DNSUpdateTests",
+        ["Cryptography", "DNSServer", "DNSUpdate", "DNSWire", "Persistence", "RegistryStore", "TSIG", "Logging"]),
     tests("TSIGTests", ["Basics", "Cryptography", "DNSServer", "DNSWire", "TSIG", "Logging"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),

@@ -2,6 +2,7 @@ import Cryptography
 import DNSServer
 import DNSWire
 import Logging
+import Persistence
 import RegistryStore
 import Synchronization
 import TSIG
@@ -10,11 +11,27 @@ import TSIG
 
 /// An update handler with a real registry and view. The key `dhcp` may update `lan.test` and `10.in-addr.arpa`.
 final class UpdateHarness: Sendable {
+    /// Persists every write immediately, unless it is failing.
+    final class Disk: RegistryDurability {
+        let isFailing = Atomic(false)
+        let position = 0
+        let hasRoom = true
+
+        var isSettled: Bool { !isFailing.load(ordering: .relaxed) }
+
+        func waitForRoom() {}
+
+        func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void) {
+            done(isSettled ? nil : .unavailable(reason: "the disk is full", retryAfterSeconds: 1))
+        }
+    }
+
     static let unixSeconds: Int64 = 1_700_000_000
 
     let registry: Registry
     let view: DNSView
     let handler: UpdateHandler
+    let disk: Disk
     private let key: TSIGKey
     private let lastID = Atomic<UInt16>(0)
 
@@ -30,8 +47,10 @@ final class UpdateHarness: Sendable {
         let key = TSIGKey(name: try OwnerName("dhcp"), algorithm: .sha256, secret: SecretBytes("secret".utf8))
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let log = UpdateLog(registry: registry, capacity: capacity)
+        disk = Disk()
+        let writer = DurableWriter(registry: registry, durability: disk)
         handler = UpdateHandler(
-            processor: UpdateProcessor(writer: registry, log: log, clock: clock) {
+            processor: UpdateProcessor(writer: writer, log: log, clock: clock) {
                 view.contents(at: $0, deadlines: registry.deadlines, includesRRsets: $1)
             },
             keyring: TSIGKeyring(keys: [key], logger: logger) { Self.unixSeconds },

@@ -1,6 +1,7 @@
 import DNSServer
 import DNSWire
 import RegistryStore
+import Synchronization
 import Testing
 
 @testable import DNSUpdate
@@ -59,6 +60,7 @@ struct UpdateTests {
         ("web ANY A 0", .refused), ("web ANY ANY 0", .refused), ("web NONE A 0 10.0.0.9", .refused),
         ("other.test. IN A 60 10.0.0.1", .refused), ("xlan.test. ANY ANY 0", .refused),
         ("b IN MX 60 1 a.test.", .refused), ("* IN A 60 10.0.0.1", .refused),
+        ("any.web IN TXT 60 x", .refused), ("web.any IN TXT 60 x", .refused), ("any.b IN A 60 10.0.0.1", .refused),
         ("example. IN A 60 10.0.0.1", .notZone), ("x.team IN A 60 10.0.0.1", .notZone),
         ("b IN ANY 60", .formErr), ("b ANY A 1", .formErr), ("b ANY AXFR 0", .formErr), ("b NONE ANY 0", .formErr),
     ]
@@ -104,6 +106,29 @@ struct UpdateTests {
         add[0] ^= 0xff
         #expect(try await [harness.send(add), harness.send(failed)] == [.noError, .yxDomain])
         #expect(try harness.records("a").isEmpty)
+    }
+
+    @Test("A replay succeeds only once the first result is persisted")
+    func replayOfUnpersistedUpdate() async throws {
+        let harness = try UpdateHarness()
+        let message = try harness.message("a IN A 60 10.0.0.1")
+        harness.disk.isFailing.store(true, ordering: .relaxed)
+        #expect(try await [harness.send(message), harness.send(message)] == [.servFail, .servFail])
+        harness.disk.isFailing.store(false, ordering: .relaxed)
+        let revision = harness.registry.revision
+        #expect(try await harness.send(message) == .noError)
+        #expect(harness.registry.revision == revision)
+    }
+
+    @Test("An RRset cannot outgrow a message")
+    func rrsetSize() async throws {
+        let harness = try UpdateHarness()
+        func addition(_ letter: String) -> String {
+            "a IN TXT 60" + String(repeating: " " + String(repeating: letter, count: 255), count: 120)
+        }
+        #expect(try await harness.update(addition("x")) == .noError)
+        #expect(try await harness.update(addition("y")) == .refused)
+        #expect(try await harness.update("a ANY TXT 0; " + addition("y")) == .noError)
     }
 
     @Test("Exactly one of many concurrent claims of a name succeeds")

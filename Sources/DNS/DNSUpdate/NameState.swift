@@ -107,9 +107,13 @@ struct NameState {
         }
         // A CNAME and other types exclude each other, and the later addition is ignored (RFC 2136 §3.4.2.2). Concurrent
         // updates on two nodes can leave both. The CNAME is then hidden, and must not block the other types.
-        let hasData = current.keys.contains { $0 != .cname }
-        if type == .cname ? hasData : !hasData && current[.cname] != nil { return }
-        if type == .cname { current[.cname] = nil }
+        let hasOtherTypes = current.keys.contains { $0 != .cname }
+        if type == .cname {
+            if hasOtherTypes { return }
+            current[.cname] = nil
+        } else if current[.cname] != nil, !hasOtherTypes {
+            return
+        }
         current[type, default: [:]][data] = record
         latest[type] = record
     }
@@ -140,12 +144,14 @@ struct NameState {
 
     // MARK: Result
 
-    /// Returns the writes. Throws REFUSED if the name would grow beyond its limit.
+    /// Returns the writes. Throws REFUSED if the name would grow beyond a limit.
     func changes() throws(UpdateRejection) -> Changes {
-        let count = records.count
-        guard count <= DynamicRecord.maxPerName || count <= storedRecords.count else {
-            throw UpdateRejection(
-                .refused, "\(name) would have \(count) records; the limit is \(DynamicRecord.maxPerName)")
+        try checkGrowth(from: storedRecords.count, to: records.count, "records", limit: DynamicRecord.maxPerName)
+        for (type, rrset) in current {
+            // A larger RRset fits into no response, and would slow down every update of the name.
+            try checkGrowth(
+                from: Self.dataSize(of: stored[type] ?? [:]), to: Self.dataSize(of: rrset), "bytes of \(type) data",
+                limit: DynamicRecord.maxDataBytes)
         }
         var changes = Changes()
         for (type, rrset) in current {
@@ -159,6 +165,14 @@ struct NameState {
         changes.unseen = unseen.filter { current[$0.type]?[$0.canonicalData] == nil && seen.insert($0.key).inserted }
         return changes
     }
+
+    /// Imports and updates on other nodes can exceed a limit. The name can then still be updated if it does not grow.
+    private func checkGrowth(from old: Int, to new: Int, _ unit: String, limit: Int) throws(UpdateRejection) {
+        guard new > limit, new > old else { return }
+        throw UpdateRejection(.refused, "\(name) would have \(new) \(unit); the limit is \(limit)")
+    }
+
+    private static func dataSize(of rrset: [[UInt8]: DynamicRecord]) -> Int { rrset.keys.reduce(0) { $0 + $1.count } }
 }
 
 extension RegistryError {

@@ -41,6 +41,8 @@ struct UpdateProcessor: Sendable {
 
     /// If this throws, no record has changed, unless a store did not confirm the write.
     func process(_ session: TSIGSession, policy: UpdatePolicy) async throws(UpdateRejection) -> Outcome {
+        // Replays skip the queue, which copies of one captured message could otherwise fill.
+        if let outcome = try await replay(of: session) { return outcome }
         let message = try UpdateMessage(session.unsignedRequest)
         guard waitingCount < Self.maxWaiting else {
             throw UpdateRejection(.servFail, "\(Self.maxWaiting) updates are already waiting")
@@ -61,7 +63,7 @@ struct UpdateProcessor: Sendable {
     ) async throws(UpdateRejection) -> Outcome {
         for attempt in 0..<Self.maxAttempts {
             if attempt > 0 { try? await Task.sleep(for: .milliseconds(Int.random(in: 5...15) * attempt)) }
-            if let rcode = log.result(of: session) { return .replayed(rcode) }
+            if let outcome = try await replay(of: session) { return outcome }
             let tenant = try authorize(message, key: session.keyName, policy)
             // With the built-in store, the semaphore alone orders this node's updates.
             let versions = log.registry.isMirror ? message.names.map { ($0, log.version(of: $0)) } : []
@@ -81,6 +83,14 @@ struct UpdateProcessor: Sendable {
             return .applied(written: plan.written, removed: plan.removed)
         }
         throw UpdateRejection(.servFail, "other nodes keep updating the same names")
+    }
+
+    /// Returns the first result of a request, or nil if it has not been processed before.
+    private func replay(of session: TSIGSession) async throws(UpdateRejection) -> Outcome? {
+        guard let rcode = log.result(of: session) else { return nil }
+        // The built-in store shows a write before it is persisted, and even if that fails. An empty batch waits for it.
+        if !log.registry.isMirror { _ = try await write([]) }
+        return .replayed(rcode)
     }
 
     /// Checks the zone section and the policy (RFC 2136 §3.1, §3.3), and returns the zone's tenant.
@@ -114,6 +124,9 @@ struct UpdateProcessor: Sendable {
             }
             guard contents.servesDynamicRecords || !additions.contains(name) else {
                 throw .prohibited("\(name) is delegated, aliased, reserved or in a pre-signed zone")
+            }
+            if contents.isQueryWildcard, additions.contains(name) {
+                throw .prohibited("\(name) has the label '*' or 'any', which is a wildcard for registrations")
             }
             states[name] = NameState(
                 name, isApex: name == message.zone, isService: contents.isService,

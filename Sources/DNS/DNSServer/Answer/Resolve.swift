@@ -77,11 +77,16 @@ extension Resolver {
         return hasMembers(pattern.base, &lookup)
     }
 
+    /// Whether a name has a label that acts as a SkyDNS wildcard.
+    func isQueryWildcard(_ name: [UInt8], in zone: ServedZone, _ lookup: inout Lookup) -> Bool {
+        WildcardPattern(name, in: zone).map { matches($0, zone, &lookup) } ?? false
+    }
+
     /// Whether `find` may synthesize a response for a name that has no data of its own.
     func isSynthesized(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.presigned == nil else { return false }
         if isLocalAlias(name) || (zone.authority.scheme != nil && name != zone.authority.apex) { return true }
-        if let pattern = WildcardPattern(name, in: zone), matches(pattern, zone, &lookup) { return true }
+        if isQueryWildcard(name, in: zone, &lookup) { return true }
         return VirtualName(name, domain: zone.authority.isDomain ? zone.authority.apex : nil) != nil
     }
 

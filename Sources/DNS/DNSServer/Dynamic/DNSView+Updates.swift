@@ -17,6 +17,8 @@ package struct NameContents: Sendable {
     package let otherRRsets: [RRType: Set<[UInt8]>]
     /// Whether this is the name of a service that has instances, even if none of them resolves now.
     package let isService: Bool
+    /// Whether the name has a label that acts as a SkyDNS wildcard. Dynamic records would hide what it matches.
+    package let isQueryWildcard: Bool
 }
 
 extension DNSView {
@@ -74,7 +76,8 @@ extension DNSView {
         return NameContents(
             tenant: tenant(ofRecordsAt: owner), zone: zone.flatMap { try? OwnerName(wire: $0.authority.apex) },
             servesDynamicRecords: isServed, otherRRsets: rrsets,
-            isService: read { $0.tree.reserved.isHeld(Reservation(.service, name)) })
+            isService: read { $0.tree.reserved.isHeld(Reservation(.service, name)) },
+            isQueryWildcard: zone.map { resolver.isQueryWildcard(name, in: $0, &lookup) } ?? false)
     }
 
     /// The number of dynamic records in the view.
