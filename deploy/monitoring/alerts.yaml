@@ -156,6 +156,14 @@ groups:
           description: Replace the certificate and key files. regdns reloads them automatically.
           runbook: docs/guides/monitoring.md#regdnscertificateends
 
+      - alert: RegdnsZoneSignaturesExpiring
+        expr: regdns_zone_signature_end_timestamp_seconds - time() < 3 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: Signatures of {{ $labels.zone }} on {{ $labels.instance }} expire in {{ $value | humanizeDuration }}
+          description: Validating resolvers reject expired signatures. Sign the zone file again; regdns reloads it.
+          runbook: docs/guides/monitoring.md#regdnszonesignaturesexpiring
+
       - alert: RegdnsDropping
         expr: |
           rate(regdns_dns_deferred_refused_total[5m]) + rate(regdns_forward_dropped_total[5m])

@@ -191,6 +191,17 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsCertificateEnds", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
 
+  - name: the signatures of a zone expire in two days, and on another node in ten
+    interval: 1m
+    input_series:
+      - {series: 'regdns_zone_signature_end_timestamp_seconds{job="regdns", instance="a"}', values: 172800x5}
+      - {series: 'regdns_zone_signature_end_timestamp_seconds{job="regdns", instance="b"}', values: 864000x5}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsZoneSignaturesExpiring", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+
   - name: queues are full
     interval: 1m
     input_series:
