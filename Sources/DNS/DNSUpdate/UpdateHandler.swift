@@ -68,7 +68,7 @@ final class UpdateHandler: MessageHandler {
                     $0.written += written.count
                     $0.removed += removed.count
                 }
-                let changes: Logger.Metadata = ["added": Self.list(written), "removed": Self.list(removed)]
+                let changes: Logger.Metadata = ["added": "\(Self.list(written))", "removed": "\(Self.list(removed))"]
                 logger.info("DNS update applied", metadata: Self.metadata(request, key: key).merging(changes) { $1 })
                 return (.noError, nil)
             }
