@@ -65,12 +65,13 @@ class HostsTest(ResolverTest):
         link.unlink()
         server.reload()
         wait_for(lambda: "does not exist; still serving" in server.log(), "the missing file is reported")
+        wait_for(lambda: "does not exist" in str(server.call("GET", "/readyz")), "the server is degraded")
         self.assertEqual(addresses(server.query("nas.test")), ["10.0.0.2"])
 
         link.write_text("10.0.0.3 nas.test\n")
         server.reload()
         self.wait_for_addresses(server, "nas.test", ["10.0.0.3"])
-        wait_for(lambda: "does not exist" not in str(server.call("GET", "/healthz")), "the degradation has ended")
+        wait_for(lambda: "does not exist" not in str(server.call("GET", "/readyz")), "the degradation has ended")
 
     def test_a_reload_overrides_cached_responses_and_alias_targets(self):
         def respond(query):
