@@ -1,3 +1,4 @@
+import DNSWire
 import RegistryStore
 import Testing
 
@@ -52,6 +53,18 @@ struct SerialCounterTests {
         let last = change(&counter, times: 150, now: at(0))
         var restarted = SerialCounter(policy: .init(), saved: nil, now: at(10_000))
         #expect(restarted.serial(now: at(10_000)).isAfter(last))
+    }
+
+    @Test(arguments: [1, 1_799_000_000, 2_027_011_500, 3_000_000_000] as [UInt32])
+    func withoutSavedStateTheSerialOfAFileZoneIncreasesAcrossARestart(fileSerial: UInt32) throws {
+        let apex = try OwnerName("example.test")
+        let serials = try [at(0), at(1000)].map { now in
+            var table = SerialTable(topology: .standalone, refresh: 60_000, saved: [:])
+            table.add(apex, fileSerial: Serial(fileSerial), now: now)
+            let serial = table[apex]?.serial(now: now)
+            return try #require(serial)
+        }
+        #expect(serials[0].isAfter(Serial(fileSerial)) && serials[1].isAfter(serials[0]))
     }
 
     @Test func anIdleZoneStaysComparableWithTheClockForYears() {

@@ -55,6 +55,13 @@ final class ZonePublisher: Sendable {
         state.withLock { $0.zones.compactMapValues { $0.isAvailable ? $0.version : nil } }
     }
 
+    /// The zones whose published serial must be replaced, for example to overtake that of another node. A pre-signed
+    /// zone may still have a counter from before it was signed, but never uses it.
+    var zonesWithOutdatedSerials: Set<OwnerName> {
+        let counted = versions.filter { !$0.value.snapshot.isPresigned }.keys
+        return serials.withTable { table, _ in Set(counted.filter { table[$0]?.isCurrent == false }) }
+    }
+
     /// Returns the zones that have changed since the last call.
     func takeChanged() -> Set<OwnerName> {
         state.withLock { state in
@@ -117,24 +124,32 @@ final class ZonePublisher: Sendable {
         await overrideLoadingZones(update.unavailable)
     }
 
-    /// Takes a zone's new snapshot, and decides whether the zone needs a serial counter from now on.
+    /// Takes a zone's new snapshot, and gives the zone a serial counter if it needs one from now on.
     private func accept(_ snapshot: ZoneSnapshot) async {
         let apex = snapshot.apex
         let previous = state.withLock { $0.zones[apex]?.snapshot }
-        var needsCounter = !snapshot.hasFile || serials.withTable { table, _ in table.hasHistory(apex) }
-        // Under the file's own serial, secondaries would miss this change.
-        if let previous, previous.soa.serial == snapshot.soa.serial, !previous.hasSameContent(as: snapshot) {
-            needsCounter = true
+        if await needsCounter(snapshot, after: previous) {
+            // Secondaries may hold the serial of the previous file.
+            if let previous { startCounting(previous) }
+            startCounting(snapshot)
         }
-        if !needsCounter, !snapshot.isPresigned {
-            needsCounter = await WorkQueue.versions.run { [view] in view.hasRecordsBesidesFile(snapshot) }
-        }
-        if needsCounter, !snapshot.isPresigned { startCounting(snapshot) }
         serials.withTable { table, now in table[apex]?.noteChange(now: now) }
         state.withLock { state in
             state.zones[apex, default: ZoneState(snapshot: snapshot)].snapshot = snapshot
             state.changed.insert(apex)
         }
+    }
+
+    /// Whether secondaries could miss a change if the zone had the serial of its file.
+    private func needsCounter(_ snapshot: ZoneSnapshot, after previous: ZoneSnapshot?) async -> Bool {
+        guard !snapshot.isPresigned else { return false }
+        if !snapshot.hasFile || serials.withTable({ table, _ in table.hasHistory(snapshot.apex) }) { return true }
+        if let previous, !previous.hasSameContent(as: snapshot),
+            !Serial(snapshot.soa.serial).isAfter(Serial(previous.soa.serial))
+        {
+            return true
+        }
+        return await WorkQueue.versions.run { [view] in view.hasRecordsBesidesFile(snapshot) }
     }
 
     private func startCounting(_ snapshot: ZoneSnapshot) {

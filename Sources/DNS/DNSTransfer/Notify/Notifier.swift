@@ -48,12 +48,11 @@ final class Notifier: Sendable {
     }
 
     /// Schedules the messages for changed zones, new zones and new secondaries, and returns the jobs to perform now.
-    ///
-    /// - Parameter zones: All zones that can be transferred.
-    func startJobs(zones: Set<OwnerName>, changed: Set<OwnerName>) -> [NotifySchedule.Job] {
+    func startJobs(for publisher: ZonePublisher) -> [NotifySchedule.Job] {
+        let (zones, changed) = (Set(publisher.versions.keys), publisher.takeChanged())
         let now = clock.monotonicMilliseconds()
         // A serial that only overtakes another node's causes no probe, or two nodes would overtake each other forever.
-        let overtaken = serials.withTable { table, _ in zones.filter { table[$0]?.isCurrent == false } }
+        let overtaken = publisher.zonesWithOutdatedSerials
         return state.withLock { state in
             for secondary in state.secondaries {
                 let new = zones.subtracting(state.known.updateValue(zones, forKey: secondary) ?? [])

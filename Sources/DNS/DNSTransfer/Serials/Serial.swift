@@ -18,6 +18,9 @@ struct Serial: Hashable, Sendable, CustomStringConvertible {
         return Serial(UInt32(truncatingIfNeeded: ticks))
     }
 
+    /// How far this serial is after the clock's reading at its epoch, or 0 if it is not.
+    var leadOverEpoch: Int { max(0, distance(from: Serial(UInt32(Self.epoch)))) }
+
     /// Returns how far this serial is after `other`, which is negative if it is before.
     func distance(from other: Serial) -> Int { Int(Int32(bitPattern: value &- other.value)) }
 

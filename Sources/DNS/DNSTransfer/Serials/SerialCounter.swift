@@ -38,6 +38,8 @@ struct SerialCounter: Sendable {
     private(set) var isCurrent = false
     private var highest: Serial
     private var outdated: Serial?
+    /// How far this zone's clock is ahead of the serial clock. See `startClock(at:)`.
+    private var clockOffset = 0
     /// The monotonic times of the last change and of the last new serial, in milliseconds.
     private var changedAt: Int64
     private var issuedAt: Int64
@@ -83,6 +85,13 @@ struct SerialCounter: Sendable {
         if issued?.isAfter(foreign) == false { isCurrent = false }
     }
 
+    /// Makes the zone's clock count from the serial of its file. A date such as 2026122600 is ahead of the serial
+    /// clock, so every process without saved state would otherwise issue the same serials for different records.
+    mutating func startClock(at fileSerial: Serial) { clockOffset = max(clockOffset, fileSerial.leadOverEpoch) }
+
+    /// Returns the reading of the zone's clock.
+    func clock(now: Moment) -> Serial { Serial.clock(unixMilliseconds: now.unix).advanced(by: clockOffset) }
+
     /// Whether a serial is close enough ahead to have been issued for this zone, unlike the 1 in `dig ixfr=1`.
     func isPlausible(_ serial: Serial) -> Bool { serial.distance(from: highest) <= Self.maxPlausibleLead }
 
@@ -126,7 +135,7 @@ struct SerialCounter: Sendable {
     private func floor(now: Moment) -> Serial { clockFloor(after: highest, now: now) }
 
     private func clockFloor(after serial: Serial, now: Moment) -> Serial {
-        let clock = Serial.clock(unixMilliseconds: now.unix)
+        let clock = clock(now: now)
         return (1...Self.maxClockLead).contains(clock.distance(from: serial)) ? clock : serial
     }
 

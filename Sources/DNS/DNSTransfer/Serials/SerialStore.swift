@@ -59,8 +59,7 @@ final class SerialStore: Sendable {
             return await writing.take { await write(withTable { table, _ in table.finalCeilings }) }
         }
         let lead = withTable { table, now in
-            let clock = Serial.clock(unixMilliseconds: now.unix)
-            return table.zones.compactMap { table[$0]?.issued?.distance(from: clock) }.max() ?? 0
+            table.zones.compactMap { table[$0] }.compactMap { $0.issued?.distance(from: $0.clock(now: now)) }.max() ?? 0
         }
         let delay = Int64(lead) * 1000 / Serial.ticksPerSecond
         if (1...Self.maxExitDelay).contains(delay) { try? await Task.sleep(for: .milliseconds(delay)) }

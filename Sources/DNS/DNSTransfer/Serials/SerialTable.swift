@@ -45,6 +45,7 @@ struct SerialTable: Sendable {
             zones.append(apex)
         }
         guard let fileSerial else { return }
+        counters[apex]?.startClock(at: fileSerial)
         // A low file serial looks like a later one once the counter is half a circle past it.
         if isNew || counters[apex]?.isPlausible(fileSerial) == true { counters[apex]?.overtake(fileSerial) }
     }

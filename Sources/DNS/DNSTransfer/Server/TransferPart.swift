@@ -18,8 +18,9 @@ package final class TransferPart: Service, ServerPart {
         var publisher: ZonePublisher?
     }
 
-    /// The shortest time between two rounds of background work.
-    private static let pause: Duration = .milliseconds(100)
+    /// Within this range, the pause after a round of background work is as long as the round, so that constant writes
+    /// do not keep a core busy.
+    private static let pauses: ClosedRange<Duration> = .milliseconds(100) ... .seconds(1)
 
     let state: Mutex<State>
     let handler: TransferHandler
@@ -102,11 +103,12 @@ package final class TransferPart: Service, ServerPart {
         await withDiscardingTaskGroup { group in
             for await _ in publisher.snapshotter.changes {
                 exchangeSerials()
-                await publisher.refresh()
-                let jobs = notifier.startJobs(zones: Set(publisher.versions.keys), changed: publisher.takeChanged())
-                for job in jobs { group.addTask { await self.notifier.perform(job, publisher: publisher) } }
+                let duration = await ContinuousClock().measure { await publisher.refresh() }
+                for job in notifier.startJobs(for: publisher) {
+                    group.addTask { await self.notifier.perform(job, publisher: publisher) }
+                }
                 await serials.save()
-                try? await Task.sleep(for: Self.pause)
+                try? await Task.sleep(for: min(max(duration, Self.pauses.lowerBound), Self.pauses.upperBound))
             }
         }
     }
