@@ -1,5 +1,6 @@
 import NIOCore
 import RegistryStore
+import ServiceLifecycle
 import Synchronization
 
 /// Handles one TCP or TLS client: splits the stream into messages and answers each read with one write. Confined to its
@@ -20,6 +21,9 @@ final class TCPConnection: ChannelInboundHandler {
         /// cause a reset that loses earlier responses.
         case broken
     }
+
+    /// How long a handler may continue to send after shutdown has begun. A slow zone transfer would otherwise delay it.
+    private static let shutdownGracePeriod: TimeAmount = .seconds(2)
 
     private let engine: EngineBox
     private let deferred: DeferredAnswers
@@ -151,9 +155,12 @@ final class TCPConnection: ChannelInboundHandler {
         var query = DeferredQuery(
             bytes: query, deferral: deferral, transport: endpoints.streamTransport, path: .tcp(endpoints, deliver))
         if case .handler = deferral {
-            query.streamWriter = { bytes in
-                try await loop.flatSubmit { connection.value.writeStreamed(bytes, boundContext.value) }
-                    .get()
+            query.streamWriter = { [channel = context.channel] bytes in
+                try await withGracefulShutdownHandler {
+                    try await loop.flatSubmit { connection.value.writeStreamed(bytes, boundContext.value) }.get()
+                } onGracefulShutdown: {
+                    loop.scheduleTask(in: Self.shutdownGracePeriod) { channel.close(promise: nil) }
+                }
             }
         }
         deferred.submit(query)
