@@ -54,6 +54,9 @@ groups:
         expr: |
           increase(regdns_registry_expirations_total[5m]) > 10
             and increase(regdns_registry_expirations_total[5m]) > 0.2 * max_over_time(regdns_registry_leases[10m])
+            # The stored results of dynamic updates expire too. The factor allows for the extrapolation of increase().
+            unless increase(regdns_registry_expirations_total[5m])
+              <= 10 + 1.25 * max_over_time(regdns_update_replay_entries[10m])
         labels: {severity: critical}
         annotations:
           summary: "{{ $value | humanize }} entries expired on {{ $labels.instance }} in 5 minutes"

@@ -202,6 +202,21 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsZoneSignaturesExpiring", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
 
+  - name: the results of dynamic updates expire, and on another node instances do too
+    interval: 1m
+    input_series:
+      - {series: 'regdns_registry_expirations_total{job="regdns", instance="a"}', values: 0x7 100x5}
+      - {series: 'regdns_registry_leases{job="regdns", instance="a"}', values: 100x7 0x5}
+      - {series: 'regdns_update_replay_entries{job="regdns", instance="a"}', values: 100x7 0x5}
+      - {series: 'regdns_registry_expirations_total{job="regdns", instance="b"}', values: 0x7 200x5}
+      - {series: 'regdns_registry_leases{job="regdns", instance="b"}', values: 200x7 0x5}
+      - {series: 'regdns_update_replay_entries{job="regdns", instance="b"}', values: 100x7 0x5}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsLeasesEnd", alertstate="firing", job="regdns", instance="b", severity="critical"}', value: 1}
+
   - name: queues are full
     interval: 1m
     input_series:

@@ -183,7 +183,8 @@ def names(check, known):
         used = {re.sub(r"_(bucket|sum|count)$", "", name) for name in METRIC.findall(read(path))}
         # There with their settings alone, which other checks have.
         used -= {"regdns_dnstap_left_out_total", "regdns_traces_left_out_total",
-                 "regdns_dns_tls_certificate_end_timestamp_seconds", "regdns_zone_signature_end_timestamp_seconds"}
+                 "regdns_dns_tls_certificate_end_timestamp_seconds", "regdns_zone_signature_end_timestamp_seconds",
+                 "regdns_update_replay_entries"}
         check(f"{os.path.basename(path)} reads metrics that exist", used <= there, used - there)
     labels = {(name, *pair) for name, fields, _ in known for pair in fields.items()}
     written = {(name, *pair) for name, fields in re.findall(r"series: '(\w+)\{(.*?)\}'", read(ALERTS_TEST))
