@@ -161,6 +161,14 @@ import Testing
         }
     }
 
+    @Test func theTargetOfAnNSRecordIsNeverAnAlias() throws {
+        let server = try ViewHarness()
+        let snapshotter = try server.makeSnapshotter()
+        try server.put("/skydns/local/skydns/dns/ns/a", #"{"host":"ns1.example.org"}"#)
+        #expect(try server.ask("skydns.local", .ns).texts == ["skydns.local. NS ns1.example.org."])
+        #expect(try snapshotter.snapshot().texts(at: "skydns.local").contains("NS ns1.example.org."))
+    }
+
     @Test func theFirstDomainHasOneOnlyForTransfers() throws {
         let server = try ViewHarness()
         try listen(server, "0.0.0.0")

@@ -10,10 +10,26 @@ extension Resolver {
     func apexNameServers(of zone: ServedZone, owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         let registered = zone.authority.isDomain ? nameServerRecords(owner: owner, &lookup) : Sections()
         guard registered.answers.isEmpty, let server = defaultNameServer(of: zone) else { return registered }
+        let hosts = zone.authority.isDomain ? registeredHosts(at: server, owner: owner, &lookup) : []
+        guard hosts.isEmpty else { return Sections(answers: hosts) }
         lookup.notes?.note(.name, "The zone lists no name servers, so its NS record names this server.")
         return Sections(
             answers: [PlainRecord(owner: owner, type: .ns, ttl: zone.authority.ttl, data: .name(server))],
             additionals: localAddresses(of: server, &lookup) ?? [])
+    }
+
+    /// Returns NS records for the host names that are registered at or below the default name server. They make it an
+    /// alias, which must not be the target of an NS record (RFC 2181 §10.3).
+    private func registeredHosts(at server: [UInt8], owner: [UInt8], _ lookup: inout Lookup) -> [PlainRecord] {
+        guard domains.mayShow(server, lookup.tenant), let node = names.node(of: server) else { return [] }
+        var seen: Set<[UInt8]> = []
+        return members(below: node, &lookup).compactMap { member in
+            guard let alias = aliasRecord(of: member, owner: server), let host = alias.target,
+                seen.insert(TreeName.folded(host)).inserted
+            else { return nil }
+            return PlainRecord(
+                owner: owner, type: .ns, ttl: alias.ttl, deadlineSlot: alias.deadlineSlot, data: .name(host))
+        }
     }
 
     /// Returns the addresses of this server if `location` is a default name server that has no records of its own.
