@@ -85,6 +85,17 @@ class SerialTest(TransferTest):
         server.stop()
         self.assertTrue(is_after(soa(server.start().dns, "example.test").serial, serial_of(records[0])))
 
+    def test_reverting_a_zone_file_increases_the_serial(self):
+        path = self.directory() / "example.zone"
+        path.write_text(ZONE.format(3000000000, "new A 192.0.2.1"))
+        server = self.server(*OPEN, "--zone", f"example.test={path}")
+        zone = set(transfer(server.dns, "example.test"))
+        path.write_text(ZONE.format(2999999999, "old A 192.0.2.2"))
+        server.reload()
+        wait_for(lambda: is_after(soa(server.dns, "example.test").serial, 3000000000), "the serial has increased")
+        records = transfer(server.dns, "example.test", 3000000000)
+        self.assertEqual(apply_transfer(zone, records), set(transfer(server.dns, "example.test")))
+
     def test_a_presigned_zone_is_transferred_unchanged(self):
         directory = self.directory()
         path = sign_zone(Key(directory, "signed.test"), "a A 192.0.2.1\n")
@@ -156,20 +167,28 @@ class ResponseTest(TransferTest):
         records = transfer(address, key=KEY, wrap=lambda plain: context.wrap_socket(plain, server_hostname="dns.test"))
         self.assertEqual(records, transfer(server.dns, key=KEY))
 
-    def test_slow_readers_get_their_snapshot_and_are_limited(self):
+    def large_zone(self):
+        """Writes a zone file that does not fit in the socket buffers."""
         path = self.directory() / "example.zone"
         text = " ".join(["x" * 250] * 40)
         path.write_text(ZONE.format(1, "".join(f"t{number} TXT {text}\n" for number in range(600))))
-        flags = ("--zone", f"example.test={path}", "--etcd", "127.0.0.1:0", "--transfer", "mirror")
-        server, readers = self.server(*self.key_flags(), *flags), []
-        for _ in range(16):
-            connection, message = socket.socket(), request("example.test", key=KEY)
-            self.addCleanup(connection.close)
-            connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
-            connection.settimeout(30)
-            connection.connect(dnsraw.hostport(server.dns))
-            connection.sendall(message.to_wire(prepend_length=True))
-            readers.append((connection, message))
+        return path
+
+    def start_transfer(self, server, message):
+        """Sends a request, and returns its connection without reading from it."""
+        connection = socket.socket()
+        self.addCleanup(connection.close)
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
+        connection.settimeout(30)
+        connection.connect(dnsraw.hostport(server.dns))
+        connection.sendall(message.to_wire(prepend_length=True))
+        return connection
+
+    def test_slow_readers_get_their_snapshot_and_are_limited(self):
+        flags = ("--zone", f"example.test={self.large_zone()}", "--etcd", "127.0.0.1:0", "--transfer", "mirror")
+        server = self.server(*self.key_flags(), *flags)
+        messages = [request("example.test", key=KEY) for _ in range(16)]
+        readers = [(self.start_transfer(server, message), message) for message in messages]
         for connection, _ in readers:
             connection.recv(1, socket.MSG_PEEK)
         self.assertEqual(exchange(server.dns, request(key=KEY), tcp=True).rcode(), dns.rcode.SERVFAIL)
@@ -181,6 +200,13 @@ class ResponseTest(TransferTest):
         self.assertEqual(server.metric("regdns_transfers_active"), 1)
         records = read_transfer(*readers[0])
         self.assertEqual((len(records), serial_of(records[-1])), (604, 1))
+
+    def test_a_stalled_transfer_does_not_delay_shutdown(self):
+        server = self.server(*OPEN, "--zone", f"example.test={self.large_zone()}")
+        self.start_transfer(server, request("example.test")).recv(1, socket.MSG_PEEK)
+        start = time.monotonic()
+        server.stop()
+        self.assertLess(time.monotonic() - start, 9, "the server waited for the TCP idle timeout")
 
     def test_refusals(self):
         server = self.server(
@@ -243,11 +269,33 @@ class NotifyTest(TransferTest):
             if message.opcode() == dns.opcode.NOTIFY:
                 return message, source
 
-    def test_notify_is_signed_retried_and_enabled_by_a_reload(self):
+    def listener(self):
         listener = socket.socket(type=socket.SOCK_DGRAM)
         self.addCleanup(listener.close)
         listener.bind(("127.0.0.1", 0))
         listener.settimeout(20)
+        return listener
+
+    def test_a_zone_that_becomes_presigned_is_not_announced_forever(self):
+        listener, directory, zone = self.listener(), self.directory(), "signed.test"
+        signed = sign_zone(Key(directory, zone), "").read_text()
+        path = directory / "zone"
+        # Without an NS record in the file, regdns adds one and maintains the serial.
+        path.write_text("@ 60 SOA ns me 1 7200 900 86400 60\n")
+        server = self.server(*OPEN, "--zone", f"{zone}={path}", "--notify", f"127.0.0.1:{listener.getsockname()[1]}")
+        self.assertNotEqual(soa(server.dns, zone).serial, 1)
+        path.write_text(signed)
+        server.reload()
+        wait_for(lambda: soa(server.dns, zone).serial == 2024010107, "the signed file is loaded")
+        listener.settimeout(3)
+        # Both zones get a probe and a NOTIFY at startup, which may be repeated, and one gets a NOTIFY for the reload.
+        with self.assertRaises(TimeoutError):
+            for _ in range(16):
+                wire, source = listener.recvfrom(4096)
+                listener.sendto(dns.message.make_response(dns.message.from_wire(wire)).to_wire(), source)
+
+    def test_notify_is_signed_retried_and_enabled_by_a_reload(self):
+        listener = self.listener()
         path = self.directory() / "regdns.yaml"
         path.write_text("ttl: 30\n")
         server = self.server(*self.key_flags(), "--config", path, "--dns", "127.0.0.2:0")
