@@ -10,6 +10,7 @@ import Testing
         host.ent A 192.0.2.1
         *.wild TXT text
         gone CNAME missing.skydns.local.
+        between CNAME deep.example.org.
         old DNAME ent.example.org.
         secure NS ns.secure.example.org.
         secure DS 1 13 2 \(String(repeating: "00", count: 32))
@@ -65,6 +66,9 @@ import Testing
         try check("insecure.example.org", .ds) { .unsignedDelegation($0) }
         try check("unsigned.deep.example.org", .ds) { .unsignedDelegation($0) }
         try check("deep.example.org", .ds) { .noData($0, type: .ds, types: [.a, .aaaa, .srv]) }
+        try check("between.example.org", .mx) { _ in
+            .noData(try OwnerName("deep.example.org"), type: .mx, types: [.a, .aaaa, .srv])
+        }
         try check("x.host.ent.example.org", .a) {
             .noName($0, closestEncloser: $0.droppingFirst(1), encloserTypes: [.a])
         }

@@ -82,7 +82,8 @@ extension Resolver {
             lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
             return Sections(end: .unanswered)
         }
-        return Sections(end: .denied(isAboveOtherRoute(name) ? .noError : .nxDomain, zone: zone))
+        let exists = isAboveOtherRoute(name) || isBetweenZones(name, lookup)
+        return Sections(end: .denied(exists ? .noError : .nxDomain, zone: zone))
     }
 
     /// Whether a name that is missing from our zone exists nevertheless, because a forward zone or a name from the

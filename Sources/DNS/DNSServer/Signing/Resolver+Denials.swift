@@ -15,8 +15,7 @@ extension Resolver {
         let name = lookup.question
         var (rcode, location): (RCODE, NameLocation?) = (.noError, nil)
         switch resolution {
-        // A validator looks for DS records at each name between two zones, so those names must exist.
-        case .nxdomain: if !zones.isAboveZone(name), !isAboveStubZone(name, lookup) { rcode = .nxDomain }
+        case .nxdomain: if !isBetweenZones(name, lookup) { rcode = .nxDomain }
         case .answer(let answer, let cachedAt) where answer.isNoData: location = cachedAt
         // A forward zone inside a signed zone is an unsigned delegation.
         case .forward where lookup.type == .ds && parentZone(ofApex: name) != nil: break
@@ -29,6 +28,13 @@ extension Resolver {
         var answer = compose(Sections(authorities: [soa], end: .denied(rcode, zone: number)), &lookup)
         answer.rcode = rcode
         return .answer(answer, location: location)
+    }
+
+    /// Whether a missing lowercased name must exist for a query with DO, because it is in a signed zone and above another
+    /// zone. A validator looks for DS records at each name between the two.
+    func isBetweenZones(_ name: [UInt8], _ lookup: Lookup) -> Bool {
+        guard lookup.variant == .dnssec, zones.isAboveZone(name) || isAboveStubZone(name, lookup) else { return false }
+        return zone(of: name).map(zones.isSigned) == true
     }
 
     /// Adds the signed records that prove how the response ends: a denial, or a delegation's DS records or their
