@@ -56,6 +56,7 @@ class OnlineSigning:
                 put(cls.node, f"i{number}.web.{zone}", host=f"10.0.0.{number}", port=80)
             put(cls.node, f"alias.{zone}", host=f"web.{zone}")
             put(cls.node, f"note.{zone}", text="hello")
+        put(cls.node, f"ns1.ns.dns.{DOMAIN}", host="192.0.2.53")
         stubs = dict.fromkeys(cls.keys, cls.node.dns)
         stubs |= dict.fromkeys(("secure.file.example", "insecure.file.example"), children.dns)
         cls.validator = cls.unbound(cls.keys.values(), stubs=stubs)
