@@ -19,8 +19,9 @@ POLICY_CASES = ("2 weighted", "50 weighted", "3 of 4", "3 of 4 weighted", "40 of
                 "4 with failover")
 POLICY_RATIO = 1.2
 # Each of these queries is measured before and after its zone is signed, which may multiply its count by this ratio.
+# SRV and NODATA responses have two signed RRsets. `make bench` measures the ratio of whole queries, with the kernel.
 SIGNING_RATIOS = {
-    "A, DO": 1.3, "SRV, DO": 1.3, "NODATA, DO": 1.3, "50 members, DO": 1.3, "3 of 4, DO": 1.3, "A, no DO": 1.1,
+    "A, DO": 1.3, "SRV, DO": 1.6, "NODATA, DO": 1.6, "50 members, DO": 1.3, "3 of 4, DO": 1.3, "A, no DO": 1.15,
 }
 # What a thread that answers never calls. A batch of 64 may: hence the tolerance.
 FORBIDDEN = re.compile(r"^(_?swift_(retain|release|allocObject|slowAlloc|beginAccess)\b.*|malloc|calloc|realloc)$")

@@ -214,9 +214,8 @@ struct AnswerEngine: ~Copyable {
         nameOffset = slot &* Self.slotStride
         let parsed = unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self)
         counters.queries &+= 1
-        if parsed.disposition == .answer, parsed.qclass.rawValue == WireFormat.classIN,
-            let block = unsafe isSimple
-                ? published(parsed, hash: hash(slot)) : publishedVariant(parsed, hash: hash(slot), query: query)
+        if isSimple, parsed.disposition == .answer, parsed.qclass.rawValue == WireFormat.classIN,
+            let block = published(parsed, hash: hash(slot))
         {
             let limit = sizeLimit(for: parsed, transport: transport, client: client())
             return unsafe write(
@@ -245,12 +244,12 @@ struct AnswerEngine: ~Copyable {
         return published(at: node, type: parsed.qtype, variant: nil)
     }
 
-    /// Like `published(_:hash:)`, for a server that is not `isSimple`. Returns nil if more checks are needed.
-    @inline(never)
+    /// Like `published(_:hash:)`, but requires `isSimpleWithVariants`. Returns nil if more checks are needed.
+    @inline(__always)
     private mutating func publishedVariant(_ parsed: ParsedQuery, hash: UInt64, query: UnsafeRawPointer) -> AnswerBlock?
     {
         // A plain block is written without the CO flag.
-        guard isSimpleWithVariants, unsafe !parsed.dnssecOK || !Self.acceptsCompactAnswers(parsed, query: query),
+        guard unsafe !parsed.dnssecOK || !Self.acceptsCompactAnswers(parsed, query: query),
             let node = unsafe table.find(foldedBytes, parsed.nameLength, hash)
         else { return nil }
         return published(at: node, type: parsed.qtype, variant: parsed.dnssecOK ? .dnssec : .plain)
@@ -281,7 +280,7 @@ struct AnswerEngine: ~Copyable {
 
     /// Handles every query that the fast path does not, including malformed and refused ones.
     ///
-    /// NXDOMAIN and forwarded responses are frequent, so they are written without creating a `RequestContext`.
+    /// Signed, NXDOMAIN and forwarded responses are frequent, so they are written without creating a `RequestContext`.
     @inline(never)
     private mutating func answerOther(
         _ slot: Int, _ parsed: ParsedQuery, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer,
@@ -296,6 +295,9 @@ struct AnswerEngine: ~Copyable {
         guard parsed.disposition == .answer else { return unsafe answerUnusual(request(from: client())) }
         guard parsed.qclass.rawValue == WireFormat.classIN else {
             return unsafe answerOtherClass(request(from: client()))
+        }
+        if isSimpleWithVariants, let block = unsafe publishedVariant(parsed, hash: hash(slot), query: query) {
+            return unsafe write(block, for: parsed, query: query, to: output)
         }
         if hasClientRestrictions, !allows(client(), parsed) { return unsafe refuse(request(from: client())) }
         if zones.hasHosts, let result = unsafe answerFromHosts(parsed, query: query, to: output, client: client()) {
