@@ -90,7 +90,7 @@ struct ReloadTests {
         _ = try await RegdnsProcess.run(["keygen", "dnssec", "--out", server.folder.path + "/Kskydns"])
         _ = try server.folder.write("tsig", "key dhcp { algorithm hmac-sha256; secret c2VjcmV0; };")
         var others = Self.others(server.folder.path)
-        others["notify"] = try #require(server.addresses["dns"])
+        others["notify"] = server.addresses["dns"]
         // Cluster settings are rejected without gossip.
         if !inCluster { for spec in ClusterSettings.all { others[spec.name] = nil } }
         try server.change(others.map { "\($0): \($1)\n" }.sorted().joined())
