@@ -111,6 +111,26 @@ import Testing
         #expect(snapshotter.refreshNow().map { Array($0.zones.keys) } == [domain])
     }
 
+    @Test func noSnapshotIsTakenWhileTheExternalStoreIsUnreachable() throws {
+        let server = try ViewHarness()
+        let snapshotter = try server.makeSnapshotter()
+        server.registry.deadlines.maxAnswerSeconds = 5
+        #expect(snapshotter.refreshNow() == nil)
+        server.registry.deadlines.maxAnswerSeconds = .max
+        #expect(snapshotter.refreshNow() != nil)
+    }
+
+    @Test func reverseZonesWaitForSources() throws {
+        let server = try ViewHarness()
+        let snapshotter = try server.makeSnapshotter()
+        let reverse = try OwnerName("10.in-addr.arpa")
+        server.view.setZones([try server.makeZone("10.in-addr.arpa", ["@ NS ns.test."])])
+        server.view.setAwaitsSource(true)
+        #expect(snapshotter.refreshNow()?.unavailable.contains(reverse) == true)
+        server.view.setAwaitsSource(false)
+        #expect(snapshotter.refreshNow()?.zones[reverse] != nil)
+    }
+
     @Test func aFullQueueReportsTheLoss() throws {
         let server = try ViewHarness()
         let queue = ChangeQueue(limit: 2) {}

@@ -40,6 +40,8 @@ struct SnapshotBuilder {
     mutating func refresh(maxRRsetSize: Int) -> ZoneSnapshotter.Update? {
         // Read these before the changes, which then include everything that has been loaded.
         guard original.isFilled, original.isRegistryCurrent(now: clock.monotonicMilliseconds()) else { return nil }
+        // A node that has lost its external store must not overtake the serials of the others with outdated records.
+        guard registry.deadlines.maxAnswerSeconds == .max else { return nil }
         let awaitsSource = original.awaitsSource
         var changes = replica?.catchUp()
         if changes == nil {
@@ -104,8 +106,8 @@ struct SnapshotBuilder {
         for case let zone? in resolver.zones.zones where zone.isTransferable {
             let authority = zone.authority
             guard let apex = try? OwnerName(wire: authority.apex) else { continue }
-            let isLoading =
-                awaitsSource && authority.isDomain && resolver.domains.owner(of: apex.wire) == Domains.defaultTenant
+            let isDefaultDomain = authority.isDomain && resolver.domains.owner(of: apex.wire) == Domains.defaultTenant
+            let isLoading = awaitsSource && (isDefaultDomain || ReverseName.isReverse(apex.wire))
             guard !isLoading, let table = zones[apex.wire]?.table, let soa = authority.soa else {
                 update.unavailable.insert(apex)
                 continue
