@@ -42,8 +42,8 @@ extension Resolver {
         mayUse(route, &lookup) && lookup.flags.isRecursionDesired
     }
 
-    /// Whether this is a validator's DS query for the apex of a signed zone whose parent is on another server. The child
-    /// cannot answer it, so it is forwarded if the client is allowed recursion (RFC 4035 §3.1.4.1).
+    /// Whether this is a validator's DS query for the apex of a signed zone whose parent is on another server. The
+    /// child cannot answer it, so it is forwarded if the client is allowed recursion (RFC 4035 §3.1.4.1).
     func forwardsDSQuery(zone number: Int, _ lookup: inout Lookup) -> Bool {
         guard lookup.type == .ds, lookup.variant == .dnssec, zones.isSigned(number),
             let parent = TreeName.parent(of: lookup.question), zone(of: parent) == nil

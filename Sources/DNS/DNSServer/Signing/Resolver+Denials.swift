@@ -30,8 +30,8 @@ extension Resolver {
         return .answer(answer, location: location)
     }
 
-    /// Whether a missing lowercased name must exist for a query with DO, because it is in a signed zone and above another
-    /// zone. A validator looks for DS records at each name between the two.
+    /// Whether a missing lowercased name must exist for a query with DO, because it is in a signed zone and above
+    /// another zone. A validator looks for DS records at each name between the two.
     func isBetweenZones(_ name: [UInt8], _ lookup: Lookup) -> Bool {
         guard lookup.variant == .dnssec, zones.isAboveZone(name) || isAboveStubZone(name, lookup) else { return false }
         return zone(of: name).map(zones.isSigned) == true

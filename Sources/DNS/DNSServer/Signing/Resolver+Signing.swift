@@ -74,8 +74,8 @@ extension Resolver {
     /// clock, which may be stepped.
     private static let maxSignedResponseSeconds: Int64 = 3600
 
-    /// Returns `.synthesized` if a lowercased name in a response is one of any number that a client can make up. A flood
-    /// of such names must not delay or evict the signatures of the others.
+    /// Returns `.synthesized` if a lowercased name in a response is one of any number that a client can make up. A
+    /// flood of such names must not delay or evict the signatures of the others.
     func origin(of name: [UInt8], exists: Bool, _ lookup: Lookup) -> RRsetOrigin {
         // The aliases of a stored name have a limited number of targets.
         if isStored(lookup.question) || isStored(name) { return .stored }
