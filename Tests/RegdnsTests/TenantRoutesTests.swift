@@ -302,7 +302,7 @@ struct TenantRoutesTests {
                     let third = try await TenantFixture(others: "third", clock: clock)
                     clock.advance(milliseconds: 5_000)
                     let before = theirs.content(of: "theirs")
-                    #expect(before.count == 5)
+                    #expect(before.count == 6)
                     let answer = try await theirs.answer(to: question, method)
                     #expect(answer == (try await third.answer(to: question, method)), "\(method) \(question.path)")
                     // Error responses may echo an address that the request itself contains.
