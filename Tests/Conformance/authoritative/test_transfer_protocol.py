@@ -294,13 +294,24 @@ class NotifyTest(TransferTest):
                 wire, source = listener.recvfrom(4096)
                 listener.sendto(dns.message.make_response(dns.message.from_wire(wire)).to_wire(), source)
 
+    def test_a_serial_that_a_client_has_published_is_announced(self):
+        listener = self.listener()
+        secondary = f"mirror@127.0.0.1:{listener.getsockname()[1]}"
+        server = self.server(*self.key_flags(), "--transfer", "mirror", "--notify", secondary)
+        message, source = self.receive_notify(listener)
+        listener.sendto(dns.message.make_response(message).to_wire(), source)
+        transfer(server.dns, serial=soa(server.dns).serial + 100_000, key=KEY)
+        current = soa(server.dns)
+        self.assertNotEqual(message.answer[0][0], current)
+        wait_for(lambda: self.receive_notify(listener)[0].answer[0][0] == current, "the new serial is announced")
+
     def test_notify_is_signed_retried_and_enabled_by_a_reload(self):
         listener = self.listener()
         path = self.directory() / "regdns.yaml"
         path.write_text("ttl: 30\n")
         server = self.server(*self.key_flags(), "--config", path, "--dns", "127.0.0.2:0")
         self.assertEqual(exchange(server.dns, request(), tcp=True).rcode(), dns.rcode.REFUSED)
-        path.write_text(f"transfer: mirror\nnotify: mirror@127.0.0.1:{listener.getsockname()[1]}\n")
+        path.write_text(f"ttl: 30\ntransfer: mirror\nnotify: mirror@127.0.0.1:{listener.getsockname()[1]}\n")
         server.reload()
         ignored, _ = self.receive_notify(listener)
         message, source = self.receive_notify(listener)

@@ -17,6 +17,8 @@ final class Notifier: Sendable {
         var schedule = NotifySchedule()
         /// The zones that each secondary has been scheduled for at least once.
         var known: [Secondary: Set<OwnerName>] = [:]
+        /// The serial in the last NOTIFY, by secondary and zone.
+        var announced: [Secondary: [OwnerName: Serial]] = [:]
         /// Why the last NOTIFY failed, by secondary and zone.
         var failures: [Secondary: [OwnerName: SecondaryClient.Failure]] = [:]
         var counts: [Secondary: [Outcome: Int]] = [:]
@@ -42,6 +44,7 @@ final class Notifier: Sendable {
             state.probeDelay = Int64(configuration.retry) * 1000
             state.schedule.retain(secondaries)
             state.known = state.known.filter { secondaries.contains($0.key) }
+            state.announced = state.announced.filter { secondaries.contains($0.key) }
             state.failures = state.failures.filter { secondaries.contains($0.key) }
             state.counts = state.counts.filter { secondaries.contains($0.key) }
         }
@@ -49,7 +52,8 @@ final class Notifier: Sendable {
 
     /// Schedules the messages for changed zones, new zones and new secondaries, and returns the jobs to perform now.
     func startJobs(for publisher: ZonePublisher) -> [NotifySchedule.Job] {
-        let (zones, changed) = (Set(publisher.versions.keys), publisher.takeChanged())
+        let (versions, changed) = (publisher.versions, publisher.takeChanged())
+        let zones = Set(versions.keys)
         let now = clock.monotonicMilliseconds()
         // A serial that only overtakes another node's causes no probe, or two nodes would overtake each other forever.
         let overtaken = publisher.zonesWithOutdatedSerials
@@ -61,7 +65,10 @@ final class Notifier: Sendable {
                     let delay = new.contains(apex) ? 0 : state.probeDelay
                     state.schedule.request(.init(secondary: secondary, apex: apex, kind: .probe), due: now + delay)
                 }
-                for apex in new.union(changed).union(overtaken) {
+                // An SOA query or a transfer may already have published the serial that overtakes another.
+                state.announced[secondary] = state.announced[secondary]?.filter { zones.contains($0.key) }
+                let reissued = state.announced[secondary, default: [:]].filter { versions[$0]?.serial != $1 }.keys
+                for apex in new.union(changed).union(overtaken).union(reissued) {
                     state.schedule.request(.init(secondary: secondary, apex: apex, kind: .notify), due: now)
                 }
             }
@@ -78,6 +85,7 @@ final class Notifier: Sendable {
     /// Returns whether to try again.
     private func notify(_ job: NotifySchedule.Job, _ publisher: ZonePublisher) async -> Bool {
         guard let version = await publisher.currentVersion(of: job.apex) else { return true }
+        state.withLock { $0.announced[job.secondary, default: [:]][job.apex] = version.serial }
         var failure: SecondaryClient.Failure?
         do { try await client.notify(job.secondary, of: version.soa) } catch { failure = error }
         let outcome: Outcome = failure == nil ? .ok : failure == .noResponse ? .unanswered : .rejected
