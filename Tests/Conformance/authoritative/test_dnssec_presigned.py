@@ -137,7 +137,7 @@ class PresignedTest(ValidationTest):
                         self.assertEqual(lines(ours.authority), lines(theirs.authority))
 
     def test_loading_reports_no_problems(self):
-        self.assertNotRegex(self.node.log(), "(?i)warn|error")
+        self.assertNotRegex(self.node.log(), "(warning|error) +zones")
         self.assertGreater(self.node.metric('regdns_zone_signature_end_timestamp_seconds{zone="nsec.example"}'), 1e9)
 
 

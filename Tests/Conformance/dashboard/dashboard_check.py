@@ -289,7 +289,9 @@ def tokens_decide_what_is_seen(world):
         server.register("plum", "10.0.0.3:80", token="mine")
         assert page.wait(row("mine/plum"), 2), "it is not live"
         assert page.run("document.cookie").find("token") < 0, "scripts can read the token"
+        loads = page.loads
         page.run("document.querySelector('header form button').click()")
+        page.await_load(loads)
         assert page.wait("document.querySelector('input[type=password]')")
     finally:
         server.stop()
