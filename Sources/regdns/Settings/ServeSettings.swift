@@ -90,7 +90,7 @@ struct ServeSettings: Sendable {
         warnings += TelemetryConfiguration.warnings(values)
         warnings += AccessConfiguration.warnings(values)
         warnings += EncryptedDNSConfiguration.warnings(values)
-        warnings += DNSSECConfiguration.warnings(values)
+        warnings += DNSSECConfiguration.warnings(values) + transfers.warnings(values)
         warnings += store.warnings(values) + forwarding.warnings
         warnings += DataConfiguration.warnings(values, externalStore: store.externalName)
         warnings += ClusterConfiguration.warnings(values, externalStore: store.externalName)

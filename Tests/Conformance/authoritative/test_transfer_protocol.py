@@ -256,6 +256,7 @@ class ResponseTest(TransferTest):
             (["--notify", "192.0.2.1:53"], "no secondary may transfer the zones"),
             ([*OPEN, "--notify", "secondary"], "IP:PORT"),
             ([*OPEN, "--transfer-refresh", "0"], "use 1 to 86400 seconds"),
+            (["--transfer-id", "7"], "--transfer is not set"),
         ):
             command = [os.environ["REGDNS"], "check-config", *flags]
             self.assertIn(expected, subprocess.run(command, capture_output=True, text=True, timeout=20).stderr)

@@ -42,6 +42,13 @@ package struct TransferConfiguration: Sendable {
         keyFiles = TSIGConfiguration(values)
     }
 
+    /// Returns the warnings about settings that have no effect.
+    package func warnings(_ values: SettingValues) -> [String] {
+        guard !isEnabled else { return [] }
+        let specs = [TransferSettings.refresh.spec, TransferSettings.nodeID.spec, TransferSettings.maxRRsetSize.spec]
+        return values.noEffectWarnings(specs, because: "--transfer is not set")
+    }
+
     var isEnabled: Bool { !rules.isEmpty }
 
     /// The SOA retry interval in seconds.
