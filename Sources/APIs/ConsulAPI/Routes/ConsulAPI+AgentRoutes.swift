@@ -1,0 +1,66 @@
+import APISupport
+import HTTPServer
+
+extension ConsulAPI {
+    func addAgentRoutes(to routes: inout RouteTable<Operation>) {
+        let catalog = catalog
+        func add(_ method: RequestMethod, _ pattern: String, _ name: String, _ handle: @escaping Handler) {
+            self.add(method, pattern, name, to: &routes) { request throws(APIError) in
+                if method != .get { await recoverBeforeWrite() }
+                return try await handle(request)
+            }
+        }
+        add(.get, "/v1/agent/services", "AgentServices") { request throws(APIError) in
+            try catalog.agentServices(request)
+        }
+        add(.get, "/v1/agent/checks", "AgentChecks") { request throws(APIError) in try catalog.agentChecks(request) }
+        add(.get, "/v1/agent/service/{id...}", "AgentService") { request throws(APIError) in
+            try catalog.agentService(request)
+        }
+        add(.put, "/v1/agent/service/register", "AgentRegister") { request throws(APIError) in
+            try await registerAtAgent(request)
+        }
+        add(.put, "/v1/agent/service/deregister/{id...}", "AgentDeregister") { request throws(APIError) in
+            try await deregisterAtAgent(request)
+        }
+        add(.put, "/v1/agent/service/maintenance/{id...}", "AgentMaintenance") { request throws(APIError) in
+            let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
+            return try await maintain(
+                request, .service(storeID), id: Check.serviceMaintenance + request.name,
+                name: Check.serviceMaintenanceName)
+        }
+        add(.put, "/v1/agent/maintenance", "AgentMaintenance") { request throws(APIError) in
+            try await maintain(request, .node(agent.node), id: Check.nodeMaintenance, name: "Node Maintenance Mode")
+        }
+        add(.put, "/v1/agent/check/register", "AgentRegisterCheck") { request throws(APIError) in
+            try await registerCheck(request)
+        }
+        add(.put, "/v1/agent/check/deregister/{id...}", "AgentDeregisterCheck") { request throws(APIError) in
+            try await deregisterCheck(request)
+        }
+        for status in [Check.Status.passing, .warning, .critical] {
+            let word = [Check.Status.passing: "pass", .warning: "warn", .critical: "fail"][status] ?? ""
+            add(.put, "/v1/agent/check/\(word)/{id...}", "AgentCheck") { request throws(APIError) in
+                try await set(status, request.value("note") ?? "", ofCheck: request.name, request)
+            }
+        }
+        add(.put, "/v1/agent/check/update/{id...}", "AgentCheck") { request throws(APIError) in
+            try await updateCheck(request)
+        }
+        add(.get, "/v1/agent/health/service/id/{id...}", "AgentHealth") { request throws(APIError) in
+            try healthByID(request)
+        }
+        add(.get, "/v1/agent/health/service/name/{name...}", "AgentHealth") { request throws(APIError) in
+            try healthByName(request)
+        }
+    }
+
+    func addCatalogWriteRoutes(to routes: inout RouteTable<Operation>) {
+        add(.put, "/v1/catalog/register", "CatalogRegister", to: &routes) { request throws(APIError) in
+            try await register(request)
+        }
+        add(.put, "/v1/catalog/deregister", "CatalogDeregister", to: &routes) { request throws(APIError) in
+            try await deregister(request)
+        }
+    }
+}
