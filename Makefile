@@ -2,7 +2,7 @@
 # CONFIGURATION: debug or release. `make test` builds one configuration and uses it for everything.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help run check unit test test-long bench fuzz sim conformance lint format install package image
+.PHONY: help run check unit test test-long test-peers bench fuzz sim conformance lint format install package image
 
 help:
 	@echo 'make run          build regdns and start a server with the sample zone'
@@ -10,6 +10,7 @@ help:
 	@echo 'make unit T=NAME  build and test one module (FILTER=regex selects tests)'
 	@echo 'make test         run make check, the unit tests and most conformance suites'
 	@echo 'make test-long    run the slow tests and write Tests/long-results.md'
+	@echo 'make test-peers   test with real Consul clients, Kubernetes and Podman (needs conda)'
 	@echo 'make conformance  run the conformance suites against $$REGDNS or a new build'
 	@echo 'make bench        benchmark regdns against other DNS servers and registries'
 	@echo 'make fuzz         fuzz the parsers'
@@ -34,6 +35,9 @@ test:
 
 test-long:
 	@scripts/test-long.sh
+
+test-peers:
+	@scripts/conformance.sh - peers
 
 conformance:
 	@scripts/conformance.sh

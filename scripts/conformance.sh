@@ -2,7 +2,8 @@
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # in $CONFIGURATION). Suites: skydns, amalgam8, openapi, redis, eureka, consul, docker, kubernetes, malformed, compliance,
 # etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab, manual and archive.
-# Others run only when named: images, container and engine, which start a Docker engine, and ssdp, which needs root.
+# Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; and
+# peers, which needs conda.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -403,6 +404,14 @@ run_authoritative() {
     local files
     read -ra files <<<"${AUTHORITATIVE_TESTS:-}"
     suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative "${files[@]}"
+}
+
+# Real Consul clients, Kubernetes and Podman. One file runs at a time, because the programs are heavy.
+run_peers() {
+    local files
+    read -ra files <<<"${PEER_TESTS:-}"
+    scripts/install-peers.sh || { failed=$((failed + 1)) && return; }
+    suite peers 3600 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" peers "${files[@]}"
 }
 
 # What users of released versions have stored, and programs that were written against them.

@@ -1,6 +1,7 @@
 """run_unittests.py SUITE [MODULE…]: runs a folder's test_*.py files, or the named ones, against $REGDNS.
 
-Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so files overlap.
+Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so $TEST_JOBS
+files (default 3) run at once.
 The last line of the output is `N passed, N failed`.
 """
 
@@ -33,7 +34,7 @@ def run(module):
 
 def main():
     modules = sys.argv[2:] or sorted(path.stem for path in FOLDER.glob("test_*.py"))
-    with ThreadPoolExecutor(3) as pool:
+    with ThreadPoolExecutor(int(os.environ.get("TEST_JOBS", 3))) as pool:
         passed, failed = map(sum, zip(*pool.map(run, modules), strict=True))
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0

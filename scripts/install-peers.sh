@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# install-peers.sh: installs the real programs that Tests/Conformance/peers runs into $REGDNS_PEERS (default .build/peers).
+# Most come from conda-forge, because Debian 12 lacks them or has versions that are too old.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+peers=${REGDNS_PEERS:-$PWD/.build/peers}
+packages=scripts/peers-conda.txt
+
+if ! cmp --silent "$packages" "$peers/packages.txt"; then
+    installer=$(command -v micromamba || command -v mamba || command -v conda) || {
+        echo 'regdns: the peer tests need micromamba, mamba or conda on the PATH' >&2
+        exit 2
+    }
+    echo "== installing the packages of $packages into $peers"
+    if [ -d "$peers/conda-meta" ]; then action=install; else action=create; fi
+    "$installer" "$action" --yes --quiet --prefix "$peers" --override-channels --channel conda-forge --file "$packages"
+    cp "$packages" "$peers/packages.txt"
+fi
