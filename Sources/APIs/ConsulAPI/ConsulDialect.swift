@@ -58,6 +58,7 @@ extension APIError {
 extension HeaderName {
     static let consulToken = HeaderName("X-Consul-Token")
     static let consulIndex = HeaderName("X-Consul-Index")
+    static let contentHash = HeaderName("X-Consul-ContentHash")
     static let knownLeader = HeaderName("X-Consul-KnownLeader")
     static let lastContact = HeaderName("X-Consul-LastContact")
 }

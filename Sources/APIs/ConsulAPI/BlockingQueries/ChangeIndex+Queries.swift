@@ -45,6 +45,18 @@ extension ChangeIndex {
         return response
     }
 
+    /// Runs a hash-based query, which blocks while `?hash=` equals the hash that `evaluate` returns, and sets
+    /// `X-Consul-ContentHash`. An error, such as 404 for a service that was removed, ends the wait.
+    func respond(
+        _ request: ConsulRequest, hashing topics: [Topic],
+        by evaluate: () throws(APIError) -> (response: HTTPResponse, hash: String)
+    ) async throws(APIError) -> HTTPResponse {
+        let result = try evaluate()
+        var response = result.response
+        response.headers[.contentHash] = result.hash
+        return response
+    }
+
     private var tooManyBlockingQueries: APIError {
         APIError(
             .tooManyRequests, "Too many blocking queries",
@@ -90,5 +102,15 @@ extension ChangeIndex {
             defer { group.cancelAll() }
             return await group.next() ?? true
         }
+    }
+}
+
+extension HTTPResponse {
+    /// Makes an entry's `ModifyIndex` the `X-Consul-Index` of a response for that one entry. Use it in the closure that
+    /// `ChangeIndex.respond` evaluates.
+    func withIndex(_ modifyIndex: Int64) -> HTTPResponse {
+        var response = self
+        response.headers[.consulIndex] = "\(modifyIndex)"
+        return response
     }
 }

@@ -11,6 +11,9 @@ final class ChangeIndex: Sendable {
     enum Topic: Hashable, Sendable {
         /// The names of the services, and their tags.
         case services(Namespace)
+        /// All instances without their checks. Each change moves the index, even if the response stays the same,
+        /// because clients watch `catalog/services` to learn when to read instances again.
+        case catalog(Namespace)
         /// The instances of one service with their checks.
         case service(Namespace, String)
         /// All registered nodes.
@@ -23,6 +26,10 @@ final class ChangeIndex: Sendable {
         case everything(Namespace)
         /// One key, or all keys below a folder, which ends with a slash or is empty.
         case keys(Namespace, ArraySlice<UInt8>)
+        /// All sessions.
+        case sessions(Namespace)
+        /// The cluster's members and their status, which are not in the store. See `membersChanged()`.
+        case members
     }
 
     /// The maximum number of topics tracked. Beyond it, the older half is evicted, and their clients may get one
@@ -112,6 +119,12 @@ final class ChangeIndex: Sendable {
             return state.woken
         }
         for continuation in woken { continuation.resume(returning: true) }
+    }
+
+    /// Wakes the queries that depend on `Topic.members`. Call it after the new member list has become readable.
+    func membersChanged() {
+        state.withLock { $0.touch(.members, max($0.position, $0.last[.members] ?? 0) + 1) }
+        follow()
     }
 
     /// Returns the last revision at which any of the topics changed, at least 1.
@@ -255,7 +268,7 @@ extension ChangeIndex.State {
     }
 
     /// Records that a topic changed, and wakes the queries that wait for it.
-    private mutating func touch(_ topic: ChangeIndex.Topic, _ revision: Int64) {
+    fileprivate mutating func touch(_ topic: ChangeIndex.Topic, _ revision: Int64) {
         last[topic] = revision
         for id in waiting[topic] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }
     }
@@ -280,6 +293,7 @@ extension ChangeIndex {
             if let key = KeyValues.name(ofAttributes: change.key) ?? KeyValues.name(ofKey: change.key) {
                 return keyTopics(tenant, key)
             }
+            if (change.current ?? change.previous).map(Session.isSession) == true { return [.sessions(tenant)] }
             guard let node = NodeRecord.name(ofKey: change.key) else { return [] }
             return [.node(tenant, node), .nodes(tenant), .everything(tenant)]
         case .definitions, .directories, .settings, .leaseAliases, .health, .policies, .records, .updateLog: return []
@@ -289,7 +303,7 @@ extension ChangeIndex {
     private static func serviceTopics(_ change: Change) -> [Topic] {
         let (before, after) = (change.previous?.identity, change.current?.identity)
         guard before != nil || after != nil else { return [] }
-        var topics: [Topic] = [.everything(change.namespace)]
+        var topics: [Topic] = [.everything(change.namespace), .catalog(change.namespace)]
         var nodes: Set<String> = []
         for entry in [change.previous, change.current] {
             guard let entry, let identity = entry.identity else { continue }
