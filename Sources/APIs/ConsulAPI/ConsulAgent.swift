@@ -1,4 +1,4 @@
-/// This server's identity in the Consul API: an agent that is also the only server of its datacenter.
+/// This server's identity in the Consul API: an agent that is also a server of its datacenter.
 package struct ConsulAgent: Sendable {
     /// This node's name. Services registered at this agent belong to this node.
     package let node: String
@@ -9,6 +9,8 @@ package struct ConsulAgent: Sendable {
     package let version: String
     /// The server's default DNS TTL in seconds. Checks only ever shorten it.
     package let dnsTTL: UInt32
+    /// The agents of the datacenter. Copies of this value share the list.
+    package let members: ConsulMembers
 
     /// The Consul version whose API regdns reports. Nomad places jobs only on nodes with Consul 1.8.0 or later.
     static let consulVersion = "1.8.0"
@@ -20,5 +22,6 @@ package struct ConsulAgent: Sendable {
         self.datacenter = datacenter
         self.version = version
         self.dnsTTL = dnsTTL
+        members = ConsulMembers(local: ConsulMember(name: node, address: address))
     }
 }

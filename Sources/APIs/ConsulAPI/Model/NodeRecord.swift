@@ -13,6 +13,8 @@ struct NodeRecord: Sendable {
     var checks: [Check] = []
     /// Whether the agent API wrote the record, so that it is removed together with the agent.
     var isOfAgent = false
+    /// The status of the node's agent; nil if it has none. `NodeLookup` sets it, and it is never stored.
+    var agentStatus: ConsulMember.Status?
     /// The store entry; nil for a node that is not registered and is known only from its services.
     private(set) var entry: Entry?
 
@@ -72,6 +74,16 @@ struct NodeRecord: Sendable {
     }
 
     // MARK: API form
+
+    /// The node's own checks, including `serfHealth` if it has an agent.
+    var shownChecks: [Check] {
+        guard let agentStatus else { return checks }
+        let agentCheck = agentStatus == .alive ? Self.agentAlive : .agentFailure
+        return checks.filter { $0.id != agentCheck.id } + [agentCheck]
+    }
+
+    private static let agentAlive = Check(
+        id: Check.agentFailure.id, name: Check.agentFailure.name, status: .passing, output: "Agent alive and reachable")
 
     /// The node's ID, derived from its name if it has none. Clients such as Traefik identify instances by node ID and
     /// service ID.
