@@ -27,7 +27,7 @@ struct KubernetesTests {
         let expected = try RecordedCluster.json("expected").member("after each line of watch-endpoints")?.arrayValue
         for (line, expected) in zip(try RecordedCluster.lines("watch-endpoints"), try #require(expected)) {
             let before = Set(lines(known.values))
-            switch try KubernetesWatchEvent(parsing: line, .endpoints, rules) {
+            switch try KubernetesWatchEvent(parsing: line, decode: rules.decoder(.endpoints)) {
             case .changed(let object, _): known.take(&cache, object, isGone: false)
             case .deleted(let object, _): known.take(&cache, object, isGone: true)
             case .bookmark(let version): #expect(version == "219")
@@ -61,7 +61,7 @@ struct KubernetesTests {
     @Test("List pages are parsed the same in chunks of any size", arguments: [1, 2, 3, 7, 100])
     func pieces(_ size: Int) throws {
         let rules = KubernetesRules()
-        var list = KubernetesListParser(.endpoints, rules)
+        var list = KubernetesListParser(decode: rules.decoder(.endpoints))
         var ends: [String] = []
         for page in ["list-endpoints-page1", "list-endpoints-page2"] {
             var rest = try RecordedCluster.body(page)[...]
@@ -82,7 +82,7 @@ struct KubernetesTests {
         "A malformed list is rejected without trapping",
         arguments: ["", "{", "]", "{}", "[[]]", "{\"items\":[{]}", "{\"items\":[{\"metadata\":}]}", "}}}", "nonsense"])
     func broken(_ text: String) {
-        var list = KubernetesListParser(.endpoints, KubernetesRules())
+        var list = KubernetesListParser(decode: KubernetesRules().decoder(.endpoints))
         #expect(throws: JSONError.self) {
             try list.feed(Array(text.utf8))
             _ = try list.endPage()
@@ -95,7 +95,8 @@ struct KubernetesTests {
         let refusal = KubernetesResponse.message(try RecordedCluster.body("refused-no-role"))
         #expect(refusal.hasPrefix("endpoints is forbidden: User \"reader\""))
         let gone = try #require(try RecordedCluster.lines("watch-revision-gone").first)
-        guard case .expired = try KubernetesWatchEvent(parsing: gone, .endpoints, KubernetesRules()) else {
+        guard case .expired = try KubernetesWatchEvent(parsing: gone, decode: KubernetesRules().decoder(.endpoints))
+        else {
             Issue.record("an old version is not seen as such")
             return
         }
@@ -244,7 +245,7 @@ struct KubernetesTests {
         var cache = try RecordedCluster.cache("list-endpoints", rules)
         _ = cache.readAll()
         func news(_ text: String, _ kind: KubernetesCache.Kind) throws -> [String] {
-            switch try KubernetesWatchEvent(parsing: Array(text.utf8), kind, rules) {
+            switch try KubernetesWatchEvent(parsing: Array(text.utf8), decode: rules.decoder(kind)) {
             case .changed(let object, _): cache.readChanges(cache.take(kind, object, isGone: false)).map(\.id)
             case .deleted(let object, _): cache.readChanges(cache.take(kind, object, isGone: true)).map(\.id)
             default: ["?"]

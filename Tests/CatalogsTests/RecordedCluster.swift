@@ -27,7 +27,7 @@ enum RecordedCluster {
     static func objects(
         _ name: String, _ kind: KubernetesCache.Kind, _ rules: KubernetesRules, pieces: Int = 1 << 20
     ) throws -> [KubernetesCache.Object] {
-        var list = KubernetesListParser(kind, rules)
+        var list = KubernetesListParser(decode: rules.decoder(kind))
         var rest = try body(name)[...]
         while !rest.isEmpty {
             try list.feed(Array(rest.prefix(pieces)))

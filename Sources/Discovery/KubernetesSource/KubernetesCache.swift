@@ -1,4 +1,5 @@
 import Catalogs
+import JSON
 
 /// A cache of Kubernetes objects that computes each service's registrations. It does no I/O.
 ///
@@ -146,9 +147,23 @@ struct KubernetesCache: Sendable {
     }
 }
 
+extension KubernetesResource {
+    var kind: KubernetesCache.Kind {
+        switch plural {
+        case "services": .services
+        case "pods": .pods
+        default: .endpoints
+        }
+    }
+}
+
 extension KubernetesRules {
-    /// Extracts the parts of an object that are cached.
-    func object(_ object: KubernetesObject, _ kind: KubernetesCache.Kind) -> KubernetesCache.Object {
+    /// Returns a decoder that extracts the parts of an object that are cached.
+    func decoder(_ kind: KubernetesCache.Kind) -> KubernetesDecoder<KubernetesCache.Object> {
+        { (reader) throws(JSONError) in object(try KubernetesObject(&reader), kind) }
+    }
+
+    private func object(_ object: KubernetesObject, _ kind: KubernetesCache.Kind) -> KubernetesCache.Object {
         let content: KubernetesCache.Object.Content =
             switch kind {
             case .endpoints: Self.endpointsObject(object).map { .endpoints($0) } ?? .nothing

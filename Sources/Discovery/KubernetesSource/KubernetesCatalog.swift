@@ -36,13 +36,6 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// When the latest page of a list arrived, in monotonic milliseconds.
     private let lastPageAt = Mutex<Int64?>(nil)
 
-    /// A watch that ends within this many milliseconds without any event counts as a failure.
-    private static let shortestWatch: Int64 = 1_000
-    /// The range of watch timeouts in seconds. They are random so that the watches do not all end together.
-    private static let watchSeconds = 300...600
-    /// The maximum number of attempts at a list whose continue token expires before the last page.
-    private static let maxListAttempts = 5
-
     init(_ configuration: KubernetesConfiguration, clock: RegistryClock, onService: @escaping ServiceObserver) {
         self.configuration = configuration
         self.onService = onService
@@ -63,7 +56,7 @@ final class KubernetesCatalog: SharedCatalogSource {
     // MARK: Watching the cluster
 
     func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
-        let client = try KubernetesClient(configuration.access, configuration.rules)
+        let client = try KubernetesClient(configuration.access)
         currentClient.withLock { $0 = client }
         do {
             try await prepare(client)
@@ -76,9 +69,7 @@ final class KubernetesCatalog: SharedCatalogSource {
         } catch {
             // The follower, which runs this source and stores its instances, cancels this task to get a fresh list.
             if Task.isCancelled { state.withLock { $0.needsRelist = true } }
-            if let statusError = error as? KubernetesClient.StatusError { throw client.sourceError(statusError, nil) }
-            throw error as? CatalogError
-                ?? CatalogError("request to \(configuration.access.description) failed: \(error)")
+            throw client.sourceError(error, nil)
         }
     }
 
@@ -86,17 +77,12 @@ final class KubernetesCatalog: SharedCatalogSource {
     private func prepare(_ client: KubernetesClient) async throws {
         guard state.withLock({ $0.needsRelist }) else { return state.withLock { $0.pending = Set($0.resources) } }
         let namespaces = configuration.namespaces.isEmpty ? [nil] : configuration.namespaces.map(Optional.some)
-        var resources = namespaces.flatMap { namespace in
-            [("endpoints", KubernetesCache.Kind.endpoints), ("services", .services), ("pods", .pods)].map {
-                KubernetesResource(kind: $1, group: "/api/v1", plural: $0, namespace: namespace)
-            }
+        var resources: [KubernetesResource] = namespaces.flatMap {
+            [.endpoints(in: $0), .services(in: $0, isOptional: true), .podMetadata(in: $0)]
         }
         if let version = try await client.sliceVersions().first {
-            let slices = resources.map { resource in
-                guard resource.kind == .endpoints else { return resource }
-                return KubernetesResource(
-                    kind: .endpoints, group: "\(KubernetesResource.slicesGroup)/\(version)", plural: "endpointslices",
-                    namespace: resource.namespace)
+            let slices = resources.map {
+                $0.kind == .endpoints ? .endpointSlices(in: $0.namespace, version: version) : $0
             }
             // An RBAC role written for an older Kubernetes version may allow Endpoints but not EndpointSlices.
             var usesSlices = try await client.mayList(slices[0])
@@ -114,79 +100,24 @@ final class KubernetesCatalog: SharedCatalogSource {
         _ resource: KubernetesResource, _ client: KubernetesClient,
         _ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void
     ) async throws {
-        while !Task.isCancelled {
-            var isFresh = false
-            if state.withLock({ $0.versions[resource] }) == nil {
-                guard try await list(resource, client, emit) else { return }
-                isFresh = true
+        var version = state.withLock { $0.versions[resource] }
+        defer { state.withLock { $0.versions[resource] = version } }
+        do {
+            let decode = configuration.rules.decoder(resource.kind)
+            try await client.listAndWatch(resource, version: &version, clock: clock, decode: decode) {
+                take($0, of: resource, emit)
             }
-            let start = clock.monotonicMilliseconds()
-            let version = state.withLock { $0.versions[resource] } ?? ""
-            var hasEvents = false
-            let end: KubernetesClient.WatchEnd
-            do {
-                end = try await client.watch(
-                    resource, after: version, seconds: Int.random(in: Self.watchSeconds)
-                ) {
-                    markLoaded(resource, emit)
-                } take: { event in
-                    hasEvents = true
-                    try take(event, of: resource, client, emit)
-                }
-            } catch let statusError as KubernetesClient.StatusError {
-                // Unless the server is only busy, it cannot resume from this version.
-                if ![429, 503].contains(statusError.status) { state.withLock { $0.needsRelist = true } }
-                throw client.sourceError(statusError, resource)
-            }
-            let isShort = clock.monotonicMilliseconds() - start < Self.shortestWatch && !hasEvents
-            switch end {
-            case .expired where isFresh && isShort:
-                throw CatalogError(
-                    "\(configuration.access.description) expired a new list of \(resource.plural) immediately")
-            case .expired: state.withLock { $0.versions[resource] = nil }
-            case .closed where isShort && !Task.isCancelled:
-                throw CatalogError(
-                    "\(configuration.access.description) closed the watch of \(resource.plural) immediately")
-            case .closed: continue
-            }
-        }
-    }
-
-    /// Lists one resource. Returns false if the resource is optional and is forbidden or missing.
-    private func list(
-        _ resource: KubernetesResource, _ client: KubernetesClient,
-        _ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void
-    ) async throws -> Bool {
-        var attempts = 0
-        while true {
-            do {
-                let (objects, version) = try await client.list(resource) {
-                    lastPageAt.withLock { $0 = clock.monotonicMilliseconds() }
-                }
-                state.withLock { state in
-                    state.cache.replace(resource.kind, in: resource.namespace, by: objects)
-                    state.versions[resource] = version
-                    state.unreadable[resource] = nil
-                    state.pending.insert(resource)
-                }
-                markLoaded(resource, emit)
-                return true
-            } catch let statusError as KubernetesClient.StatusError {
-                attempts += 1
-                // The continue token expired, so restart the list.
-                if statusError.status == 410, attempts < Self.maxListAttempts { continue }
-                let sourceError = client.sourceError(statusError, resource)
-                guard [403, 404].contains(statusError.status), resource.kind != .endpoints else {
-                    // The resource may have moved to another API version.
-                    if statusError.status == 404 { state.withLock { $0.needsRelist = true } }
-                    throw sourceError
-                }
+        } catch let statusError as KubernetesClient.StatusError {
+            let (isList, sourceError) = (version == nil, client.sourceError(statusError, resource))
+            if isList, [403, 404].contains(statusError.status), resource.isOptional {
                 state.withLock {
                     $0.unreadable[resource] = "\(sourceError.reason); continuing without \(resource.plural)"
                 }
-                markLoaded(resource, emit)
-                return false
+                return markLoaded(resource, emit)
             }
+            // A missing resource may have moved to another API version. A watch can resume only if the server was busy.
+            if isList ? statusError.status == 404 : !statusError.isBusy { state.withLock { $0.needsRelist = true } }
+            throw sourceError
         }
     }
 
@@ -217,27 +148,35 @@ final class KubernetesCatalog: SharedCatalogSource {
         }
     }
 
-    /// Applies a watch event to the cache, and reports the affected services unless a full listing is pending.
     private func take(
-        _ event: KubernetesWatchEvent, of resource: KubernetesResource, _ client: KubernetesClient,
+        _ update: KubernetesUpdate<KubernetesCache.Object>, of resource: KubernetesResource,
         _ emit: (CatalogEvent<SourceObject>) -> Void
-    ) throws {
-        func take(_ object: KubernetesCache.Object, _ version: String, isGone: Bool) {
+    ) {
+        switch update {
+        case .listProgress: lastPageAt.withLock { $0 = clock.monotonicMilliseconds() }
+        case .listed(let objects):
             state.withLock { state in
-                if !version.isEmpty { state.versions[resource] = version }
-                let services = state.cache.take(resource.kind, object, isGone: isGone)
-                guard state.pending.isEmpty else { return }
-                report(services, in: state.cache)
-                for (id, reading) in state.cache.readChanges(services) { emit(.one(id, reading)) }
+                state.cache.replace(resource.kind, in: resource.namespace, by: objects)
+                state.unreadable[resource] = nil
+                state.pending.insert(resource)
             }
+            markLoaded(resource, emit)
+        case .watching: markLoaded(resource, emit)
+        case .changed(let object): take(object, resource.kind, isGone: false, emit)
+        case .deleted(let object): take(object, resource.kind, isGone: true, emit)
         }
-        switch event {
-        case .changed(let object, let version): take(object, version, isGone: false)
-        case .deleted(let object, let version): take(object, version, isGone: true)
-        case .bookmark(let version): if !version.isEmpty { state.withLock { $0.versions[resource] = version } }
-        case .failure(let code, let message):
-            throw KubernetesClient.StatusError(status: code, message: message, retryAfter: 0)
-        case .expired: throw KubernetesClient.StatusError(status: 410, message: "", retryAfter: 0)
+    }
+
+    /// Applies a change to the cache, and reports the affected services unless a full listing is pending.
+    private func take(
+        _ object: KubernetesCache.Object, _ kind: KubernetesCache.Kind, isGone: Bool,
+        _ emit: (CatalogEvent<SourceObject>) -> Void
+    ) {
+        state.withLock { state in
+            let services = state.cache.take(kind, object, isGone: isGone)
+            guard state.pending.isEmpty else { return }
+            report(services, in: state.cache)
+            for (id, reading) in state.cache.readChanges(services) { emit(.one(id, reading)) }
         }
     }
 }

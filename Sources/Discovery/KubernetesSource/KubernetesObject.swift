@@ -1,19 +1,18 @@
 import JSON
-import RegistryStore
 
 /// The namespace and name of a Kubernetes object.
-struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertible {
-    let namespace: String
-    let name: String
+package struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertible {
+    package let namespace: String
+    package let name: String
 
-    init(namespace: String, name: String) {
+    package init(namespace: String, name: String) {
         self.namespace = namespace
         self.name = name
     }
 
-    var description: String { "\(namespace)/\(name)" }
+    package var description: String { "\(namespace)/\(name)" }
 
-    static func < (a: ObjectName, b: ObjectName) -> Bool {
+    package static func < (a: ObjectName, b: ObjectName) -> Bool {
         a.namespace == b.namespace ? a.name < b.name : a.namespace < b.namespace
     }
 }
@@ -24,12 +23,8 @@ struct KubernetesObject: Sendable {
         var name = ""
         var namespace = ""
         var uid = ""
-        /// The opaque `resourceVersion`.
-        var version = ""
         var labels: [(name: String, value: String)] = []
         var annotations: [(name: String, value: String)] = []
-        /// The `continue` token of a list that has more pages.
-        var next = ""
 
         func label(_ name: String) -> String? { labels.first { $0.name == name }?.value }
         func annotation(_ name: String) -> String? { annotations.first { $0.name == name }?.value }
@@ -39,12 +34,8 @@ struct KubernetesObject: Sendable {
     /// The `subsets` of an Endpoints object, or the single group of an EndpointSlice.
     var groups: [EndpointGroup] = []
     var isSlice = false
-    /// Whether it is a list.
-    var hasItems = false
     /// A Service's `publishNotReadyAddresses`.
     var publishesNotReady = false
-    /// The code and message of a Status object.
-    var (code, message) = (0, "")
 
     var objectName: ObjectName { ObjectName(namespace: metadata.namespace, name: metadata.name) }
 
@@ -66,9 +57,6 @@ struct KubernetesObject: Sendable {
             case "addressType":
                 object.isSlice = true
                 try reader.skipValue()
-            case "items":
-                object.hasItems = true
-                try reader.skipValue()
             case "ports": slice.ports = try EndpointPort.list(&reader)
             case "spec":
                 try reader.forEachField { (name, reader) throws(JSONError) in
@@ -78,8 +66,6 @@ struct KubernetesObject: Sendable {
                         try reader.skipValue()
                     }
                 }
-            case "code": object.code = try reader.number()
-            case "message": object.message = try reader.text()
             default: try reader.skipValue()
             }
         }
@@ -88,12 +74,6 @@ struct KubernetesObject: Sendable {
     }
 
     private init() {}
-
-    init(parsing text: [UInt8]) throws(JSONError) {
-        var reader = JSONReader(text)
-        try self.init(&reader)
-        try reader.finish()
-    }
 }
 
 /// Addresses that have the same ports.
@@ -131,8 +111,6 @@ extension KubernetesObject.Metadata {
             case "name": data.name = try reader.text()
             case "namespace": data.namespace = try reader.text()
             case "uid": data.uid = try reader.text()
-            case "resourceVersion": data.version = try reader.text()
-            case "continue": data.next = try reader.text()
             case "labels": data.labels = try reader.stringFields()
             case "annotations": data.annotations = try reader.stringFields()
             default: try reader.skipValue()
@@ -230,35 +208,5 @@ extension Endpoint {
         }
         if kind != "Pod" { endpoint.pod = "" }
         self = endpoint
-    }
-}
-
-// Go encodes an empty list or map as `null`. Values of an unexpected type are skipped like unknown fields.
-extension JSONReader {
-    fileprivate mutating func forEachField(
-        _ body: (String, inout JSONReader) throws(JSONError) -> Void
-    ) throws(JSONError) {
-        if peek() == UInt8(ascii: "{") { try readObject(body) } else { try skipValue() }
-    }
-
-    fileprivate mutating func forEachElement(_ body: (inout JSONReader) throws(JSONError) -> Void) throws(JSONError) {
-        if peek() == UInt8(ascii: "[") { try readArray(body) } else { try skipValue() }
-    }
-
-    /// Reads a string. Skips a value of any other type and returns an empty string.
-    mutating func text() throws(JSONError) -> String {
-        if peek() == UInt8(ascii: "\"") { return try readString() }
-        try skipValue()
-        return ""
-    }
-
-    fileprivate mutating func number() throws(JSONError) -> Int {
-        try readValue().int64Value.flatMap { Int(exactly: $0) } ?? 0
-    }
-
-    fileprivate mutating func stringFields() throws(JSONError) -> [(name: String, value: String)] {
-        var fields: [(name: String, value: String)] = []
-        try forEachField { (name, reader) throws(JSONError) in fields.append((name, try reader.text())) }
-        return fields
     }
 }

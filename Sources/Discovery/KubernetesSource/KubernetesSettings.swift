@@ -2,11 +2,11 @@ import Basics
 import Catalogs
 import HTTPClient
 import RegistryStore
-import Settings
+package import Settings
 
 /// The settings of `--catalog-kubernetes`.
-enum KubernetesSettings {
-    static let server = Setting(
+package enum KubernetesSettings {
+    package static let server = Setting(
         "catalog-kubernetes", "URL|in-cluster|FILE", .text, canBeOff: true, variables: [DropInVariable("A8_K8S_URL")],
         help: "Register Kubernetes services, from an API server URL, in-cluster, or a kubeconfig.")
     static let token = Setting(
@@ -30,6 +30,32 @@ enum KubernetesSettings {
     static let all = [
         server.spec, token.spec, caBundle.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
     ]
+    /// The settings that also apply to other features that connect to the API server.
+    package static let connection = [token.spec, caBundle.spec, namespaces.spec]
+
+    /// The maximum number of namespaces. Each needs its own watch connections.
+    private static let maxNamespaces = 32
+
+    /// Returns the validated Kubernetes namespaces to watch, sorted. An empty list means all.
+    package static func watchedNamespaces(_ values: SettingValues) throws(UserError) -> [String] {
+        let names = Set(texts(namespaces, values)).sorted()
+        let location = values.location(of: namespaces.spec.name)
+        for name in names where !KeyLayout.isLabel(name.utf8) || name.contains("_") {
+            throw UserError(
+                what: location, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",
+                remedy: "use a name such as default")
+        }
+        guard names.count <= maxNamespaces else {
+            throw UserError(
+                what: location, why: "lists more than \(maxNamespaces) namespaces",
+                remedy: "omit it to watch all namespaces")
+        }
+        return names
+    }
+
+    fileprivate static func texts(_ setting: Setting<String>, _ values: SettingValues) -> [String] {
+        values.list(setting).filter { !["off", "false", ""].contains($0) }
+    }
 }
 
 /// The validated settings of the Kubernetes source: which cluster to watch and how to register its services.
@@ -41,38 +67,20 @@ struct KubernetesConfiguration: Sendable {
     /// A hash of the cluster's identity and the namespaces, by which nodes recognise that they share this source.
     let scope: String
 
-    /// The maximum number of namespaces. Each needs its own watch connections.
-    private static let maxNamespaces = 32
-
     /// Returns nil if no API server is configured.
     init?(_ values: SettingValues, account: ServiceAccount = .mounted) throws(UserError) {
         guard let text = CatalogSettings.text(KubernetesSettings.server, values) else { return nil }
-        access = try KubernetesAccess(text, values, account: account)
+        access = try KubernetesAccess(text, setting: KubernetesSettings.server.spec, values, account: account)
         // Amalgam8's registry watches a single namespace and derives version tags from names, so its variable changes
         // those defaults.
         let isAmalgam8 = values.isFromDropInVariable(KubernetesSettings.server.spec)
-        let named = Self.texts(KubernetesSettings.namespaces, values)
-        namespaces = named.isEmpty && isAmalgam8 ? ["default"] : Array(Set(named)).sorted()
-        let location = values.location(of: KubernetesSettings.namespaces.spec.name)
-        for name in namespaces where !KeyLayout.isLabel(name.utf8) || name.contains("_") {
-            throw UserError(
-                what: location, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",
-                remedy: "use a name such as default")
-        }
-        guard namespaces.count <= Self.maxNamespaces else {
-            throw UserError(
-                what: location, why: "lists more than \(Self.maxNamespaces) namespaces",
-                remedy: "omit it to watch all namespaces")
-        }
+        let named = try KubernetesSettings.watchedNamespaces(values)
+        namespaces = named.isEmpty && isAmalgam8 ? ["default"] : named
         let tags = values.value(KubernetesSettings.tags).flatMap(KubernetesRules.Tags.init)
         rules = KubernetesRules(
             tags: tags ?? (isAmalgam8 ? .version : .merged),
-            annotations: Self.texts(KubernetesSettings.annotations, values),
+            annotations: KubernetesSettings.texts(KubernetesSettings.annotations, values),
             dnsTTL: try CatalogSettings.dnsTTL(KubernetesSettings.dnsTTL, values))
         scope = SHA256.hex(try access.identity() + Array(namespaces.joined(separator: ",").utf8), digits: 8)
-    }
-
-    private static func texts(_ setting: Setting<String>, _ values: SettingValues) -> [String] {
-        values.list(setting).filter { !["off", "false", ""].contains($0) }
     }
 }

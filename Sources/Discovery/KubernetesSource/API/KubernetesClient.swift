@@ -7,22 +7,6 @@ import NIOHTTP1
 import RegistryStore
 import Settings
 
-/// A kind of Kubernetes object, in one namespace or in all of them, that can be listed and watched.
-struct KubernetesResource: Hashable, Sendable {
-    let kind: KubernetesCache.Kind
-    /// The API group's path prefix, such as `/api/v1` or `/apis/discovery.k8s.io/v1`.
-    let group: String
-    /// The resource name used in URLs and RBAC roles, such as `endpointslices`.
-    let plural: String
-    /// The Kubernetes namespace, or nil for all namespaces.
-    let namespace: String?
-
-    var path: String { group + (namespace.map { "/namespaces/\($0)" } ?? "") + "/" + plural }
-
-    static let slicesGroup = "/apis/discovery.k8s.io"
-    var isSlices: Bool { group.hasPrefix(Self.slicesGroup) }
-}
-
 /// A client for the list and watch requests of a Kubernetes API server.
 struct KubernetesClient: Sendable {
     /// An error status from the API server.
@@ -32,6 +16,9 @@ struct KubernetesClient: Sendable {
         let message: String
         /// The delay in milliseconds that the server requested with `Retry-After`.
         let retryAfter: Int64
+
+        /// Whether the server is only overloaded, so that a watch can resume from the same resource version.
+        var isBusy: Bool { status == 429 || status == 503 }
     }
 
     /// The reason why a watch ended.
@@ -42,10 +29,9 @@ struct KubernetesClient: Sendable {
         case expired
     }
 
-    private let access: KubernetesAccess
+    let access: KubernetesAccess
     private let server: KubernetesAccess.Server
     private let agent: HTTPAgent
-    private let rules: KubernetesRules
 
     /// The number of objects requested per page.
     private static let pageSize = 500
@@ -56,9 +42,8 @@ struct KubernetesClient: Sendable {
     private static let maxRetryAfterSeconds: Int64 = 600
 
     /// Loads the current server address and TLS configuration from `access`.
-    init(_ access: KubernetesAccess, _ rules: KubernetesRules) throws(CatalogError) {
+    init(_ access: KubernetesAccess) throws(CatalogError) {
         self.access = access
-        self.rules = rules
         do throws(UserError) {
             server = try access.server()
         } catch {
@@ -103,18 +88,18 @@ struct KubernetesClient: Sendable {
     ///
     /// - Parameter onPage: Called after each page.
     /// - Returns: The objects and the resource version to watch from, which is empty if the server sent none.
-    func list(
-        _ resource: KubernetesResource, onPage: () -> Void
-    ) async throws -> (objects: [KubernetesCache.Object], version: String) {
-        var list = KubernetesListParser(resource.kind, rules)
+    func list<Object: Sendable>(
+        _ resource: KubernetesResource, decode: @escaping KubernetesDecoder<Object>, onPage: () -> Void
+    ) async throws -> (objects: [Object], version: String) {
+        var list = KubernetesListParser(decode: decode)
         var (version, next) = ("", "")
         repeat {
             let continuation = next.isEmpty ? "" : "&continue=\(PercentEncoding.part(next))"
-            let accepting = resource.kind == .pods ? Self.metadata("PartialObjectMetadataList") : Self.json
+            let accepting = resource.isMetadataOnly ? Self.metadata("PartialObjectMetadataList") : Self.json
             try await get("\(resource.path)?limit=\(Self.pageSize)\(continuation)", accepting: accepting) { body in
                 while let chunk = try await body.next() { try list.feed(Array(chunk.readableBytesView)) }
             }
-            let (pageVersion, nextToken) = try list.endPage()
+            let (pageVersion, nextToken) = try list.endPage(requiringItems: !resource.isOptional)
             onPage()
             // All pages belong to the resource version of the first one.
             if version.isEmpty { version = pageVersion }
@@ -131,21 +116,27 @@ struct KubernetesClient: Sendable {
     /// - Parameters:
     ///   - seconds: The timeout after which the server ends the watch.
     ///   - begin: Called once the server has accepted the watch.
-    func watch(
-        _ resource: KubernetesResource, after version: String, seconds: Int, begin: () -> Void,
-        take: (KubernetesWatchEvent) throws -> Void
+    ///   - take: Called with each change and its resource version. A bookmark has only the version.
+    func watch<Object>(
+        _ resource: KubernetesResource, after version: String, seconds: Int, decode: KubernetesDecoder<Object>,
+        begin: () -> Void, take: (KubernetesUpdate<Object>?, _ version: String) -> Void
     ) async throws -> WatchEnd {
         var target = "\(resource.path)?watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)"
         if !version.isEmpty { target += "&resourceVersion=\(PercentEncoding.part(version))" }
-        let accepting = resource.kind == .pods ? Self.metadata("PartialObjectMetadata") : Self.json
+        let accepting = resource.isMetadataOnly ? Self.metadata("PartialObjectMetadata") : Self.json
         do {
             return try await get(target, accepting: accepting, idleTimeout: .seconds(seconds + 30)) { body in
                 begin()
                 do {
-                    try await body.forEachLine(max: KubernetesListParser.maxObjectBytes) { line in
-                        let event = try KubernetesWatchEvent(parsing: line, resource.kind, rules)
-                        if case .expired = event { throw StatusError(status: 410, message: "", retryAfter: 0) }
-                        try take(event)
+                    try await body.forEachLine(max: KubernetesListParser<Object>.maxObjectBytes) { line in
+                        switch try KubernetesWatchEvent(parsing: line, decode: decode) {
+                        case .changed(let object, let version): take(.changed(object), version)
+                        case .deleted(let object, let version): take(.deleted(object), version)
+                        case .bookmark(let version): take(nil, version)
+                        case .expired: throw StatusError(status: 410, message: "", retryAfter: 0)
+                        case .failure(let code, let message):
+                            throw StatusError(status: code, message: message, retryAfter: 0)
+                        }
                     }
                 } catch let failure as HTTPRequestError {
                     switch failure.kind {
@@ -165,8 +156,7 @@ struct KubernetesClient: Sendable {
 
     private static let json = "application/json"
 
-    /// Returns an `Accept` value that requests only metadata, which is all we need from pods and a small part of their
-    /// size. Servers that do not support it send full objects.
+    /// Returns an `Accept` value that requests only metadata. Servers that do not support it send full objects.
     private static func metadata(_ kind: String) -> String { "\(json);as=\(kind);g=meta.k8s.io;v=v1,\(json)" }
 
     private func makeRequest(_ target: String, accepting: String) throws(CatalogError) -> HTTPRequest {
@@ -210,8 +200,11 @@ struct KubernetesClient: Sendable {
         return text
     }
 
-    /// Converts an error status into a source error, with a hint on how to fix it.
-    func sourceError(_ statusError: StatusError, _ resource: KubernetesResource?) -> CatalogError {
+    /// Converts a request's error into a source error, with a hint on how to fix it.
+    func sourceError(_ error: any Error, _ resource: KubernetesResource?) -> CatalogError {
+        guard let statusError = error as? StatusError else {
+            return error as? CatalogError ?? CatalogError("request to \(access.description) failed: \(error)")
+        }
         let what =
             resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"
         let detail =

@@ -4,7 +4,7 @@ import Files
 import FoundationEssentials
 import HTTPClient
 import NIOHTTP1
-import Settings
+package import Settings
 import TLS
 
 /// The API server address and service account credentials that Kubernetes provides to a pod.
@@ -32,7 +32,7 @@ struct ServiceAccount: Sendable {
 /// The address and credentials of a Kubernetes API server.
 ///
 /// Kubernetes rotates these files, so certificates are read again for each connection and the token for each request.
-struct KubernetesAccess: Sendable {
+package struct KubernetesAccess: Sendable {
     /// An API server's address and TLS configuration.
     struct Server: Sendable {
         let origin: HTTPOrigin
@@ -56,9 +56,14 @@ struct KubernetesAccess: Sendable {
 
     private static let maxConfigBytes = 1 << 20
 
-    /// - Parameter text: The value of `--catalog-kubernetes`.
-    init(_ text: String, _ values: SettingValues, account: ServiceAccount) throws(UserError) {
-        let setting = KubernetesSettings.server.spec
+    /// Takes the token and the CA bundle from the `--catalog-kubernetes-*` settings.
+    ///
+    /// - Parameter text: The value of `setting`: a URL, `in-cluster`, or the path of a kubeconfig.
+    package init(_ text: String, setting: SettingSpec, _ values: SettingValues) throws(UserError) {
+        try self.init(text, setting: setting, values, account: .mounted)
+    }
+
+    init(_ text: String, setting: SettingSpec, _ values: SettingValues, account: ServiceAccount) throws(UserError) {
         name = "\(values.location(of: setting.name)) \(text)"
         let isInCluster = text == "in-cluster"
         let remedy = "pass the URL of the API server or the path of a kubeconfig"
@@ -178,14 +183,14 @@ struct KubernetesAccess: Sendable {
     }
 
     /// The server URL or kubeconfig path, for display.
-    var description: String {
+    package var description: String {
         switch apiLocation {
         case .server(let text), .config(let text): text
         }
     }
 
     /// A warning if the token would be sent over the network unencrypted.
-    var warnings: [String] {
+    package var warnings: [String] {
         guard let server = try? server(), !server.origin.isSecure, (try? token()) != nil,
             !server.origin.isLoopback
         else { return [] }

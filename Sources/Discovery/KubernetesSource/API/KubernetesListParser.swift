@@ -1,8 +1,7 @@
 import JSON
-import RegistryStore
 
 /// A streaming parser for Kubernetes list responses. Items are parsed one at a time, so no page is buffered whole.
-struct KubernetesListParser: Sendable {
+struct KubernetesListParser<Object: Sendable>: Sendable {
     /// The JSON text outside the `items` array.
     private var envelope: [UInt8] = []
     /// The JSON text of the item that is being read.
@@ -13,19 +12,14 @@ struct KubernetesListParser: Sendable {
     private var isInString = false
     private var isEscaped = false
     private var isWithinItems = false
-    private let kind: KubernetesCache.Kind
-    private let rules: KubernetesRules
+    private let decode: KubernetesDecoder<Object>
     /// The objects parsed so far, from all pages.
-    private(set) var objects: [KubernetesCache.Object] = []
+    private(set) var objects: [Object] = []
 
     /// The maximum size of one object in bytes. etcd stores at most 1.5 MB, but the JSON form may be larger.
-    static let maxObjectBytes = 16 << 20
-    private static let itemsName = Array("\"items\":".utf8)
+    static var maxObjectBytes: Int { 16 << 20 }
 
-    init(_ kind: KubernetesCache.Kind, _ rules: KubernetesRules) {
-        self.kind = kind
-        self.rules = rules
-    }
+    init(decode: @escaping KubernetesDecoder<Object>) { self.decode = decode }
 
     /// Parses the next chunk of a page.
     mutating func feed(_ chunk: [UInt8]) throws(JSONError) {
@@ -78,57 +72,103 @@ struct KubernetesListParser: Sendable {
 
     /// Whether the array that has just begun is that of the items.
     private var endsWithItemsName: Bool {
+        let itemsName = "\"items\":".utf8
         // Ignore whitespace, of which up to 16 bytes may surround the colon.
-        let end = envelope.dropLast().suffix(Self.itemsName.count + 16).filter { $0 > 0x20 }
-        return end.suffix(Self.itemsName.count).elementsEqual(Self.itemsName)
+        let end = envelope.dropLast().suffix(itemsName.count + 16).filter { $0 > 0x20 }
+        return end.suffix(itemsName.count).elementsEqual(itemsName)
     }
 
     private mutating func parseItem() throws(JSONError) {
         defer { item.removeAll(keepingCapacity: true) }
-        let text = Array(item.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") })
-        objects.append(rules.object(try KubernetesObject(parsing: text), kind))
+        var reader = JSONReader(Array(item.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") }))
+        let object = try decode(&reader)
+        try reader.finish()
+        objects.append(object)
     }
 
     /// Finishes a page. Returns the list's resource version and the `continue` token, which is empty on the last page.
-    mutating func endPage() throws(JSONError) -> (version: String, next: String) {
+    mutating func endPage(requiringItems: Bool = true) throws(JSONError) -> (version: String, next: String) {
         let text = envelope
         (envelope, item, depth, isInString, isWithinItems) = ([], [], 0, false, false)
-        let list = try KubernetesObject(parsing: text)
+        let list = try KubernetesEnvelope(parsing: text)
         // An unrelated response from a proxy must not be mistaken for a cluster without services.
-        guard list.hasItems || kind != .endpoints else {
+        guard list.hasItems || !requiringItems else {
             throw JSONError(offset: text.count, expected: "a list with an items field")
         }
-        return (list.metadata.version, list.metadata.next)
+        return (list.version, list.next)
+    }
+}
+
+/// The fields that the list and watch protocol needs from an object, a list or a Status response.
+private struct KubernetesEnvelope {
+    /// The opaque `resourceVersion`.
+    var version = ""
+    /// The `continue` token of a list that has more pages.
+    var next = ""
+    var hasItems = false
+    /// The code and message of a Status response.
+    var (code, message) = (0, "")
+
+    init(_ reader: inout JSONReader) throws(JSONError) {
+        try reader.forEachField { (name, reader) throws(JSONError) in
+            switch name {
+            case "metadata":
+                try reader.forEachField { (name, reader) throws(JSONError) in
+                    switch name {
+                    case "resourceVersion": version = try reader.text()
+                    case "continue": next = try reader.text()
+                    default: try reader.skipValue()
+                    }
+                }
+            case "items":
+                hasItems = true
+                try reader.skipValue()
+            case "code": code = try reader.number()
+            case "message": message = try reader.text()
+            default: try reader.skipValue()
+            }
+        }
+    }
+
+    init(parsing text: [UInt8]) throws(JSONError) {
+        var reader = JSONReader(text)
+        try self.init(&reader)
+        try reader.finish()
     }
 }
 
 /// One event of a Kubernetes watch.
-enum KubernetesWatchEvent: Sendable {
-    case changed(KubernetesCache.Object, version: String)
-    case deleted(KubernetesCache.Object, version: String)
+enum KubernetesWatchEvent<Object: Sendable>: Sendable {
+    case changed(Object, version: String)
+    case deleted(Object, version: String)
     /// Nothing has happened up to this version.
     case bookmark(version: String)
     /// 410 Gone: the requested resource version is too old.
     case expired
     case failure(code: Int, message: String)
 
-    init(parsing line: [UInt8], _ kind: KubernetesCache.Kind, _ rules: KubernetesRules) throws(JSONError) {
+    init(parsing line: [UInt8], decode: KubernetesDecoder<Object>) throws(JSONError) {
         var reader = JSONReader(line)
         var type = ""
-        var object: KubernetesObject?
+        var found: (envelope: KubernetesEnvelope, start: JSONReader)?
         try reader.readObject { (name, reader) throws(JSONError) in
             switch name {
             case "type": type = try reader.text()
-            case "object": object = try KubernetesObject(&reader)
+            case "object":
+                // The type, which may follow, decides whether this is an object of the resource.
+                let start = reader
+                found = (try KubernetesEnvelope(&reader), start)
             default: try reader.skipValue()
             }
         }
         try reader.finish()
-        guard let object else { throw JSONError(offset: line.count, expected: "a Kubernetes object") }
-        let version = object.metadata.version
+        guard case (let object, var start)? = found else {
+            throw JSONError(offset: line.count, expected: "a Kubernetes object")
+        }
+        let version = object.version
         switch type {
-        case "ADDED", "MODIFIED": self = .changed(rules.object(object, kind), version: version)
-        case "DELETED": self = .deleted(rules.object(object, kind), version: version)
+        case "ADDED", "MODIFIED": self = .changed(try decode(&start), version: version)
+        case "DELETED": self = .deleted(try decode(&start), version: version)
         case "BOOKMARK": self = .bookmark(version: version)
         case "ERROR" where object.code == 410: self = .expired
         case "ERROR": self = .failure(code: object.code, message: object.message)
@@ -140,7 +180,7 @@ enum KubernetesWatchEvent: Sendable {
 /// Parsers for the API server's error and API group responses.
 enum KubernetesResponse {
     /// Returns the message of a Status response; empty if there is none.
-    static func message(_ text: [UInt8]) -> String { (try? KubernetesObject(parsing: text))?.message ?? "" }
+    static func message(_ text: [UInt8]) -> String { (try? KubernetesEnvelope(parsing: text))?.message ?? "" }
 
     /// Returns the versions of an API group, such as `v1` and `v1beta1`.
     static func versions(ofGroup text: [UInt8]) -> [String] {
