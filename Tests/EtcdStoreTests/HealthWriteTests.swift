@@ -1,3 +1,4 @@
+import DNSWire
 import EtcdMessages
 import RegdnsTestKit
 import RegistryStore
@@ -88,6 +89,29 @@ struct HealthWriteTests {
                 try await one.untilEqual(probe)
             }
         }
+    }
+
+    @Test("A plan or an error is discarded if its instance moves during planning", arguments: [false, true])
+    func movesDuringPlanning(fails: Bool) throws {
+        let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
+        let registry = Registry(layout: layout, node: "n", origin: 1)
+        func put(_ id: String, at key: [UInt8]) -> Intent {
+            let instance = InstanceAttributes(service: "web", id: id, endpointType: "tcp", endpoint: "10.0.0.1:80")
+            let registration = Registration(host: ServiceHost(text: "10.0.0.1"), port: 80, instance: instance)
+            return .put(namespace: .default, key: key, value: .registration(registration), lease: .permanent)
+        }
+        let (primary, hidden) = (Array(Self.primary.utf8), Array(Self.hidden.utf8))
+        let delete = Intent.delete(namespace: .default, key: primary, preconditions: [.exists])
+        try registry.apply([put("a", at: primary)])
+        let unrelated = try registry.ifInstancesAreUnchanged(of: [delete]) { () throws(RegistryError) in
+            try registry.apply([put("b", at: registry.layout.primaryKey(service: "web", id: "b"))])
+        }
+        #expect(unrelated != nil)
+        let moved = try registry.ifInstancesAreUnchanged(of: [delete]) { () throws(RegistryError) in
+            try registry.apply([delete, put("a", at: hidden)])
+            return try registry.plan(fails ? [delete] : [])
+        }
+        #expect(moved == nil)
     }
 
     @Test("An instance that is registered on a drained host is hidden and has a lease")

@@ -75,8 +75,11 @@ final class ClusterWriter: Sendable {
         // Leases that the mirror still shows but the cluster no longer has. The next plan does not reuse them.
         var distrusted: Set<LeaseID> = []
         for _ in 0..<Self.maxAttempts {
-            let steps = try registry.plan(intents.map { $0.addressingCurrentKey(in: registry) })
-            let plan = try WritePlan(steps, in: registry, keys, distrusting: distrusted)
+            let plan = try registry.ifInstancesAreUnchanged(of: intents) { () throws(RegistryError) in
+                let steps = try registry.plan(intents.map { $0.addressingCurrentKey(in: registry) })
+                return try WritePlan(steps, in: registry, keys, distrusting: distrusted)
+            }
+            guard let plan else { continue }
             guard plan.operationCount <= WritePlan.maxOperations else {
                 throw .limitExceeded(limit: "intents", value: plan.operationCount, bound: WritePlan.maxOperations)
             }

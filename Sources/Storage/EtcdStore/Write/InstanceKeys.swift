@@ -38,11 +38,29 @@ extension Intent {
 }
 
 extension Registry {
+    /// Runs `plan`, and discards its result or error if an instance that `intents` address changed meanwhile.
+    ///
+    /// Planning reads the mirror several times. A plan that saw an instance first at one key and then at the other
+    /// would guard neither, and could leave the instance at both.
+    func ifInstancesAreUnchanged<Plan>(
+        of intents: [Intent], _ plan: () throws(RegistryError) -> Plan
+    ) throws(RegistryError) -> Plan? {
+        func revisions() -> [Int64?] {
+            intents.map(\.target).map { $0 == .default ? instance(namedBy: $1)?.modRevision : nil }
+        }
+        let before = revisions()
+        let result = Result(catching: plan)
+        return revisions() == before ? try result.get() : nil
+    }
+
+    /// Returns the default-namespace instance whose ID is the last component of `key`.
+    private func instance(namedBy key: [UInt8]) -> Entry? {
+        key.split(separator: UInt8(ascii: "/")).last.flatMap { entry(namespace: .default, id: KeyLayout.decode($0)) }
+    }
+
     /// Returns the other key of the instance that `key` belongs to if it is stored there, and otherwise `key`.
     fileprivate func currentKey(for key: [UInt8]) -> [UInt8] {
-        guard entry(namespace: .default, key: key) == nil,
-            let id = key.split(separator: UInt8(ascii: "/")).last.map({ KeyLayout.decode($0) }),
-            let holder = entry(namespace: .default, id: id),
+        guard entry(namespace: .default, key: key) == nil, let holder = instance(namedBy: key),
             InstanceKeys(of: holder, layout)?.other(than: holder.key) == key
         else { return key }
         return holder.key
