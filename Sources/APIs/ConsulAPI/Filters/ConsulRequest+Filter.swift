@@ -8,6 +8,10 @@ extension ConsulRequest {
     /// Returns the predicate of `?filter=` for values of type `schema`. Without a filter, it accepts every value.
     func filter(_ schema: Schema) throws(APIError) -> (JSONValue) -> Bool {
         guard let text = value("filter"), !text.isEmpty else { return { _ in true } }
-        return try FilterReader.read(text).matches
+        do {
+            return try FilterCompiler.compile(text, for: schema).matches
+        } catch {
+            throw error.apiError
+        }
     }
 }

@@ -3,10 +3,10 @@ import JSON
 import RegistryStore
 
 /// A parsed `?filter=` expression, such as `Service.Meta.v == "2" and "a" in Service.Tags`.
-indirect enum Filter: Sendable {
-    case all([Filter])
-    case any([Filter])
-    case not(Filter)
+indirect enum UntypedFilter: Sendable {
+    case all([UntypedFilter])
+    case any([UntypedFilter])
+    case not(UntypedFilter)
     case equals(Selector, String)
     /// Matches an element of a list, a key of a map, or a substring of a string.
     case contains(Selector, String)
@@ -76,7 +76,7 @@ struct FilterReader {
     private var token = Token.end
     private var depth = 0
 
-    static func read(_ text: String) throws(APIError) -> Filter {
+    static func read(_ text: String) throws(APIError) -> UntypedFilter {
         var reader = FilterReader(rest: text[...])
         try reader.advance()
         let filter = try reader.readAny()
@@ -154,21 +154,21 @@ struct FilterReader {
     // MARK: Expressions
 
     /// Reads operands joined by `or`, which has the lowest precedence.
-    private mutating func readAny() throws(APIError) -> Filter {
+    private mutating func readAny() throws(APIError) -> UntypedFilter {
         var filters = [try readAll()]
         while try take(word: "or") { filters.append(try readAll()) }
         return filters.count == 1 ? filters[0] : .any(filters)
     }
 
     /// Reads operands joined by `and`.
-    private mutating func readAll() throws(APIError) -> Filter {
+    private mutating func readAll() throws(APIError) -> UntypedFilter {
         var filters = [try readOne()]
         while try take(word: "and") { filters.append(try readOne()) }
         return filters.count == 1 ? filters[0] : .all(filters)
     }
 
     /// Reads a negation, an expression in parentheses or a single comparison.
-    private mutating func readOne() throws(APIError) -> Filter {
+    private mutating func readOne() throws(APIError) -> UntypedFilter {
         depth += 1
         defer { depth -= 1 }
         guard depth <= Self.maxDepth else { throw mismatch("at most \(Self.maxDepth) levels of nesting") }
@@ -181,7 +181,7 @@ struct FilterReader {
         return try readMatch()
     }
 
-    private mutating func readMatch() throws(APIError) -> Filter {
+    private mutating func readMatch() throws(APIError) -> UntypedFilter {
         if case .text(let text) = token {
             try advance()
             return try readIn(text)
@@ -204,15 +204,15 @@ struct FilterReader {
     }
 
     /// Reads the rest of `VALUE in SELECTOR` or `VALUE not in SELECTOR`.
-    private mutating func readIn(_ value: String) throws(APIError) -> Filter {
+    private mutating func readIn(_ value: String) throws(APIError) -> UntypedFilter {
         let isNot = try take(word: "not")
         guard try take(word: "in") else { throw mismatch("in") }
-        let filter = Filter.contains(try readSelector(), value)
+        let filter = UntypedFilter.contains(try readSelector(), value)
         return isNot ? .not(filter) : filter
     }
 
     /// `Service.Meta.v`, or `Service.Meta["v"]`.
-    private mutating func readSelector() throws(APIError) -> Filter.Selector {
+    private mutating func readSelector() throws(APIError) -> UntypedFilter.Selector {
         guard case .word(let word) = token else { throw mismatch("a name") }
         try advance()
         var selector = word.split(separator: ".").map(String.init)
