@@ -14,11 +14,14 @@ struct BlockingQueryTests {
     @Test("The shared response cache is limited even for empty responses")
     func sharedAnswers() {
         var shared = SharedResponses()
-        for question in 0..<100_000 as Range<UInt64> {
-            shared.insert(.init(revision: 1, response: HTTPResponse(status: .ok), number: 1), to: question)
-        }
-        #expect(shared.count == SharedResponses.maxBytes / SharedResponses.overhead)
-        #expect(shared.response(to: 0, at: 1) != nil && shared.response(to: 0, at: 2) == nil)
+        let state = ChangeIndex.TopicState(revision: 1, membersIndex: 0)
+        let value = IndexedResponse(
+            response: HTTPResponse(status: .ok), state: state, changedAt: 1, isExact: false,
+            version: ResponseVersion(digest: 0, number: 1, since: .now))
+        for query in 0..<20_000 as Range<UInt64> { shared.insert(value, to: query) }
+        #expect(shared.count == 20_000 - SharedResponses.maxBytes / SharedResponses.overhead)
+        #expect(shared.response(to: 19_999, at: state) != nil)
+        #expect(shared.response(to: 19_999, at: .init(revision: 1, membersIndex: 2)) == nil)
     }
 
     struct Case: Sendable, CustomTestStringConvertible {
@@ -105,12 +108,14 @@ struct BlockingQueryTests {
     }
 
     @Test(
-        "The index changes only when the response does",
+        "The index changes only when the data of the query does",
         arguments: [
             ("/v1/health/service/web?passing", "/v1/agent/check/fail/service:bad", true),
             ("/v1/health/service/web", "/v1/agent/check/fail/service:bad", false),
-            ("/v1/catalog/services", "/v1/agent/service/deregister/web2", true),
-            ("/v1/kv/a/?keys", "/v1/kv/a/b", true), ("/v1/kv/a/?recurse", "/v1/kv/a/b", false),
+            ("/v1/catalog/services", "/v1/agent/service/deregister/web2", false),
+            ("/v1/catalog/services", "/v1/agent/check/pass/service:bad", true),
+            ("/v1/kv/a/?keys", "/v1/kv/a/b", false), ("/v1/kv/a/?recurse", "/v1/kv/a/b", false),
+            ("/v1/kv/a/b?keys", "/v1/kv/a/c", true), ("/v1/kv/a/b?recurse", "/v1/kv/a/c", true),
         ])
     func numbers(target: String, change: String, isSame: Bool) async throws {
         let fixture = try ConsulFixture()
@@ -137,13 +142,13 @@ struct BlockingQueryTests {
         try await register("far", "10.1.0.2")
         let topics = fixture.api.catalog.topics(ofService: "s-near", .default)
         fixture.api.index.follow()
-        let before = fixture.api.index.revision(of: topics)
+        let before = fixture.api.index.state(of: topics).index
         try await register("far", "10.1.0.3")
         fixture.api.index.follow()
-        #expect(fixture.api.index.revision(of: topics) == before)
+        #expect(fixture.api.index.state(of: topics).index == before)
         try await register("near", "10.1.0.4")
         fixture.api.index.follow()
-        #expect(fixture.api.index.revision(of: topics) > before)
+        #expect(fixture.api.index.state(of: topics).index > before)
     }
 
     /// A response value and the number of times it was read.
@@ -179,15 +184,16 @@ struct BlockingQueryTests {
         #expect((1..<200).contains(source.looks.load(ordering: .relaxed)))
     }
 
-    @Test("A blocking query over the limit gets 429, while one with another index still succeeds")
+    @Test("A blocking query over the limit gets 429, while one with an older index still succeeds")
     func tooMany() async throws {
         let fixture = try ConsulFixture(maxWaiting: 1)
+        for name in ["a", "b"] { try await fixture.register(#"{"Name":"\#(name)"}"#) }
         let index = try await fixture.index("/v1/catalog/services")
         let first = Task { await fixture.send(.get, "/v1/catalog/services?index=\(index)") }
         try await fixture.until { fixture.api.counts.waiting == 1 }
         let refused = await fixture.send(.get, "/v1/catalog/services?index=\(index)")
         #expect(refused.status == .tooManyRequests && refused.headers[.retryAfter] != nil)
-        #expect(await fixture.send(.get, "/v1/catalog/services?index=\(index + 1)").status == .ok)
+        #expect(await fixture.send(.get, "/v1/catalog/services?index=\(index - 1)").status == .ok)
         #expect(fixture.api.counts.refused == 1)
         first.cancel()
         _ = await first.value
@@ -202,7 +208,7 @@ struct BlockingQueryTests {
         #expect(response.headers[.consulIndex] == "\(index)")
         #expect(try JSONValue.parse(response.bytes).count == 1)
         // An index from another node may be higher than this node's.
-        let ahead = await fixture.send(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=10m")
+        let ahead = await fixture.send(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=1ms")
         #expect(ahead.headers[.consulIndex] == "\(index)")
     }
 

@@ -9,12 +9,19 @@ struct ConsulDialect: APIDialect {
     /// If false, tokens are ignored, as in a Consul without ACLs.
     let requiresTokens: Bool
 
+    /// The errors whose body is exactly Consul's. Their detail is only in the `Error-Detail` header.
+    private static let exactMessages: Set = [
+        "No path to datacenter", "Invalid wait time", "Invalid index", "Invalid Cache-Control header.",
+    ]
+
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
         guard requiresTokens else { return .none }
         if let token = call.headers[.consulToken], !token.isEmpty { return .token(token) }
-        if call.headers[.authorization] != nil { return Credentials.bearer(in: call.headers) }
+        let bearer = call.headers[.authorization] == nil ? .none : Credentials.bearer(in: call.headers)
+        if case .token = bearer { return bearer }
+        // Another scheme in `Authorization` is meant for a proxy.
         let items = call.query.flatMap(URLText.queryItems) ?? []
-        return items.last { $0.name == "token" && !$0.value.isEmpty }.map { .token($0.value) } ?? .none
+        return items.last { $0.name == "token" && !$0.value.isEmpty }.map { .token($0.value) } ?? bearer
     }
 
     func accepts(contentType: String?) -> Bool { true }
@@ -25,6 +32,7 @@ struct ConsulDialect: APIDialect {
         case .noCredentials: APIError(.forbidden, "Permission denied", detail: "the request has no token")
         case .malformedCredentials, .refusedCredentials:
             APIError(.forbidden, "Permission denied", detail: "the token is not valid")
+        case .wrongMethod(let allowed): APIError(methods: ([.options] + allowed).map(\.text).joined(separator: ","))
         default: base.error(for: rejection)
         }
     }
@@ -32,13 +40,41 @@ struct ConsulDialect: APIDialect {
     func response(for error: APIError) -> HTTPResponse {
         var response = base.response(for: error)
         response.headers[.contentType] = "text/plain; charset=utf-8"
-        let text = error.detail.isEmpty ? error.message : "\(error.message): \(error.detail)"
+        let text =
+            error.detail.isEmpty || Self.exactMessages.contains(error.message)
+            ? error.message : "\(error.message): \(error.detail)"
         response.body = .bytes(Array(text.utf8))
         if error.detail.isEmpty { response.headers[.errorDetail] = nil }
         return response
     }
 
-    func complete(_ response: inout HTTPResponse, to call: HTTPCall) { base.complete(&response, to: call) }
+    func complete(_ response: inout HTTPResponse, to call: HTTPCall) {
+        // Consul cleans the path before it looks for an endpoint or checks the method.
+        let isUnrouted = response.status == .methodNotAllowed || response.status == ConsulPath.notClean.status
+        if isUnrouted, let target = ConsulPath.cleanedTarget(of: call) {
+            response = ConsulPath.redirect(call, to: target)
+        } else if response.status == .methodNotAllowed, call.method == .options {
+            response = HTTPResponse(status: .ok, headers: [.allow: response.headers[.allow] ?? ""])
+        } else if response.status == .methodNotAllowed {
+            response.body = .bytes(Array("method \(call.method) not allowed".utf8))
+        } else if response.headers[.contentType] == "application/json" {
+            completeJSON(&response, to: call)
+        }
+        let isUntyped = response.headers[.contentType] == nil
+        base.complete(&response, to: call)
+        if isUnrouted, isUntyped { response.headers[.contentType] = nil }
+    }
+
+    /// Adds what the query options change in a JSON response.
+    private func completeJSON(_ response: inout HTTPResponse, to call: HTTPCall) {
+        let options = QueryOptions(items: call.query.flatMap(URLText.queryItems) ?? [], headers: call.headers)
+        let endpoint = EndpointTraits(call)
+        if endpoint.reportsConsistency { response.headers[.effectiveConsistency] = options.consistency }
+        if endpoint.hasCache, options.has("cached"), response.headers[.cacheResult] == nil {
+            response.headers[.cacheResult] = "MISS"
+        }
+        if options.has("pretty") { response.body = .bytes(response.bytes + [UInt8(ascii: "\n")]) }
+    }
 }
 
 extension APIError {
@@ -59,6 +95,9 @@ extension HeaderName {
     static let consulToken = HeaderName("X-Consul-Token")
     static let consulIndex = HeaderName("X-Consul-Index")
     static let contentHash = HeaderName("X-Consul-ContentHash")
+    static let effectiveConsistency = HeaderName("X-Consul-Effective-Consistency")
+    static let cacheResult = HeaderName("X-Cache")
+    static let age = HeaderName("Age")
     static let knownLeader = HeaderName("X-Consul-KnownLeader")
     static let lastContact = HeaderName("X-Consul-LastContact")
 }

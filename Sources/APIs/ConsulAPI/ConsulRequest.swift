@@ -1,5 +1,4 @@
 import APISupport
-import Basics
 import HTTPServer
 import JSON
 import RegistryStore
@@ -10,6 +9,10 @@ struct ConsulRequest: Sendable {
     private let items: [(name: String, value: String)]
     /// The blocking query's parameters; nil if the client wants an immediate response.
     let wait: Wait?
+    /// The value of `?wait=`, or its default.
+    let waitTime: Duration
+    /// Whether the client sent `?cached` to an endpoint that supports it.
+    let isCached: Bool
     /// The distance of each node by lowercase name; nil unless the client sent `?near=`.
     var distances: [String: Int64]?
 
@@ -25,11 +28,16 @@ struct ConsulRequest: Sendable {
             throw APIError(.badRequest, "Malformed query", detail: URLText.invalidEncodingDetail)
         }
         self.items = items
-        wait = try Self.wait(items)
-        if items.contains(where: { $0.name == "stale" }), items.contains(where: { $0.name == "consistent" }) {
-            throw APIError(.badRequest, "Cannot specify ?stale with ?consistent, conflicting semantics.", detail: "")
-        }
-        try Self.check(datacenter: value("dc"), is: datacenter)
+        let call = invocation.call
+        let options = QueryOptions(items: items, headers: call.headers)
+        let endpoint = EndpointTraits(call)
+        if endpoint.cleansPath, ConsulPath.cleanedTarget(of: call) != nil { throw ConsulPath.notClean }
+        if endpoint.hasNamespaces { try options.checkEnterpriseOptions() }
+        if endpoint.hasConsistency { try options.checkConsistency() }
+        waitTime = endpoint.hasWait ? try options.waitTime() : .zero
+        wait = endpoint.hasWait ? try options.index().map { [waitTime] in Wait(index: $0, time: waitTime) } : nil
+        isCached = endpoint.hasCache && options.has("cached")
+        if endpoint.hasDatacenter { try Self.check(datacenter: value("dc"), is: datacenter) }
     }
 
     var namespace: Namespace { invocation.namespace }
@@ -42,14 +50,18 @@ struct ConsulRequest: Sendable {
     /// Identifies the query: its namespace, path and those parameters that affect the content, but not its token or
     /// index.
     var cacheKey: [[UInt8]] {
-        let others: Set = ["index", "wait", "token", "dc", "stale", "consistent", "cached", "near"]
+        let others: Set = [
+            "index", "wait", "token", "dc", "stale", "consistent", "cached", "near", "leader", "max_stale",
+        ]
         let items = items.filter { !others.contains($0.name) }
         return [Array(namespace.text.utf8), Array(invocation.call.path.utf8)]
             + items.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
     }
 
     static func check(datacenter: String?, is expected: String) throws(APIError) {
-        guard let datacenter, !datacenter.isEmpty, datacenter.lowercased() != expected.lowercased() else { return }
+        guard let datacenter, !datacenter.isEmpty, datacenter != expected, datacenter != expected.lowercased() else {
+            return
+        }
         throw APIError(.internalServerError, "No path to datacenter", detail: "the only datacenter is \"\(expected)\"")
     }
 
@@ -80,31 +92,9 @@ struct ConsulRequest: Sendable {
 
     func number(_ name: String) throws(APIError) -> UInt64? {
         guard let text = value(name), !text.isEmpty else { return nil }
-        guard let number = UInt64(text) else {
+        guard let number = QueryOptions.unsigned(text) else {
             throw APIError(.badRequest, "Invalid \(name) value", detail: "\"\(text)\" is not a non-negative integer")
         }
         return number
-    }
-
-    private static let defaultWait: Duration = .seconds(300)
-    private static let maxWait: Duration = .seconds(600)
-
-    private static func wait(_ items: [(name: String, value: String)]) throws(APIError) -> Wait? {
-        func value(_ name: String) -> String? {
-            items.first { $0.name == name }.flatMap { $0.value.isEmpty ? nil : $0.value }
-        }
-        var time = defaultWait
-        if let text = value("wait") {
-            guard let duration = DurationText.parse(text) else {
-                throw APIError(
-                    .badRequest, "Invalid wait time", detail: "\"\(text)\" is not a valid duration, such as 10s")
-            }
-            if duration > .zero { time = min(duration, maxWait) }
-        }
-        guard let text = value("index") else { return nil }
-        guard let index = UInt64(text) else {
-            throw APIError(.badRequest, "Invalid index", detail: "\"\(text)\" is not a non-negative integer")
-        }
-        return index == 0 ? nil : Wait(index: Int64(clamping: index), time: time)
     }
 }

@@ -3,45 +3,49 @@ import RegistryStore
 
 /// Blocking queries.
 extension ChangeIndex {
-    /// The current response to a query.
-    private struct QueryResult {
-        var response: HTTPResponse
-        /// The `X-Consul-Index`, which clients send back as `?index=`.
-        let number: Int64
-        /// The topics that the response depends on. `revision` is when they last changed.
-        let topics: [Topic]
-        let revision: Int64
-    }
-
-    /// Runs a query. It responds immediately unless `?index=` is the current index; then it blocks until the response
-    /// changes or the wait time expires.
+    /// Runs a query. It blocks until the response changes or the wait time expires, unless the response has changed
+    /// after `?index=`. See `IndexStatus` for indexes that this node cannot verify.
     ///
     /// - Parameter topics: Returns the topics that the response currently depends on. It is called before each
     ///   evaluation.
     func respond(
         _ request: ConsulRequest, _ topics: () -> [Topic], by evaluate: () throws(APIError) -> HTTPResponse
     ) async throws(APIError) -> HTTPResponse {
-        let query = hash(request.cacheKey)
         // After a change, many clients tend to return with the same blocking query, so they share the response.
-        var result = try stableResult(query, topics, evaluate, isShared: request.wait != nil)
-        if let wait = request.wait, wait.index == result.number {
+        var result = try stableResult(request, topics, evaluate, isShared: request.wait != nil || request.isCached)
+        var isCacheHit = result.isShared
+        if let wait = request.wait, case var status = status(of: wait.index, result), status != .outdated {
             guard let slot = waitingSlot(for: request.namespace) else { throw tooManyBlockingQueries }
             defer { withExtendedLifetime(slot) {} }
-            // Add jitter so that clients that started together do not all return together.
-            let deadline = ContinuousClock.now + wait.time + wait.time * Double.random(in: 0...0.0625)
-            while result.number == wait.index, !Task.isCancelled, .now < deadline {
+            let deadline = Self.deadline(after: wait.time)
+            var limit = Self.limit(status, result, deadline)
+            while !Task.isCancelled, .now < limit {
                 // Release the body while blocked: there may be many waiters with large responses.
-                result.response = HTTPResponse(status: .ok)
-                guard await self.wait(for: result.topics, after: result.revision, until: deadline) else {
-                    throw tooManyBlockingQueries
+                result.value.response = HTTPResponse(status: .ok)
+                let previous = result.value.version
+                try await self.wait(for: result.topics, after: result.value.state, until: limit)
+                result = try stableResult(request, topics, evaluate, isShared: true)
+                let hasChanged = result.value.version != previous
+                if hasChanged { isCacheHit = false }
+                if status == .future, registry.isMirror {
+                    // The client may come from a node that is ahead, and then knows the changes up to its index.
+                    status = self.status(of: wait.index, result)
+                    let catchUp = hasChanged ? min(limit, .now + Self.catchUpTime) : limit
+                    limit = status == .future ? catchUp : Self.limit(status, result, deadline)
+                } else if hasChanged {
+                    break
                 }
-                result = try stableResult(query, topics, evaluate, isShared: true)
             }
         }
-        var response = result.response
-        response.headers[.consulIndex] = "\(result.number)"
+        var response = result.value.response
+        response.headers[.consulIndex] = "\(result.value.version.number)"
         response.headers[.knownLeader] = "true"
         response.headers[.lastContact] = "0"
+        if request.isCached, isCacheHit {
+            // A cached response is used only while it is current, so it has no age.
+            response.headers[.cacheResult] = "HIT"
+            response.headers[.age] = "0"
+        }
         return response
     }
 
@@ -51,16 +55,75 @@ extension ChangeIndex {
         _ request: ConsulRequest, hashing topics: [Topic],
         by evaluate: () throws(APIError) -> (response: HTTPResponse, hash: String)
     ) async throws(APIError) -> HTTPResponse {
-        let result = try evaluate()
-        var response = result.response
-        response.headers[.contentHash] = result.hash
-        return response
+        let deadline = Self.deadline(after: request.waitTime)
+        var slot: TenantShare.Slot?
+        defer { withExtendedLifetime(slot) {} }
+        while true {
+            follow()
+            let state = state(of: topics)
+            let result = try evaluate()
+            guard result.hash == request.value("hash"), !Task.isCancelled, .now < deadline else {
+                var response = result.response
+                response.headers[.contentHash] = result.hash
+                return response
+            }
+            slot = slot ?? waitingSlot(for: request.namespace)
+            guard slot != nil else { throw tooManyBlockingQueries }
+            try await wait(for: topics, after: state, until: deadline)
+        }
+    }
+
+    // MARK: Waiting
+
+    /// How long a mirror may take to reach a client's index after the response has changed.
+    private static let catchUpTime: Duration = .milliseconds(250)
+
+    /// Adds up to 1/16 of jitter, so that clients that started together do not all return together.
+    private static func deadline(after time: Duration) -> ContinuousClock.Instant {
+        .now + time + time * Double.random(in: 0...0.0625)
+    }
+
+    private static func limit(
+        _ status: IndexStatus, _ result: QueryResult, _ deadline: ContinuousClock.Instant
+    ) -> ContinuousClock.Instant {
+        status.hold(age: .now - result.value.version.since).map { min(deadline, .now + $0) } ?? deadline
+    }
+
+    private func status(of index: Int64, _ result: QueryResult) -> IndexStatus {
+        IndexStatus(
+            of: index, number: result.value.version.number, changedAt: result.value.changedAt, in: registry,
+            sharesRevisions: sharesRevisions)
     }
 
     private var tooManyBlockingQueries: APIError {
         APIError(
             .tooManyRequests, "Too many blocking queries",
             detail: "the limit is \(maxWaiting) per node; retry later or use another node", retryAfterSeconds: 5)
+    }
+
+    /// Waits until a topic changes or the deadline passes.
+    private func wait(
+        for topics: [Topic], after state: TopicState, until deadline: ContinuousClock.Instant
+    ) async throws(APIError) {
+        let wasAdmitted = await withTaskGroup(of: Bool.self) { group in
+            group.addTask { await self.wait(for: topics, after: state) }
+            group.addTask {
+                try? await Task.sleep(until: deadline)
+                return true
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? true
+        }
+        if !wasAdmitted { throw tooManyBlockingQueries }
+    }
+
+    // MARK: Evaluating
+
+    private struct QueryResult {
+        var value: IndexedResponse
+        let topics: [Topic]
+        /// Whether the response was taken from `SharedResponses`.
+        let isShared: Bool
     }
 
     /// The maximum number of evaluations when topics keep changing meanwhile. The last result may be slightly stale,
@@ -70,44 +133,55 @@ extension ChangeIndex {
     /// Evaluates a query, and repeats that if its topics changed during the evaluation. If `isShared`, the response is
     /// taken from or added to `SharedResponses`.
     private func stableResult(
-        _ query: UInt64, _ topics: () -> [Topic], _ evaluate: () throws(APIError) -> HTTPResponse, isShared: Bool
+        _ request: ConsulRequest, _ topics: () -> [Topic], _ evaluate: () throws(APIError) -> HTTPResponse,
+        isShared: Bool
     ) throws(APIError) -> QueryResult {
+        let query = hash(request.cacheKey)
         var evaluations = 0
         while true {
             follow()
             let parts = topics()
-            let revision = revision(of: parts)
-            if isShared, let known = sharedResponse(to: query, at: revision) {
-                return QueryResult(response: known.response, number: known.number, topics: parts, revision: revision)
+            let state = state(of: parts)
+            if isShared, let known = sharedResponse(to: query, at: state) {
+                return QueryResult(value: known, topics: parts, isShared: true)
             }
             let response = try evaluate()
             follow()
             evaluations += 1
-            let number = number(
-                of: response, to: query, dependingOn: parts, unchangedSince: revision, isShared: isShared)
-            guard number != nil || evaluations == Self.maxEvaluations else { continue }
-            return QueryResult(response: response, number: number ?? revision, topics: parts, revision: revision)
+            var value = indexed(response, to: request, parts, state)
+            let isStable = publish(&value, to: query, dependingOn: parts, isShared: isShared)
+            if isStable || evaluations == Self.maxEvaluations {
+                return QueryResult(value: value, topics: parts, isShared: false)
+            }
         }
     }
 
-    /// Waits until a topic changes or the deadline passes. Returns false if there are too many blocking queries.
-    private func wait(for topics: [Topic], after revision: Int64, until deadline: ContinuousClock.Instant) async -> Bool
-    {
-        await withTaskGroup(of: Bool.self) { group in
-            group.addTask { await self.wait(for: topics, after: revision) }
-            group.addTask {
-                try? await Task.sleep(until: deadline)
-                return true
-            }
-            defer { group.cancelAll() }
-            return await group.next() ?? true
+    /// Determines when a response last changed, and its digest.
+    private func indexed(
+        _ response: HTTPResponse, to request: ConsulRequest, _ topics: [Topic], _ state: TopicState
+    ) -> IndexedResponse {
+        let modifyIndex = response.headers[.consulIndex].flatMap { Int64($0) }
+        var changedAt = modifyIndex ?? state.index
+        var isExact = modifyIndex != nil
+        if case .keys(let tenant, let folder)? = topics.first, request.has("recurse") || request.has("keys"),
+            modifyIndex != nil || response.status == .notFound
+        {
+            // The folder has more keys than the prefix, but of those only deletions cannot be told apart.
+            changedAt = max(modifyIndex ?? 0, self.state(of: [.deletedKeys(tenant, folder)]).index)
+            isExact = false
         }
+        let catalogTopics = topics.filter { if case .catalog = $0 { true } else { false } }
+        let catalogIndex = catalogTopics.isEmpty ? 0 : self.state(of: catalogTopics).index
+        let digest = hash([Array("\(response.status.code) \(modifyIndex ?? 0) \(catalogIndex)".utf8), response.bytes])
+        return IndexedResponse(
+            response: response, state: state, changedAt: changedAt, isExact: isExact,
+            version: ResponseVersion(digest: digest, number: max(1, changedAt), since: .now))
     }
 }
 
 extension HTTPResponse {
-    /// Makes an entry's `ModifyIndex` the `X-Consul-Index` of a response for that one entry. Use it in the closure that
-    /// `ChangeIndex.respond` evaluates.
+    /// Reports the `ModifyIndex` of the key in a response, or the greatest one in a list of keys. Use it in the closure
+    /// that `ChangeIndex.respond` evaluates. The `X-Consul-Index` of a single key is exactly this index.
     func withIndex(_ modifyIndex: Int64) -> HTTPResponse {
         var response = self
         response.headers[.consulIndex] = "\(modifyIndex)"

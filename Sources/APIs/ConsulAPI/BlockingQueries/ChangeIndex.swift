@@ -5,7 +5,8 @@ import Synchronization
 /// Tracks when each `Topic` last changed, and wakes the blocking queries that wait for it.
 ///
 /// The store's revision counts every write, but a query must wake only for the data it reads. So the store's change
-/// feed is read once, here, and revisions are recorded per topic. Recording starts with the first query.
+/// feed is read once, here, and revisions are recorded per topic. Recording starts with the first query,
+/// and covers the history that the store still has.
 final class ChangeIndex: Sendable {
     /// Data that a response depends on. Service and node names are lowercase.
     enum Topic: Hashable, Sendable {
@@ -26,10 +27,23 @@ final class ChangeIndex: Sendable {
         case everything(Namespace)
         /// One key, or all keys below a folder, which ends with a slash or is empty.
         case keys(Namespace, ArraySlice<UInt8>)
+        /// The deletions of keys below a folder.
+        case deletedKeys(Namespace, ArraySlice<UInt8>)
         /// All sessions.
         case sessions(Namespace)
         /// The cluster's members and their status, which are not in the store. See `membersChanged()`.
         case members
+    }
+
+    /// When some topics last changed. Each further change makes it unequal.
+    struct TopicState: Equatable, Sendable {
+        /// The last store revision that changed one of them.
+        let revision: Int64
+        /// The index of the last change of the members, or 0 if they are not among the topics.
+        let membersIndex: Int64
+
+        /// At least 1, because clients treat index 0 as unset.
+        var index: Int64 { max(1, ConsulIndex.of(revision), membersIndex) }
     }
 
     /// The maximum number of topics tracked. Beyond it, the older half is evicted, and their clients may get one
@@ -51,6 +65,8 @@ final class ChangeIndex: Sendable {
         var floor: Int64
         /// The revision at which each topic last changed.
         var last: [Topic: Int64] = [:]
+        /// The index of the last change of the members, or 0 if there was none.
+        var membersIndex: Int64 = 0
         var numbers = ResponseIndexes()
         var shared = SharedResponses()
         /// False until the first query, so that a server without Consul clients records no topics.
@@ -69,13 +85,16 @@ final class ChangeIndex: Sendable {
         /// The waiters that `follow` resumes after it has released the lock.
         var woken: [CheckedContinuation<Bool, Never>] = []
 
-        func revision(of topics: [Topic]) -> Int64 {
-            // Clients treat index 0 as unset.
-            max(1, topics.map { last[$0] ?? floor }.max() ?? floor)
+        func state(of topics: [Topic]) -> TopicState {
+            TopicState(
+                revision: topics.lazy.filter { $0 != .members }.map { last[$0] ?? floor }.max() ?? floor,
+                membersIndex: topics.contains(.members) ? membersIndex : 0)
         }
     }
 
-    private let registry: Registry
+    let registry: Registry
+    /// False if other nodes use the same revisions for different changes, as the mirrors of Redis do.
+    let sharesRevisions: Bool
     private let state: Mutex<State>
     /// The maximum number of concurrent blocking queries. Further ones are rejected.
     let maxWaiting: Int
@@ -83,8 +102,9 @@ final class ChangeIndex: Sendable {
     private let share: TenantShare
     let hash = ResponseHash()
 
-    init(registry: Registry, maxWaiting: Int) {
+    init(registry: Registry, maxWaiting: Int, sharesRevisions: Bool = true) {
         self.registry = registry
+        self.sharesRevisions = sharesRevisions
         self.maxWaiting = maxWaiting
         share = TenantShare(registry.limits)
         let revision = registry.revision
@@ -123,47 +143,67 @@ final class ChangeIndex: Sendable {
 
     /// Wakes the queries that depend on `Topic.members`. Call it after the new member list has become readable.
     func membersChanged() {
-        state.withLock { $0.touch(.members, max($0.position, $0.last[.members] ?? 0) + 1) }
+        state.withLock { state in
+            state.membersIndex = max(state.membersIndex, ConsulIndex.of(registry.revision), 1) + 1
+            state.wake(.members)
+        }
         follow()
     }
 
-    /// Returns the last revision at which any of the topics changed, at least 1.
-    func revision(of topics: [Topic]) -> Int64 {
+    func state(of topics: [Topic]) -> TopicState {
         state.withLock { state in
-            if !state.isTracking {
-                state.isTracking = true
-                state.floor = state.position
-            }
-            return state.revision(of: topics)
+            if !state.isTracking { startTracking(&state) }
+            return state.state(of: topics)
         }
     }
 
-    /// Returns the index of a response that was built at `revision`; nil if its topics have changed since.
+    /// Records the topics of the store's history, so that an index from before a restart remains valid.
+    private func startTracking(_ state: inout State) {
+        state.isTracking = true
+        state.floor = state.position
+        // Members may have come and gone while this node was down.
+        if registry.followsClock { state.membersIndex = max(state.membersIndex, ConsulIndex.of(state.position)) }
+        var position: Int64 = 0
+        while position < state.position {
+            do throws(RegistryError) {
+                let feed = try registry.changesAndRevision(after: position, limit: Self.changesPerRead)
+                // A history that is complete starts just before its first change.
+                if position == 0, let first = feed.batches.first { state.floor = min(state.floor, first.revision - 1) }
+                for batch in feed.batches where batch.revision <= state.position { state.recordTopics(of: batch) }
+                guard feed.through > position else { return }
+                position = feed.through
+            } catch {
+                guard case .compacted(let oldest) = error, position < oldest - 1, oldest <= state.position else {
+                    (state.floor, state.last) = (state.position, [:])
+                    return
+                }
+                position = oldest - 1
+                (state.floor, state.last) = (position, [:])
+            }
+        }
+    }
+
+    /// Gives a response its final index. Returns false, and does nothing, if its topics have changed since it was built.
     ///
-    /// - Parameter isShared: Whether to cache the response for other clients with the same blocking query.
-    func number(
-        of response: HTTPResponse, to query: UInt64, dependingOn topics: [Topic], unchangedSince revision: Int64,
-        isShared: Bool
-    ) -> Int64? {
-        let digest = hash([Array("\(response.status.code)".utf8), response.bytes])
-        return state.withLock { state in
-            guard state.revision(of: topics) == revision else { return nil }
-            let number = state.numbers.number(ofResponse: digest, to: query, changedAt: revision)
-            if isShared {
-                state.shared.insert(.init(revision: revision, response: response, number: number), to: query)
-            }
-            return number
+    /// - Parameter isShared: Whether to cache the response for other clients with the same query.
+    func publish(_ value: inout IndexedResponse, to query: UInt64, dependingOn topics: [Topic], isShared: Bool) -> Bool
+    {
+        state.withLock { state in
+            guard state.state(of: topics) == value.state else { return false }
+            value.version = state.numbers.record(value.version, to: query, isExact: value.isExact)
+            if isShared { state.shared.insert(value, to: query) }
+            return true
         }
     }
 
-    /// Returns the cached response to the same query at this revision, if there is one.
-    func sharedResponse(to query: UInt64, at revision: Int64) -> SharedResponses.CachedResponse? {
-        state.withLock { $0.shared.response(to: query, at: revision) }
+    /// Returns the cached response to the same query, if its topics have not changed since.
+    func sharedResponse(to query: UInt64, at topicState: TopicState) -> IndexedResponse? {
+        state.withLock { $0.shared.response(to: query, at: topicState) }
     }
 
-    /// Waits until one of the topics changes after `revision` or the task is cancelled. Returns false if there are too
+    /// Waits until one of the topics changes after `known` or the task is cancelled. Returns false if there are too
     /// many waiters.
-    func wait(for topics: [Topic], after revision: Int64) async -> Bool {
+    func wait(for topics: [Topic], after known: TopicState) async -> Bool {
         let id = state.withLock { state in
             state.nextWaiter += 1
             return state.nextWaiter
@@ -172,7 +212,7 @@ final class ChangeIndex: Sendable {
             await withCheckedContinuation { (continuation: CheckedContinuation<Bool, Never>) in
                 let result = state.withLock { state -> Bool? in
                     // An earlier cancellation found no waiter to resume, so check for it here.
-                    if Task.isCancelled || state.revision(of: topics) > revision { return true }
+                    if Task.isCancelled || state.state(of: topics) != known { return true }
                     guard state.waiters.count < maxWaiting else {
                         state.refused += 1
                         return false
@@ -255,10 +295,19 @@ extension ChangeIndex.State {
             if change.current.flatMap({ Session($0) })?.hasShortLease == true { needsFullScan = true }
             if let key = change.current.flatMap(RecordKey.init) { changedRecords?.insert(key) }
             if let key = change.previous.flatMap(RecordKey.init) { changedRecords?.insert(key) }
-            guard isTracking else { continue }
-            for topic in ChangeIndex.topics(of: change) { touch(topic, batch.revision) }
         }
         if changedRecords?.count ?? 0 > ChangeIndex.maxEndedEntries { changedRecords = nil }
+        if isTracking { recordTopics(of: batch) }
+    }
+
+    /// Records which topics a batch changed, and wakes the queries that wait for them.
+    fileprivate mutating func recordTopics(of batch: ChangeBatch) {
+        for change in batch.changes where !change.isRenewal {
+            for topic in ChangeIndex.topics(of: change) {
+                last[topic] = batch.revision
+                wake(topic)
+            }
+        }
         if last.count > ChangeIndex.maxTopics { evictOlderHalf() }
     }
 
@@ -267,9 +316,7 @@ extension ChangeIndex.State {
         if ended.count < ChangeIndex.maxEndedEntries { ended.append(entry) } else { needsFullScan = true }
     }
 
-    /// Records that a topic changed, and wakes the queries that wait for it.
-    fileprivate mutating func touch(_ topic: ChangeIndex.Topic, _ revision: Int64) {
-        last[topic] = revision
+    fileprivate mutating func wake(_ topic: ChangeIndex.Topic) {
         for id in waiting[topic] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }
     }
 
@@ -277,58 +324,6 @@ extension ChangeIndex.State {
         let revisions = last.values.sorted()
         floor = revisions[revisions.count / 2]
         last = last.filter { $0.value > floor }
-    }
-}
-
-extension ChangeIndex {
-    /// Returns the topics that a change affects.
-    fileprivate static func topics(of change: Change) -> [Topic] {
-        guard let kind = change.namespace.kind else { return [] }
-        switch kind {
-        case .registrations:
-            if let key = KeyValues.name(ofKey: change.key) { return keyTopics(change.namespace, key) }
-            return serviceTopics(change)
-        case .consul:
-            let tenant = change.namespace.with(.registrations)
-            if let key = KeyValues.name(ofAttributes: change.key) ?? KeyValues.name(ofKey: change.key) {
-                return keyTopics(tenant, key)
-            }
-            if (change.current ?? change.previous).map(Session.isSession) == true { return [.sessions(tenant)] }
-            guard let node = NodeRecord.name(ofKey: change.key) else { return [] }
-            return [.node(tenant, node), .nodes(tenant), .everything(tenant)]
-        case .definitions, .directories, .settings, .leaseAliases, .health, .policies, .records, .updateLog: return []
-        }
-    }
-
-    private static func serviceTopics(_ change: Change) -> [Topic] {
-        let (before, after) = (change.previous?.identity, change.current?.identity)
-        guard before != nil || after != nil else { return [] }
-        var topics: [Topic] = [.everything(change.namespace), .catalog(change.namespace)]
-        var nodes: Set<String> = []
-        for entry in [change.previous, change.current] {
-            guard let entry, let identity = entry.identity else { continue }
-            topics.append(.service(change.namespace, identity.service.lowercased()))
-            nodes.insert(ServiceRecord.node(of: entry).lowercased())
-        }
-        topics += nodes.map { .instances(change.namespace, onNode: $0) }
-        // An instance from another API changes its node when its host changes.
-        if nodes.count > 1 { topics.append(.nodes(change.namespace)) }
-        if before?.service != after?.service || before?.tags != after?.tags {
-            topics.append(.services(change.namespace))
-        }
-        return topics
-    }
-
-    /// Returns the topics for a key and all folders that contain it.
-    private static func keyTopics(_ tenant: Namespace, _ key: ArraySlice<UInt8>) -> [Topic] {
-        let slash = UInt8(ascii: "/")
-        let folders = key.indices.filter { key[$0] == slash }.map { key[...$0] }
-        return ([key[key.startIndex..<key.startIndex], key] + folders).map { .keys(tenant, $0) }
-    }
-
-    /// Returns the deepest folder that contains all keys with a prefix.
-    static func folder(ofPrefix prefix: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        prefix.lastIndex(of: UInt8(ascii: "/")).map { prefix[...$0] } ?? prefix[prefix.startIndex..<prefix.startIndex]
     }
 }
 

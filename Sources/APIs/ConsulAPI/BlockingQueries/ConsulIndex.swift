@@ -1,8 +1,22 @@
 /// Maps the store's revisions to the indexes that Consul clients see.
+///
+/// An index is the revision without the constant prefix that revisions have in a gossip cluster. That keeps it below
+/// 10^14, which matters because LuaJIT, and so APISIX, prints numbers with at most 14 digits. Indexes still increase
+/// when a standalone node joins a cluster: its revisions grow by 1,000 a second, and those of a cluster by 16,384.
 enum ConsulIndex {
-    /// The low bits of a revision. The bits above them are a constant prefix in a gossip cluster, and zero otherwise.
-    private static let mask: Int64 = 1 << 45 - 1
+    private static let bits: Int64 = 45
+    private static let mask: Int64 = 1 << bits - 1
+    private static let clusterPrefix: Int64 = 255 << bits
 
-    /// Returns an index below 10^14, because LuaJIT, and so APISIX, prints numbers with at most 14 digits.
-    static func of(_ revision: Int64) -> Int64 { revision & mask }
+    /// One hour of a gossip cluster's indexes.
+    static let clusterHour: Int64 = 3_600 << 14
+
+    /// Returns 0 only for revision 0, which stands for an entry that does not exist.
+    static func of(_ revision: Int64) -> Int64 { revision > 0 ? max(1, revision & mask) : 0 }
+
+    /// Returns the revisions that can have this index.
+    static func revisions(of index: Int64) -> [Int64] { index > mask ? [] : [index, clusterPrefix | index] }
+
+    /// Whether a number is one of the 16-digit indexes that earlier versions issued in a gossip cluster.
+    static func hasClusterPrefix(_ number: Int64) -> Bool { number & ~mask == clusterPrefix }
 }

@@ -7,31 +7,26 @@ struct ResponseIndexes {
     /// clients may receive an unchanged response once more.
     static let maxQueries = 65_536
 
-    private struct LastResponse {
-        var digest: UInt64
-        var number: Int64
-    }
-
-    private var known: [UInt64: LastResponse] = [:]
+    private var known: [UInt64: ResponseVersion] = [:]
 
     var count: Int { known.count }
 
-    /// Returns the index for a response, given its digest.
+    /// Returns the version that was recorded for the same response, or records `new` with an index above the last one.
     ///
-    /// - Parameter revision: The last revision at which any of the query's topics changed.
-    mutating func number(ofResponse digest: UInt64, to query: UInt64, changedAt revision: Int64) -> Int64 {
-        var number = revision
+    /// - Parameter isExact: Whether the index of `new` must be used unchanged.
+    mutating func record(_ new: ResponseVersion, to query: UInt64, isExact: Bool) -> ResponseVersion {
+        var new = new
         if let last = known[query] {
-            if last.digest == digest { return last.number }
-            // Revisions can decrease when an external store is reset.
-            number = max(revision, last.number &+ 1)
+            if last.digest == new.digest { return last }
+            // Members change without a revision, and revisions can decrease when an external store is reset.
+            if !isExact { new.number = max(new.number, last.number + 1) }
         } else if known.count >= Self.maxQueries {
             let numbers = known.values.map(\.number).sorted()
             let middle = numbers[numbers.count / 2]
             known = known.filter { $0.value.number > middle }
         }
-        known[query] = LastResponse(digest: digest, number: number)
-        return number
+        known[query] = new
+        return new
     }
 }
 

@@ -1,0 +1,71 @@
+import JSON
+import RegistryStore
+
+extension ChangeIndex {
+    /// Returns the topics that a change affects.
+    static func topics(of change: Change) -> [Topic] {
+        guard let kind = change.namespace.kind else { return [] }
+        switch kind {
+        case .registrations:
+            if let key = KeyValues.name(ofKey: change.key) { return keyTopics(change.namespace, key, change) }
+            return serviceTopics(change)
+        case .consul:
+            let tenant = change.namespace.with(.registrations)
+            if let key = KeyValues.name(ofAttributes: change.key) ?? KeyValues.name(ofKey: change.key) {
+                return keyTopics(tenant, key, change)
+            }
+            if (change.current ?? change.previous).map(Session.isSession) == true { return [.sessions(tenant)] }
+            guard let node = NodeRecord.name(ofKey: change.key) else { return [] }
+            return [.node(tenant, node), .nodes(tenant), .everything(tenant)]
+        case .definitions, .directories, .settings, .leaseAliases, .health, .policies, .records, .updateLog: return []
+        }
+    }
+
+    private static func serviceTopics(_ change: Change) -> [Topic] {
+        let (before, after) = (change.previous?.identity, change.current?.identity)
+        guard before != nil || after != nil else { return [] }
+        var topics: [Topic] = [.everything(change.namespace)]
+        if changesMoreThanChecks(change) { topics.append(.catalog(change.namespace)) }
+        var nodes: Set<String> = []
+        for entry in [change.previous, change.current] {
+            guard let entry, let identity = entry.identity else { continue }
+            topics.append(.service(change.namespace, identity.service.lowercased()))
+            nodes.insert(ServiceRecord.node(of: entry).lowercased())
+        }
+        topics += nodes.map { .instances(change.namespace, onNode: $0) }
+        // An instance from another API changes its node when its host changes.
+        if nodes.count > 1 { topics.append(.nodes(change.namespace)) }
+        if before?.service != after?.service || before?.tags != after?.tags {
+            topics.append(.services(change.namespace))
+        }
+        return topics
+    }
+
+    /// Whether an instance came, went or changed in something other than the checks that the Consul API stores with it.
+    private static func changesMoreThanChecks(_ change: Change) -> Bool {
+        guard change.contentChanged else { return false }
+        guard let before = change.previous?.instance, let after = change.current?.instance,
+            before.origin == ServiceRecord.origin, after.origin == ServiceRecord.origin, before.id == after.id,
+            before.service == after.service, before.tags == after.tags, before.endpoint == after.endpoint,
+            before.metadata == after.metadata
+        else { return true }
+        func definition(_ instance: InstanceAttributes) -> JSONValue? {
+            guard case .object(let fields)? = instance.extra.flatMap({ try? JSONValue.parse($0) }) else { return nil }
+            return .object(fields.filter { $0.0 != "Checks" && $0.0 != "IsNodeCritical" })
+        }
+        return before.extra != after.extra && definition(before) != definition(after)
+    }
+
+    /// Returns the topics for a key and all folders that contain it.
+    private static func keyTopics(_ tenant: Namespace, _ key: ArraySlice<UInt8>, _ change: Change) -> [Topic] {
+        let slash = UInt8(ascii: "/")
+        let folders = [key.prefix(0)] + key.indices.filter { key[$0] == slash }.map { key[...$0] }
+        let topics = (folders + [key]).map { Topic.keys(tenant, $0) }
+        return change.current == nil ? topics + folders.map { Topic.deletedKeys(tenant, $0) } : topics
+    }
+
+    /// Returns the deepest folder that contains all keys with a prefix.
+    static func folder(ofPrefix prefix: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        prefix.lastIndex(of: UInt8(ascii: "/")).map { prefix[...$0] } ?? prefix[prefix.startIndex..<prefix.startIndex]
+    }
+}

@@ -1,0 +1,48 @@
+import HTTPServer
+
+/// The common query options that an endpoint reads. As in Consul, it ignores the others, because client libraries add
+/// their configured options to every request.
+struct EndpointTraits {
+    /// The path after `/v1/`.
+    private let path: Substring
+    private let isRead: Bool
+
+    init(_ call: HTTPCall) {
+        path = call.path.dropFirst("/v1/".count)
+        isRead = call.method == .get
+    }
+
+    private func starts(with prefix: String) -> Bool { path.utf8.starts(with: prefix.utf8) }
+
+    private var isAgent: Bool { starts(with: "agent/") }
+    private var isDatacenterList: Bool { path == "catalog/datacenters" }
+
+    /// Whether it redirects a path with empty or dot segments. The agent does not, so that IDs can contain URLs.
+    var cleansPath: Bool { !isAgent }
+
+    /// Whether it reads `?dc=`.
+    var hasDatacenter: Bool { !isAgent && !isDatacenterList }
+
+    /// Whether it reads `?stale`, `?consistent`, `?max_stale=` and `Cache-Control`.
+    var hasConsistency: Bool { !isAgent && (isRead || starts(with: "kv/") || path == "txn") }
+
+    /// Whether it reads `?wait=` and `?index=`.
+    var hasWait: Bool { hasConsistency && !isDatacenterList || isRead && starts(with: "agent/service/") }
+
+    /// Whether its data would belong to a namespace and a partition in Consul Enterprise.
+    var hasNamespaces: Bool {
+        !["agent/self", "agent/members", "catalog/nodes"].contains(path) && !isDatacenterList
+            && !starts(with: "status/")
+    }
+
+    /// Whether it reads `?cached`.
+    var hasCache: Bool {
+        isDatacenterList || path == "catalog/services" || starts(with: "catalog/service/")
+            || starts(with: "health/service/")
+    }
+
+    /// Whether its responses have `X-Consul-Effective-Consistency`.
+    var reportsConsistency: Bool {
+        isRead && !isDatacenterList && (starts(with: "catalog/") || starts(with: "health/"))
+    }
+}
