@@ -10,6 +10,11 @@ package struct RegistrySnapshot: Sendable {
     /// Returns a namespace's entries in key order.
     package func entries(in namespace: Namespace) -> [Entry] { trees[namespace]?.elements ?? [] }
 
+    /// Returns the entries of a range in key order.
+    package func entries(in namespace: Namespace, range: KeyRange) -> [Entry] {
+        trees[namespace]?.range(range.lower, range.upper, limit: .max, revision: revision).entries ?? []
+    }
+
     package func entry(namespace: Namespace, key: [UInt8]) -> Entry? { trees[namespace]?.find(key) }
 }
 

@@ -116,7 +116,7 @@ extension [Intent] {
         for intent in self {
             switch intent {
             case .amend, .expire: amends = true
-            case .renew, .reassert: break
+            case .renew, .reassert, .require: break
             case .put, .delete, .deleteRange:
                 switch intent.namespace.kind {
                 case .consul: writesConsulRecords = true
@@ -136,7 +136,7 @@ extension Intent {
             key.starts(with: DrainRecord.keyPrefix)
         case .deleteRange(_, let lower, let upper, _):
             KeyRange(lower: lower, upper: upper).common(with: KeyRange(prefix: DrainRecord.keyPrefix)) != nil
-        case .renew, .reassert: false
+        case .renew, .reassert, .require: false
         }
     }
 }

@@ -56,6 +56,12 @@ extension StoreCore {
             guard let index = namespaces[namespace] else { return }
             let found = index.byKey.range(lower, upper, limit: .max, revision: revision)
             remove(all: found.entries, in: index, &batch) { $0.next(.delete, over: $1.version.hlc, now: now) }
+        case .require(let read):
+            let current = range(read.namespace, lower: read.range.lower, upper: read.range.upper, limit: read.count + 1)
+            guard ReadKeys(namespace: read.namespace, range: read.range, entries: current.entries) == read else {
+                throw .preconditionFailed(
+                    index: intentIndex, precondition: .modRevision(read.modRevision), current: current.entries.first)
+            }
         }
     }
 
@@ -305,6 +311,7 @@ extension Intent {
             .deleteRange(let namespace, _, _, _), .reassert(let namespace, _), .amend(let namespace, _, _, _, _),
             .expire(let namespace, _, _):
             return namespace
+        case .require(let read): return read.namespace
         }
     }
 }

@@ -230,6 +230,9 @@ extension StoreCore {
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             return [.renew(entry)]
         case .reassert: return []
+        case .require(let read):
+            try perform(intent, at: intentIndex, &batch, now: now)
+            return [.require(read)]
         case .amend(let namespace, let key, _, _, let lease):
             let previous = entry(namespace, key: key)
             try perform(intent, at: intentIndex, &batch, now: now)

@@ -102,7 +102,7 @@ extension Intent {
     fileprivate var valueBytes: Int {
         switch self {
         case .put(_, _, .bytes(let bytes)?, _, _): bytes.count
-        case .put, .amend, .expire, .renew, .reassert, .delete, .deleteRange: 0
+        case .put, .amend, .expire, .renew, .reassert, .delete, .deleteRange, .require: 0
         }
     }
 

@@ -62,4 +62,29 @@ package enum Intent: Sendable {
     /// Deletes every key in `lower ..< upper`; a nil `upper` means no upper bound. In a cluster, `includesUnseen`
     /// extends the delete to earlier writes that have not arrived yet, which is right only if a client requested it.
     case deleteRange(namespace: Namespace, lower: [UInt8], upper: [UInt8]?, includesUnseen: Bool = true)
+    /// Writes nothing, and rejects the batch with `preconditionFailed` unless the keys are still as they were read. It
+    /// must come before the batch's writes to those keys. An external store checks it against its own data, so a batch
+    /// of requirements alone confirms a read of the mirror.
+    case require(ReadKeys)
+}
+
+/// A range of keys as it was read. Every write to the range changes `count` or `modRevision`.
+package struct ReadKeys: Hashable, Sendable {
+    package let namespace: Namespace
+    package let range: KeyRange
+    package let count: Int
+    /// The highest modification revision of the entries, or 0 if there are none.
+    package let modRevision: Int64
+
+    package init(namespace: Namespace, range: KeyRange, entries: [Entry]) {
+        self.namespace = namespace
+        self.range = range
+        count = entries.count
+        modRevision = entries.lazy.map(\.modRevision).max() ?? 0
+    }
+
+    /// - Parameter entry: Nil if the key does not exist.
+    package init(namespace: Namespace, key: [UInt8], entry: Entry?) {
+        self.init(namespace: namespace, range: KeyRange(key: key, end: []), entries: entry.map { [$0] } ?? [])
+    }
 }

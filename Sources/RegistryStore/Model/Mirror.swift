@@ -82,6 +82,8 @@ package enum PlannedWrite: Sendable {
     case deleteRange(Namespace, lower: [UInt8], upper: [UInt8]?, [Entry])
     /// Renews the lease of an entry.
     case renew(Entry)
+    /// Makes the batch conditional on keys that it does not write.
+    case require(ReadKeys)
 }
 
 extension Entry {

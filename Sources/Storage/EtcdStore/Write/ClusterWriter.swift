@@ -107,7 +107,7 @@ final class ClusterWriter: Sendable {
         switch intent {
         case .put, .amend, .expire, .renew, .reassert: if keys.remote(namespace, key) != nil { return }
         // In other namespaces, a key that cannot be stored does not exist, so deleting it is harmless.
-        case .delete, .deleteRange: if namespace != .default || keys.range.contains(key) { return }
+        case .delete, .deleteRange, .require: if namespace != .default || keys.range.contains(key) { return }
         }
         let isReserved = namespace == .default && keys.range.contains(key)
         throw .invalid(
@@ -387,13 +387,14 @@ extension Version {
 
 extension Intent {
     /// The intent's namespace, and its key or the start of its range.
-    fileprivate var target: (Namespace, [UInt8]) {
+    var target: (Namespace, [UInt8]) {
         switch self {
         case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
             .reassert(let namespace, let key), .amend(let namespace, let key, _, _, _),
             .expire(let namespace, let key, _):
             return (namespace, key)
         case .deleteRange(let namespace, let lower, _, _): return (namespace, lower)
+        case .require(let read): return (read.namespace, read.range.lower)
         }
     }
 }

@@ -32,7 +32,7 @@ extension Intent {
             return .delete(namespace: .default, key: registry.currentKey(for: key), preconditions: preconditions)
         case .renew(.default, let key): return .renew(namespace: .default, key: registry.currentKey(for: key))
         // A move changes the modification revision, so `amend` and `expire` fail at either key.
-        case .put, .delete, .renew, .amend, .expire, .reassert, .deleteRange: return self
+        case .put, .delete, .renew, .amend, .expire, .reassert, .deleteRange, .require: return self
         }
     }
 }

@@ -29,6 +29,8 @@ struct WritePlan {
     private(set) var order: [[UInt8]] = []
     /// The modification revision that each guarded key must have for the transaction to succeed. 0 means absent.
     private(set) var guards: [[UInt8]: Int64] = [:]
+    /// The ranges in which no key may have a higher modification revision for the transaction to succeed.
+    private(set) var rangeGuards: [(range: KeyRange, revision: Int64)] = []
     /// The ranges to delete. No key that `writes` puts is inside one.
     private(set) var ranges: [KeyRange] = []
     /// The entries whose leases are renewed separately, before the transaction.
@@ -64,6 +66,7 @@ struct WritePlan {
         for step in plan {
             switch step {
             case .renew(let entry): renewals.append(entry)
+            case .require(let read): require(read)
             case .delete(let entry, let isGuarded): delete(entry, isGuarded: isGuarded, in: registry)
             case .deleteRange(let namespace, let lower, let upper, let entries):
                 let spans = keys.remote(namespace, KeyRange(lower: lower, upper: upper))
@@ -100,7 +103,15 @@ struct WritePlan {
     }
 
     /// The length of the transaction's longest list, which etcd limits.
-    var operationCount: Int { max(order.count + ranges.count, guards.count) }
+    var operationCount: Int { max(order.count + ranges.count, guards.count + rangeGuards.count) }
+
+    private mutating func require(_ read: ReadKeys) {
+        if read.range.isOneKey {
+            if let key = keys.remote(read.namespace, read.range.lower) { require(key, toHave: read.modRevision) }
+        } else {
+            rangeGuards += keys.remote(read.namespace, read.range).map { ($0, read.modRevision) }
+        }
+    }
 
     /// Makes the transaction conditional on a key's modification revision, where 0 means absent.
     private mutating func require(_ key: [UInt8], toHave revision: Int64) {
@@ -290,6 +301,15 @@ struct WritePlan {
         for (key, revision) in guards {
             request.compare.append(Self.compare(key, revision))
             request.failure.append(Self.rangeOperation(key))
+        }
+        for (range, revision) in rangeGuards {
+            var compare = Self.compare(range.requestKey, revision + 1)
+            (compare.rangeEnd, compare.result) = (Data(range.requestEnd), .less)
+            request.compare.append(compare)
+            // etcd treats a transaction without any operation as a serializable read, which may be stale.
+            var operation = Self.rangeOperation(range.requestKey)
+            operation.requestRange.countOnly = true
+            request.failure.append(operation)
         }
         for key in order {
             guard let write = writes[key] else { continue }

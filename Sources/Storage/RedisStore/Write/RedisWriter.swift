@@ -170,7 +170,7 @@ struct RedisWriter: Sendable {
                 version: current.version)
         case .delete(let entry, _):
             return Change(kind: .delete, previous: entry, current: nil, contentChanged: true, version: entry.version)
-        case .renew, .deleteRange: return nil
+        case .renew, .deleteRange, .require: return nil
         }
     }
 
@@ -231,7 +231,7 @@ extension Intent {
         case .put(let namespace, _, _, let lease, let conditions):
             RedisKey.holdsRecords(namespace) && (lease == .keep || !conditions.isEmpty)
         case .delete(let namespace, _, let conditions): RedisKey.holdsRecords(namespace) && !conditions.isEmpty
-        case .reassert, .deleteRange: false
+        case .reassert, .deleteRange, .require: false
         }
     }
 }

@@ -89,7 +89,7 @@ struct WriteBatch {
         case .delete(let namespace, let key, let conditions):
             return try self.key(of: key, in: namespace).map { Write(key: $0) }?.requiring(conditions)
         case .expire(let namespace, let key, _): return self.key(of: key, in: namespace).map { Write(key: $0) }
-        case .put, .reassert, .deleteRange: throw .notForRedis
+        case .put, .reassert, .deleteRange, .require: throw .notForRedis
         }
     }
 
