@@ -104,6 +104,14 @@ package final class EtcdStore: Sendable {
             + counters.values.map { ExternalStoreMetric($0.name, $0.value, isCounter: true, help: $0.help) }
     }
 
+    /// Waits until the mirror shows every write to a range that the cluster has committed so far.
+    ///
+    /// - Throws: `unavailable` if the cluster has no leader or the mirror does not catch up within 2 seconds.
+    package func catchUp(with range: KeyRange, in namespace: Namespace) async throws(RegistryError) {
+        try await ReadBarrier(registry: registry, connection: connection, applied: applied, keys: keys, clock: clock)
+            .catchUp(with: range, in: namespace)
+    }
+
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool {
         await applied.wait(for: revision, until: clock.monotonicMilliseconds() + milliseconds)
     }

@@ -166,7 +166,7 @@ extension ChangeIndex {
         if case .keys(let tenant, let folder)? = topics.first, request.has("recurse") || request.has("keys"),
             modifyIndex != nil || response.status == .notFound
         {
-            // The folder has more keys than the prefix, but of those only deletions cannot be told apart.
+            // The list shows its own last write. Deletions are known only for the whole folder.
             changedAt = max(modifyIndex ?? 0, self.state(of: [.deletedKeys(tenant, folder)]).index)
             isExact = false
         }

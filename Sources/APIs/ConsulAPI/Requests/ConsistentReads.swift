@@ -1,0 +1,39 @@
+import APISupport
+import HTTPServer
+package import RegistryStore
+
+/// Implements `?consistent` for a node that mirrors an etcd cluster. A standalone node is always consistent, and a
+/// gossip cluster has no leader to consult.
+package struct ConsistentReads: Sendable {
+    /// Returns once the registry shows every committed write to the range.
+    package typealias Barrier = @Sendable (KeyRange, Namespace) async throws(RegistryError) -> Void
+
+    private let barrier: Barrier
+
+    package init(barrier: @escaping Barrier) { self.barrier = barrier }
+
+    /// Waits for the data that a request with `?consistent` reads.
+    func catchUp(for request: ConsulRequest, at pattern: String) async throws(APIError) {
+        guard request.has("consistent") else { return }
+        do throws(RegistryError) {
+            for (range, namespace) in Self.ranges(of: request, at: pattern) { try await barrier(range, namespace) }
+        } catch {
+            throw APIError(error, failing: "Cannot serve a consistent read")
+        }
+    }
+
+    private static func ranges(of request: ConsulRequest, at pattern: String) -> [(KeyRange, Namespace)] {
+        let consul = request.namespace.with(.consul)
+        switch pattern.split(separator: "/").dropFirst().first {
+        case "kv":
+            let isListing = request.has("recurse") || request.has("keys")
+            return [KeyValues.key(of: request.name.utf8), KeyValues.attributesKey(of: request.name.utf8)].map {
+                (isListing ? KeyRange(prefix: $0) : KeyRange(lower: $0, upper: $0 + [0]), consul)
+            }
+        case "txn": return [(.all, consul)]
+        case "session": return [(Session.keys, consul)]
+        case "catalog", "health": return [(.all, request.namespace), (NodeRecord.keys, consul)]
+        default: return []
+        }
+    }
+}
