@@ -30,7 +30,7 @@ struct APIDescriptionTests {
     @Test("The described paths, methods and operation IDs match the server's routes and metric names")
     func routes() async throws {
         // The compatible APIs have their own descriptions, and `/` and `/ui` are web pages.
-        let others = ["/ui", "/ui/", "/api/eureka/", "/eureka/", "/v1/", "/v2/", "/v2", "/version", "/health"]
+        let others = ["/ui", "/ui/", "/api/eureka/", "/eureka/", "/v1/", "//v1/", "/v2/", "/v2", "/version", "/health"]
         var served: [String: String] = [:]
         for (method, pattern, operation) in table.routes where pattern != "/" {
             let isOther = others.contains { $0.hasSuffix("/") ? pattern.hasPrefix($0) : pattern == $0 }

@@ -335,6 +335,7 @@ struct TenantRoutesTests {
         #expect(
             Set(open) == [
                 "/", "/uptime", "/healthz", "/readyz", "/openapi.json", "/v1/{path...}", "/ui", "/ui/assets/{name}",
+                "//v1/{path...}",
                 "/ui/sign-in",
                 "/ui/sign-out",
             ])

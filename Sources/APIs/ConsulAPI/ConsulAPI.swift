@@ -19,6 +19,7 @@ package struct ConsulAPI: Sendable {
     let membership: NodeMembership
     let targetPolicy: TargetPolicy
     private let writer: any RegistryWriter
+    private let consistentReads: ConsistentReads?
     let dialect: ConsulDialect
     let roundTrips: @Sendable () async -> [String: Int64]
 
@@ -31,23 +32,26 @@ package struct ConsulAPI: Sendable {
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
     ///   - scheduler: The server's scheduler, which runs the probes.
     ///   - membership: The status of other nodes. The default is that of a standalone node.
+    ///   - consistentReads: Required for `?consistent` when the registry mirrors an etcd cluster.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, dialect: any APIDialect,
         requiresTokens: Bool, supportsConditionalWrites: Bool = true, maxWaiting: Int = 16_384,
         checkSigner: CheckSigner? = nil, scheduler: any ProbeScheduling = CheckScheduler(),
         membership: NodeMembership? = nil, clock: RegistryClock = .system,
+        consistentReads: ConsistentReads? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips
         self.agent = agent
         self.writer = writer
+        self.consistentReads = consistentReads
         changes = ConsulChanges(
             registry: registry, writer: writer, agent: agent,
             registrants: CheckRegistrants(node: agent.node, sign: checkSigner), clock: clock)
         catalog = ConsulCatalog(registry: registry, agent: agent)
         keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
-        index = ChangeIndex(registry: registry, maxWaiting: maxWaiting)
+        index = ChangeIndex(registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites)
         self.membership = membership ?? .standalone(agent.node)
         targetPolicy = scheduler.policy
         inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
@@ -65,9 +69,7 @@ package struct ConsulAPI: Sendable {
         addMemberRoutes(to: &routes)
         addKeyRoutes(to: &routes)
         // Unknown `/v1` paths get Consul's error format rather than the listener's.
-        let error = dialect.error(for: .noRoute)
-        let unknown = Operation("ConsulNotFound", access: .open, dialect: dialect) { _ in .now(.failure(error)) }
-        routes.add(nil, "/v1/{path...}", unknown)
+        ConsulPath.addFallback(to: &routes, dialect: dialect)
     }
 
     func add(
@@ -79,6 +81,7 @@ package struct ConsulAPI: Sendable {
                 do throws(APIError) {
                     let request = try ConsulRequest(invocation, datacenter: agent.datacenter)
                     try writer.checkContent(failing: "The registry is not ready")
+                    try await consistentReads?.catchUp(for: request, at: pattern)
                     return .success(try await handle(request))
                 } catch {
                     return .failure(error)

@@ -123,7 +123,7 @@ struct Composition: Sendable {
                 server: context, registry: registry, writer: writer, clock: clock, names: dns.view, health: health,
                 cluster: gossip,
                 hasExternalStore: settings.store.kind.isExternal))
-        let consul = makeConsul(registry, writer, gossip, health)
+        let consul = makeConsul(registry, writer, gossip, health, store)
         let rate = QueryRate(dns.server, historyPoints: TrafficSample.maxCount)
         let revisions = RevisionSampler(registry: registry)
         let http = makeHTTP(

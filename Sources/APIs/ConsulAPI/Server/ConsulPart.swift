@@ -34,6 +34,7 @@ package struct ConsulPart: Service, ServerPart {
     package init(
         _ configuration: Configuration, context: ServerContext, registry: Registry, writer: any RegistryWriter,
         health: HealthService, dialect: any APIDialect,
+        consistentReads: ConsistentReads? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64]
     ) {
         logger = context.logs.logger("consul")
@@ -43,7 +44,7 @@ package struct ConsulPart: Service, ServerPart {
             requiresTokens: configuration.requiresTokens,
             supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: health.signer,
             scheduler: health.scheduler, membership: health.membership,
-            roundTrips: roundTrips)
+            consistentReads: consistentReads, roundTrips: roundTrips)
     }
 
     package func run() async throws {
