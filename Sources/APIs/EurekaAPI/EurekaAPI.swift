@@ -26,8 +26,8 @@ package struct EurekaAPI: Sendable {
         lists = EurekaLists(registry: registry, clock: clock)
     }
 
-    /// The metrics of the change log behind `apps/delta`.
-    package func metrics() -> [MetricFamily] { lists.deltaLog.metrics() }
+    /// The metrics of the change log behind `apps/delta`, and of the cache behind `apps`.
+    package func metrics() -> [MetricFamily] { lists.deltaLog.metrics() + lists.cache.metrics() }
 
     /// The path prefix of a dialect's routes.
     private struct Mount {

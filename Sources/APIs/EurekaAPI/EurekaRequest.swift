@@ -23,8 +23,15 @@ struct EurekaRequest: Sendable {
     var id: String { invocation.parameters[prefixParameterCount + 1] }
 
     /// A new response writer, for XML or JSON depending on the dialect and the `Accept` header.
-    var writer: DocumentWriter {
-        DocumentWriter(isXML: dialect.writesXML(accept: invocation.call.headers[.accept]))
+    var writer: DocumentWriter { DocumentWriter(isXML: wantsXML) }
+
+    private var wantsXML: Bool { dialect.writesXML(accept: invocation.call.headers[.accept]) }
+
+    /// The representation of the application list that the client wants.
+    var listKey: ListCache.Key {
+        ListCache.Key(
+            namespace: namespace, dialect: dialect, isXML: wantsXML,
+            isCompressed: HeaderText.acceptsGzip(invocation.call.headers[.acceptEncoding]))
     }
 
     func query() throws(APIError) -> [(name: String, value: String)] {

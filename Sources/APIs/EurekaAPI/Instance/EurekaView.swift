@@ -82,9 +82,10 @@ struct EurekaView: Sendable {
         add(.dataCenter, Self.defaultDataCenter)
         output.append(("leaseInfo", leaseInfo(lease, fields, in: dialect)))
         output.append(("metadata", metadata(in: dialect)))
-        for name in [InstanceFields.Name.homePageUrl, .statusPageUrl, .healthCheckUrl, .secureHealthCheckUrl] {
-            add(name)
-        }
+        add(.homePageUrl)
+        add(.statusPageUrl)
+        add(.healthCheckUrl, HealthCheckURL.of(registration).map(JSONValue.string))
+        add(.secureHealthCheckUrl)
         add(.vipAddress, .string(service))
         let secureVIP = secureVIP(fields)
         if !secureVIP.isEmpty { add("secureVipAddress", secureVIP) }

@@ -6,6 +6,7 @@ import RegistryStore
 struct EurekaLists: Sendable {
     private let registry: Registry
     let deltaLog: DeltaLog
+    let cache: ListCache
 
     /// The number of instances processed before yielding to other requests.
     private static let instancesPerYield = 256
@@ -13,6 +14,7 @@ struct EurekaLists: Sendable {
     init(registry: Registry, clock: RegistryClock) {
         self.registry = registry
         deltaLog = DeltaLog(observing: registry, clock: clock)
+        cache = ListCache(observing: registry, clock: clock)
     }
 
     /// An application's displayed name and its instances.
@@ -51,11 +53,14 @@ struct EurekaLists: Sendable {
     }
 
     func all(_ request: EurekaRequest) async throws(APIError) -> HTTPResponse {
-        // Read the revision before the list. A client that sees a later change twice loses nothing.
-        let revision = registry.revision
-        let entries = registry.instances(namespace: request.namespace)
-        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-            try await respond(request, await instances(entries) { _ in true }, revision: revision)
+        try await cache.response(for: request.listKey) { () async throws(APIError) in
+            // Read the revision before the list. A client that sees a later change twice loses nothing.
+            let revision = registry.revision
+            let entries = registry.instances(namespace: request.namespace)
+            let response = try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
+                try await respond(request, await instances(entries) { _ in true }, revision: revision)
+            }
+            return (response, entries.count)
         }
     }
 
