@@ -44,6 +44,8 @@ struct ConsulRequest: Sendable {
     var body: [UInt8] { invocation.call.body }
     /// Whether the client is a program on this machine, and neither a browser nor a proxy.
     var isLocalRequest: Bool { invocation.call.isFromLocalProgram }
+    /// Whether `Accept` lists plain text first.
+    var prefersPlainText: Bool { invocation.call.headers[HeaderName("Accept")]?.hasPrefix("text/plain") ?? false }
     /// The first path parameter: a service, node, check, session or key.
     var name: String { invocation.parameters[0] }
 
