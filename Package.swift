@@ -194,7 +194,7 @@ let apis: [Target] = [
         "APIs/ConsulAPI",
         [
             "APISupport", "Basics", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegistryStore",
-            "ServerRuntime", "Logging", "NIOCore", "ServiceLifecycle",
+            "ServerRuntime", "Settings", "Logging", "NIOCore", "ServiceLifecycle",
         ]),
     module(
         "APIs/EtcdAPI",

@@ -17,6 +17,7 @@ package struct ConsulAPI: Sendable {
     let checks: AgentChecks
     let recovery: AgentRecovery
     let membership: NodeMembership
+    let memberMonitor: MemberMonitor
     let targetPolicy: TargetPolicy
     private let writer: any RegistryWriter
     private let consistentReads: ConsistentReads?
@@ -53,6 +54,8 @@ package struct ConsulAPI: Sendable {
         keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
         index = ChangeIndex(registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites)
         self.membership = membership ?? .standalone(agent.node)
+        memberMonitor = MemberMonitor(changes: changes, membership: self.membership, cluster: agent.environment.cluster)
+        agent.members.onChange { [weak index] in index?.membersChanged() }
         targetPolicy = scheduler.policy
         inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
         checks = AgentChecks(changes: changes, inventory: inventory, scheduler: scheduler)
@@ -77,6 +80,7 @@ package struct ConsulAPI: Sendable {
         _ handle: @escaping Handler
     ) {
         let operation = Operation("Consul\(name)", access: .tenant, dialect: dialect) { invocation in
+            agent.members.markInUse()
             let work: @Sendable () async -> Operation.Outcome = {
                 do throws(APIError) {
                     let request = try ConsulRequest(invocation, datacenter: agent.datacenter)

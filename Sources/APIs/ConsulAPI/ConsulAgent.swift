@@ -11,6 +11,7 @@ package struct ConsulAgent: Sendable {
     package let dnsTTL: UInt32
     /// The agents of the datacenter. Copies of this value share the list.
     package let members: ConsulMembers
+    package var environment = AgentEnvironment()
 
     /// The Consul version whose API regdns reports. Nomad places jobs only on nodes with Consul 1.8.0 or later.
     static let consulVersion = "1.8.0"

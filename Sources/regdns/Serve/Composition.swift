@@ -2,6 +2,7 @@ import APISupport
 import AccessControl
 import Catalogs
 import ClusterNode
+import ConsulAPI
 import DNSForwarder
 import DNSHosts
 import DNSServer
@@ -37,6 +38,8 @@ struct Composition: Sendable {
     let manager: ServiceManager
     let activeSettings: ActiveSettings
     let leases: LeasePolicy
+    /// The Consul API and the DNS server share its member list.
+    let consulAgent: ConsulAgent
     /// Shared by all HTTP listeners.
     let httpCounters = HTTPCounters()
     /// Nil if tracing is disabled.
@@ -55,6 +58,7 @@ struct Composition: Sendable {
         read: @escaping @Sendable () async throws(UserError) -> ActiveSettings.Loaded?
     ) {
         settings = loaded.settings
+        consulAgent = settings.consulAgent
         self.hangups = hangups
         self.manager = manager
         let context = ServerContext(
@@ -148,6 +152,7 @@ struct Composition: Sendable {
         parts.add(
             ExpiryLoop(registry: gossip == nil ? registry : nil, directories: etcd.tenants, writer: store?.store))
         parts.add(consul)
+        parts.add(MembersPart(api: consul.api, context: context))
         parts.add(report)
         parts.add(access)
         parts.add(guards)

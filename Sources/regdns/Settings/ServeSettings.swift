@@ -48,6 +48,7 @@ struct ServeSettings: Sendable {
     /// Nil if tracing is off.
     let traces: TraceConfiguration?
     let runtime: RuntimeConfiguration
+    let consulNodeMeta: [String: String]
 
     /// Warnings for the log and `regdns status`: settings without effect, unknown variables and unauthenticated
     /// listeners.
@@ -85,6 +86,7 @@ struct ServeSettings: Sendable {
         traces = try TraceConfiguration(values, warnings: &traceWarnings)
         try AccessConfiguration.refuseOpenListener(http.endpoints, values)
         runtime = try RuntimeConfiguration(values, hostName: hostName)
+        consulNodeMeta = try MemberSettings.nodeMeta(values)
 
         warnings += values.notes + values.ineffectiveSettingWarnings
         warnings += TelemetryConfiguration.warnings(values)
@@ -105,12 +107,14 @@ struct ServeSettings: Sendable {
     /// The name of this node.
     var node: String { runtime.node }
 
-    /// How this node describes itself to Consul clients.
+    /// How this node describes itself to Consul clients. Each value has a member list of its own.
     var consulAgent: ConsulAgent {
         let advertised = gossip?.advertise.flatMap { SocketEndpoint.parse("\($0)") }
         let hosts = ([advertised].compactMap(\.self) + http.endpoints).map(\.host)
-        return ConsulAgent(
+        let agent = ConsulAgent(
             node: node, address: ConsulAgent.defaultAddress(candidates: hosts), datacenter: dns.consulDatacenter,
             version: BuildInfo.version, dnsTTL: dns.ttl)
+        agent.members.setLocalMeta(consulNodeMeta)
+        return agent
     }
 }

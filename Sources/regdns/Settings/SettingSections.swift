@@ -1,6 +1,7 @@
 import APISupport
 import AccessControl
 import ClusterNode
+import ConsulAPI
 import DNSForwarder
 import DNSHosts
 import DNSSEC
@@ -74,7 +75,7 @@ enum StorageSection: SettingSection {
 
 enum ClusterSection: SettingSection {
     static let title = "Cluster"
-    static let settings: [SettingSpec] = ClusterSettings.all
+    static let settings: [SettingSpec] = ClusterSettings.all + MemberSettings.all
 }
 
 enum OperationSection: SettingSection {

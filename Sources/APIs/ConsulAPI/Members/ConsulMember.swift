@@ -5,6 +5,14 @@ package struct ConsulMember: Hashable, Sendable {
         case alive = 1
         case left = 3
         case failed = 4
+
+        var name: String {
+            switch self {
+            case .alive: "alive"
+            case .left: "left"
+            case .failed: "failed"
+            }
+        }
     }
 
     package var name: String
@@ -42,7 +50,12 @@ package struct ConsulMember: Hashable, Sendable {
     package var serverPort: Int { gossip?.port ?? 8300 }
 
     /// The member's entry in `/v1/status/peers`.
-    var serverAddress: String { "\(address.contains(":") ? "[\(address)]" : address):\(serverPort)" }
+    var serverAddress: String { Self.endpoint(host: address, port: serverPort) }
+
+    static func endpoint(host: String, port: Int) -> String { "\(host.contains(":") ? "[\(host)]" : host):\(port)" }
+
+    /// The node ID, which is the same on every node and after every restart.
+    var id: String { NodeRecord.derivedID(of: name) }
 
     /// The node metadata that clients see, sorted by name. Consul adds the network segment to that of every agent.
     var shownMeta: [(name: String, text: String)] {

@@ -87,12 +87,22 @@ struct NodeRecord: Sendable {
 
     /// The node's ID, derived from its name if it has none. Clients such as Traefik identify instances by node ID and
     /// service ID.
-    var shownID: JSONValue { .string(id.isEmpty ? UUIDText.named(name.lowercased()) : id) }
+    var shownID: JSONValue { .string(id.isEmpty ? Self.derivedID(of: name) : id) }
+
+    static func derivedID(of name: String) -> String { UUIDText.named(name.lowercased()) }
+
+    /// `shownChecks` in order.
+    var renderedChecks: [JSONValue] {
+        shownChecks.sortedByID.map { $0.rendered(node: name, service: nil, Self.indexes(of: entry)) }
+    }
 
     var metaShown: JSONValue { .object(meta.map { ($0.name, .string($0.text)) }) }
 
     var taggedAddressesShown: JSONValue {
-        taggedAddresses ?? .object([("lan", .string(address)), ("wan", .string(address))])
+        if let taggedAddresses { return taggedAddresses }
+        let family = address.contains(":") ? "ipv6" : "ipv4"
+        let tags = agentStatus == nil ? ["lan", "wan"] : ["lan", "lan_\(family)", "wan", "wan_\(family)"]
+        return .object(tags.map { ($0, .string(address)) })
     }
 
     func rendered(_ datacenter: String) -> JSONValue {
@@ -103,11 +113,12 @@ struct NodeRecord: Sendable {
             ] + Self.indexes(of: entry))
     }
 
-    /// Returns Consul's `CreateIndex` and `ModifyIndex` fields, which are 0 without an entry.
+    /// Returns Consul's `CreateIndex` and `ModifyIndex` fields, which are 1 without an entry, because clients treat 0
+    /// as unset.
     static func indexes(of entry: Entry?) -> [(String, JSONValue)] {
         [
-            ("CreateIndex", .number("\(entry?.createRevision ?? 0)")),
-            ("ModifyIndex", .number("\(entry?.modRevision ?? 0)")),
+            ("CreateIndex", .number("\(entry.map { ConsulIndex.of($0.createRevision) } ?? 1)")),
+            ("ModifyIndex", .number("\(entry.map { ConsulIndex.of($0.modRevision) } ?? 1)")),
         ]
     }
 }

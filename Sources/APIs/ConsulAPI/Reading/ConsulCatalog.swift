@@ -2,87 +2,53 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The catalog and health endpoints that read. Both list a service's instances in the same order, which some clients
-/// rely on.
+/// The catalog and health endpoints that read. Like Consul, they sort by node and then by ID, ignoring letter case.
+/// Some clients pair the catalog's list with the health list by position.
 struct ConsulCatalog: Sendable {
     let registry: Registry
     let agent: ConsulAgent
 
-    /// An instance with its node.
-    private struct Item {
-        let record: ServiceRecord
-        let node: NodeRecord
-        let entry: Entry
-
-        var indexes: [(String, JSONValue)] { NodeRecord.indexes(of: entry) }
-
-        /// The node's checks, including `serfHealth` while its agent has failed.
-        var nodeChecks: [Check] { (record.agentFailedSince == nil ? [] : [.agentFailure]) + node.checks }
-
-        /// The node's checks followed by the service's.
-        var checks: [JSONValue] {
-            nodeChecks.map { $0.rendered(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
-                + record.shownChecks.map { $0.rendered(node: node.name, service: record, indexes) }
-        }
-
-        var status: Check.Status { (nodeChecks + record.shownChecks).status }
-    }
+    private var lookup: NodeLookup { NodeLookup(registry: registry, members: agent.members) }
 
     // MARK: Nodes
 
-    /// Returns the registered nodes by lowercase name.
-    private func registeredNodes(_ tenant: Namespace) -> [String: NodeRecord] {
-        let entries = registry.range(
-            namespace: tenant.with(.consul), lower: NodeRecord.keys.lower, upper: NodeRecord.keys.upper
-        ).entries
-        return Dictionary(entries.compactMap { NodeRecord($0) }.map { ($0.name.lowercased(), $0) }) { first, _ in first
+    /// Returns all nodes by lowercase name: the members, the registered nodes, and the nodes that services refer to.
+    private func nodes(_ tenant: Namespace) -> [String: NodeRecord] {
+        var nodes = lookup.nodes(in: tenant)
+        for entry in registry.instances(namespace: tenant) {
+            let name = ServiceRecord.node(of: entry).lowercased()
+            guard nodes[name] == nil, let record = ServiceRecord(entry) else { continue }
+            nodes[name] = CatalogInstance(record, entry: entry, on: nil).node
         }
-    }
-
-    /// Returns all nodes sorted by name: this node, the registered nodes, and the nodes that services refer to.
-    private func nodes(_ tenant: Namespace) -> [NodeRecord] {
-        var nodes = registeredNodes(tenant)
-        func add(_ node: NodeRecord) {
-            let name = node.name.lowercased()
-            if nodes[name] == nil { nodes[name] = node }
-        }
-        add(NodeRecord(name: agent.node, address: agent.address))
-        for entry in registry.instances(namespace: tenant)
-        where nodes[ServiceRecord.node(of: entry).lowercased()] == nil {
-            if let record = ServiceRecord(entry) { add(NodeRecord(name: record.node, address: record.nodeAddress)) }
-        }
-        return nodes.values.sorted { $0.name < $1.name }
+        return nodes
     }
 
     func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let nodes = nodes(request.namespace).filter { has($0, request.values("node-meta")) }
-        return try respond(nodes.lazy.map { $0.rendered(agent.datacenter) }, request)
-    }
-
-    /// Whether a node matches every `name:value` pair of `?node-meta=`.
-    private func has(_ node: NodeRecord, _ wanted: [String]) -> Bool {
-        wanted.allSatisfy { pair in
-            let parts = pair.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-            return node.meta.contains { $0.name == parts[0] && (parts.count == 1 || $0.text == parts[1]) }
-        }
+        let meta = request.nodeMeta
+        let nodes = nodes(request.namespace).filter { $0.value.has(meta) }.sorted { $0.key < $1.key }
+        return try respond(nodes.lazy.map { $0.value.rendered(agent.datacenter) }, .node, request)
     }
 
     /// Responds with one node and its services, or `null` if it does not exist.
     func node(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let items = items(onNode: request.name, request.namespace)
-        guard let node = node(named: request.name, items, request.namespace) else { return try .consul(.null, request) }
+        let matches = try request.filter(.nodeService)
+        guard let (node, instances) = find(nodeOrID: request.name, request.namespace) else {
+            return try .consul(.null, request)
+        }
         return try respond(node.rendered(agent.datacenter), request) { (json) throws(APIError) in
-            try json.write(fields: items.lazy.map { ($0.record.id, $0.record.rendered($0.indexes)) })
+            try json.write(fields: instances.lazy.map { ($0.record.id, $0.service) }.filter { matches($0.1) })
         }
     }
 
-    /// Responds with one node and its services as a list.
+    /// Responds with one node and its services as a list, which is `null` if the node has none.
     func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let items = items(onNode: request.name, request.namespace)
-        let node = node(named: request.name, items, request.namespace)?.rendered(agent.datacenter) ?? .null
-        let matches = try request.filter()
-        return try respond(node, request) { (json) throws(APIError) in
-            try json.write(list: items.lazy.map { $0.record.rendered($0.indexes) }.filter(matches))
+        let matches = try request.filter(.nodeService)
+        let found = find(nodeOrID: request.name, request.namespace)
+        return try respond(found?.node.rendered(agent.datacenter) ?? .null, request) { (json) throws(APIError) in
+            guard let instances = found?.instances, request.hasFilter || instances.contains(where: { _ in true }) else {
+                return json.raw(JSONValue.null.serialized())
+            }
+            try json.write(list: instances.lazy.map(\.service).filter(matches))
         }
     }
 
@@ -99,38 +65,67 @@ struct ConsulCatalog: Sendable {
         return try .consul(text: json.bytes, request)
     }
 
-    private func node(named name: String, _ items: AnySequence<Item>, _ tenant: Namespace) -> NodeRecord? {
-        if let node = registeredNode(name, tenant) ?? items.first(where: { _ in true })?.node { return node }
-        return name.lowercased() == agent.node.lowercased()
-            ? NodeRecord(name: agent.node, address: agent.address) : nil
+    private typealias NodeContent = (node: NodeRecord, instances: AnySequence<CatalogInstance>)
+
+    private func find(node name: String, _ tenant: Namespace) -> NodeContent? {
+        let name = name.lowercased()
+        let entries = registry.instances(namespace: tenant).filter { ServiceRecord.node(of: $0).lowercased() == name }
+        return content(ofNode: name, entries, tenant)
     }
 
-    private func registeredNode(_ name: String, _ tenant: Namespace) -> NodeRecord? {
-        registry.entry(namespace: tenant.with(.consul), key: NodeRecord.key(of: name)).flatMap { NodeRecord($0) }
+    /// - Parameter entries: The instances on the node.
+    private func content(ofNode name: String, _ entries: [Entry], _ tenant: Namespace) -> NodeContent? {
+        let instances = instances(entries, servers: agent.members.server(named: name).map { [$0] } ?? [], tenant)
+        guard var node = lookup.node(named: name, in: tenant) ?? instances.first(where: { _ in true })?.node else {
+            return nil
+        }
+        let hasFailed = entries.contains {
+            $0.instance?.origin == ServiceRecord.origin && ServiceRecord.agentFailedSince($0.health) != nil
+        }
+        if hasFailed { node.agentStatus = .failed }
+        return (node, instances)
+    }
+
+    /// Also accepts a node's ID, or a prefix of it that no other member or registered node has.
+    private func find(nodeOrID text: String, _ tenant: Namespace) -> NodeContent? {
+        if let found = find(node: text, tenant) { return found }
+        guard Self.mayBeNodeID(text) else { return nil }
+        let prefix = text.lowercased()
+        let names = lookup.nodes(in: tenant).filter {
+            $0.value.shownID.stringValue?.lowercased().hasPrefix(prefix) == true
+        }
+        return names.count == 1 ? names.first.flatMap { find(node: $0.key, tenant) } : nil
+    }
+
+    static func mayBeNodeID(_ text: String) -> Bool {
+        (2...36).contains(text.utf8.count) && text.allSatisfy { $0.isHexDigit || $0 == "-" }
     }
 
     // MARK: Services
 
-    /// Lazy, so that a list that reaches `ResponseLimit` does not parse the remaining entries.
-    private func items(_ entries: [Entry], _ tenant: Namespace) -> AnySequence<Item> {
-        // Look up each node only once.
-        var known: [String: NodeRecord?] = [:]
-        // A lazy `compactMap` over a collection may run its closure twice for an element.
-        let items = AnySequence(entries).lazy.compactMap { entry -> Item? in
-            guard let record = ServiceRecord(entry) else { return nil }
-            let registered = known[record.node] ?? registeredNode(record.node, tenant)
-            known[record.node] = .some(registered)
-            // An unregistered node is known only from its services.
-            let node = registered ?? NodeRecord(name: record.node, address: record.nodeAddress)
-            return Item(record: record, node: node, entry: entry)
+    /// Returns the stored instances and the `consul` service of `servers`, in order. The sequence is lazy, so that a
+    /// list that reaches `ResponseLimit` does not parse the remaining entries.
+    private func instances(_ entries: [Entry], servers: [ConsulMember], _ tenant: Namespace)
+        -> AnySequence<CatalogInstance>
+    {
+        var items = entries.map { ListItem($0) }
+        if !servers.isEmpty {
+            // A client may have registered its own service with this ID.
+            let taken = Set(items.filter { $0.id == ConsulMember.serviceName }.map(\.node))
+            items += servers.map { ListItem($0) }.filter { !taken.contains($0.node) }
         }
-        return AnySequence(items)
-    }
-
-    private func items(onNode name: String, _ tenant: Namespace) -> AnySequence<Item> {
-        let name = name.lowercased()
-        return items(
-            registry.instances(namespace: tenant).filter { ServiceRecord.node(of: $0).lowercased() == name }, tenant)
+        items.sort { $0.node == $1.node ? $0.id < $1.id : $0.node < $1.node }
+        var last: (name: String, node: NodeRecord?)?
+        // A lazy `compactMap` over a collection may run its closure twice for an element.
+        let instances = AnySequence(items).lazy.compactMap { item -> CatalogInstance? in
+            if last?.name != item.node { last = (item.node, lookup.node(named: item.node, in: tenant)) }
+            switch item.source {
+            case .stored(let entry):
+                return ServiceRecord(entry).map { CatalogInstance($0, entry: entry, on: last?.node) }
+            case .server(let member): return last?.node.map { CatalogInstance(server: member, on: $0) }
+            }
+        }
+        return AnySequence(instances)
     }
 
     /// The most nodes that a service query watches individually. With more, it watches all nodes.
@@ -138,7 +133,7 @@ struct ConsulCatalog: Sendable {
 
     /// Returns the topics that a service query depends on: its instances and their nodes.
     func topics(ofService name: String, _ tenant: Namespace) -> [ChangeIndex.Topic] {
-        var nodes: Set<String> = []
+        var nodes = Set(servers(running: name).map { $0.name.lowercased() })
         for entry in registry.instances(namespace: tenant, ofServiceInAnyCase: name) {
             nodes.insert(ServiceRecord.node(of: entry).lowercased())
             if nodes.count > Self.nodesFollowed { break }
@@ -147,148 +142,139 @@ struct ConsulCatalog: Sendable {
         return [service] + (nodes.count > Self.nodesFollowed ? [.nodes(tenant)] : nodes.map { .node(tenant, $0) })
     }
 
-    /// Returns the instances of the service in the path, filtered by `?tag=` and `?node-meta=`.
-    private func items(_ request: ConsulRequest) -> some Sequence<Item> {
-        let (tags, meta) = (request.values("tag"), request.values("node-meta"))
+    private func servers(running service: String) -> [ConsulMember] {
+        service.lowercased() == ConsulMember.serviceName ? agent.members.servers : []
+    }
+
+    /// Returns the instances of the service in the path that have the tags and match `?node-meta=`.
+    private func instances(_ request: ConsulRequest, tags: [String]) -> some Sequence<CatalogInstance> {
+        let meta = request.nodeMeta
         let entries = registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
-        return items(entries, request.namespace).lazy
-            .filter { item in tags.allSatisfy(item.record.tags.contains) && has(item.node, meta) }
+        return instances(entries, servers: servers(running: request.name), request.namespace).lazy
+            .filter { $0.has(tags: tags) && $0.node.has(meta) }
     }
 
     /// Responds with all service names, each with the union of its instances' tags.
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let meta = request.values("node-meta")
-        var names: [(name: String, tags: [String])] = []
-        var known: Set<String> = []
+        // The keys are bytes, because Swift treats some different spellings as equal.
+        var services: [[UInt8]: (tags: [String], known: Set<String>)] = [:]
         func add(_ name: String, _ tags: [String]) {
-            // Instances are ordered by service.
-            if names.last?.name.isExactly(name) != true {
-                names.append((name, []))
-                known = []
-            }
-            for tag in tags where known.insert(tag).inserted { names[names.count - 1].tags.append(tag) }
+            let key = Array(name.utf8)
+            var service = services.removeValue(forKey: key) ?? ([], [])
+            for tag in tags where service.known.insert(tag).inserted { service.tags.append(tag) }
+            services[key] = service
         }
+        let (meta, matches) = (request.nodeMeta, try request.filter(.catalogService))
         let entries = registry.instances(namespace: request.namespace)
-        if meta.isEmpty {
+        if meta.isEmpty, !request.hasFilter {
+            add(ConsulMember.serviceName, [])
             for entry in entries { if let identity = entry.identity { add(identity.service, identity.tags) } }
         } else {
-            for item in items(entries, request.namespace) where has(item.node, meta) {
-                add(item.record.name, item.record.tags)
+            for instance in instances(entries, servers: agent.members.servers, request.namespace)
+            where instance.node.has(meta) && (!request.hasFilter || matches(instance.listed(agent.datacenter))) {
+                add(instance.record.name, instance.record.tags)
             }
         }
-        return try .consul(
-            fields: names.lazy.map { ($0.name, JSONValue.array($0.tags.map(JSONValue.string))) }, request)
+        let fields = services.sorted { $0.key.lexicographicallyPrecedes($1.key) }.lazy.map { name, service in
+            (String(decoding: name, as: UTF8.self), JSONValue.array(service.tags.map(JSONValue.string)))
+        }
+        return try .consul(fields: fields, request)
     }
 
     func service(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try respond(items(request).lazy.map { $0.record.listed(on: $0.node, agent.datacenter, $0.indexes) }, request)
+        let instances = instances(request, tags: request.values("tag"))
+        return try respond(instances.lazy.map { $0.listed(agent.datacenter) }, .catalogService, request)
     }
 
     // MARK: Health
 
     func health(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let isPassing = try request.boolean("passing") ?? false
-        let items = items(request).lazy.filter { !isPassing || $0.status == .passing }
-        return try respond(
-            items.map { item in
-                JSONValue.object([
-                    ("Node", item.node.rendered(agent.datacenter)), ("Service", item.record.rendered(item.indexes)),
-                    ("Checks", .array(item.checks)),
-                ])
-            }, request)
+        let needsPassing = try request.boolean("passing") ?? false
+        let instances = instances(request, tags: request.values("tag")).lazy.filter { !needsPassing || $0.isPassing }
+        return try respond(instances.map { $0.health(agent.datacenter) }, .healthService, request)
     }
 
-    /// Responds with a service's checks, excluding those of its nodes.
+    /// Responds with a service's checks, excluding those of its nodes. As in Consul, `?tag=` does not apply.
     func checks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try respond(items(request).lazy.flatMap(serviceChecks), request)
-    }
-
-    private func serviceChecks(_ item: Item) -> [JSONValue] {
-        item.record.shownChecks.map { $0.rendered(node: item.node.name, service: item.record, item.indexes) }
+        let meta = request.nodeMeta
+        let entries = registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
+        let checks = nodeContents(entries, adding: [], request.namespace).lazy.filter { $0.node.has(meta) }
+            .flatMap { CatalogInstance.checks(of: $0.instances, andOf: nil) }
+        return try respond(checks, .check, request)
     }
 
     /// Responds with the checks of a node and of its services.
     func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let items = items(onNode: request.name, request.namespace)
-        let local = node(named: request.name, items, request.namespace).map(nodeLevelChecks) ?? []
-        return try respond(checks(local, then: items), request)
-    }
-
-    private func checks(_ ofNodes: some Sequence<JSONValue>, then items: AnySequence<Item>) -> some Sequence<JSONValue>
-    {
-        // An agent's failure is stored with each of its services, and listed once.
-        var failedNodes: Set<String> = []
-        let ofItems = items.lazy.flatMap { item -> [JSONValue] in
-            guard item.record.agentFailedSince != nil, failedNodes.insert(item.node.name).inserted else {
-                return serviceChecks(item)
-            }
-            return [Check.agentFailure.rendered(node: item.node.name, service: nil, item.indexes)] + serviceChecks(item)
-        }
-        return [AnySequence(ofNodes), AnySequence(ofItems)].joined()
-    }
-
-    private func nodeLevelChecks(_ node: NodeRecord) -> [JSONValue] {
-        node.checks.map { $0.rendered(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
+        let found = find(node: request.name, request.namespace).map { [$0] } ?? []
+        return try respond(
+            found.lazy.flatMap { CatalogInstance.checks(of: $0.instances, andOf: $0.node) }, .check, request)
     }
 
     /// Responds with all checks that have a status; `any` matches every status.
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let nodes = registeredNodes(request.namespace).values.sorted { $0.name < $1.name }
-        let items = items(registry.instances(namespace: request.namespace), request.namespace)
-        let checks = checks(AnySequence(nodes).lazy.flatMap(nodeLevelChecks), then: items)
-        let wanted = request.name
-        return try respond(
-            checks.lazy.filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }, request)
+        let (tenant, meta, wanted) = (request.namespace, request.nodeMeta, request.name)
+        let nodes = nodeContents(
+            registry.instances(namespace: tenant), adding: Array(lookup.nodes(in: tenant).keys), tenant)
+        let checks = nodes.lazy.filter { $0.node.has(meta) }
+            .flatMap { CatalogInstance.checks(of: $0.instances, andOf: $0.node) }
+            .filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }
+        return try respond(checks, .check, request)
     }
 
-    private func respond(_ list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try .consul(list: list.lazy.filter(try request.filter()), request)
+    /// Groups instances by node, in order.
+    ///
+    /// - Parameter names: The lowercase names of nodes to include even without instances.
+    private func nodeContents(_ entries: [Entry], adding names: [String], _ tenant: Namespace) -> AnySequence<
+        NodeContent
+    > {
+        let groups = Dictionary(grouping: entries) { ServiceRecord.node(of: $0).lowercased() }
+        let names = AnySequence(Set(names).union(groups.keys).sorted())
+        return AnySequence(names.lazy.compactMap { content(ofNode: $0, groups[$0] ?? [], tenant) })
     }
 
-    private func respond(
-        fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
-    ) throws(APIError) -> HTTPResponse {
-        let matches = try request.filter()
-        return try .consul(fields: fields.lazy.filter { matches($0.1) }, request)
+    private func respond(_ list: some Sequence<JSONValue>, _ schema: Schema, _ request: ConsulRequest) throws(APIError)
+        -> HTTPResponse
+    {
+        try .consul(list: list.lazy.filter(try request.filter(schema)), request)
+    }
+}
+
+/// An instance before it is parsed, with its sort key in lowercase.
+private struct ListItem {
+    enum Source {
+        case stored(Entry)
+        case server(ConsulMember)
     }
 
-    // MARK: The agent
+    let node: String
+    let id: String
+    let source: Source
 
-    /// Returns the services registered at this agent.
-    func localServices(_ tenant: Namespace) -> AnySequence<ServiceRecord> {
-        localServices(among: registry.instances(namespace: tenant))
+    init(_ entry: Entry) {
+        node = ServiceRecord.node(of: entry).lowercased()
+        let storeID = entry.identity?.id ?? ""
+        id = (entry.instance?.origin == ServiceRecord.origin ? NodeServiceID(storeID).id : storeID).lowercased()
+        source = .stored(entry)
     }
 
-    func localServices(among entries: [Entry]) -> AnySequence<ServiceRecord> {
-        let local = entries.filter {
-            $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node
+    init(_ member: ConsulMember) {
+        (node, id, source) = (member.name.lowercased(), ConsulMember.serviceName, .server(member))
+    }
+}
+
+extension ConsulRequest {
+    /// The pairs of `?node-meta=KEY:VALUE`. A missing value is empty, and the last value of a key applies.
+    fileprivate var nodeMeta: [String: String] {
+        let pairs = values("node-meta").map { pair in
+            let key = pair.prefix { $0 != ":" }
+            return (String(key), String(pair.dropFirst(key.count + 1)))
         }
-        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0) })
+        return Dictionary(pairs) { _, last in last }
     }
+}
 
-    func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try respond(fields: localServices(request.namespace).lazy.map { ($0.id, rendered($0)) }, request)
-    }
-
-    func agentService(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
-        guard let entry = registry.entry(namespace: request.namespace, id: storeID), let record = ServiceRecord(entry)
-        else { throw ConsulChanges.unknown(service: request.name) }
-        return try .consul(rendered(record), request)
-    }
-
-    private func rendered(_ record: ServiceRecord) -> JSONValue {
-        record.rendered([("Datacenter", .string(agent.datacenter))])
-    }
-
-    func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let local =
-            registry.entry(namespace: request.namespace.with(.consul), key: NodeRecord.key(of: agent.node))
-            .flatMap { NodeRecord($0) }?.checks ?? []
-        let ofNode = local.map { ($0.id, $0.rendered(node: agent.node, service: nil, [])) }
-        let ofServices = localServices(request.namespace).lazy.flatMap { record in
-            record.shownChecks.map { ($0.id, $0.rendered(node: agent.node, service: record, [])) }
-        }
-        return try respond(fields: [AnySequence(ofNode), AnySequence(ofServices)].joined(), request)
+extension NodeRecord {
+    fileprivate func has(_ wanted: [String: String]) -> Bool {
+        wanted.allSatisfy { name, text in meta.contains { $0.name == name && $0.text == text } }
     }
 }

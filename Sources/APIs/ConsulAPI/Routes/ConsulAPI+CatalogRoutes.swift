@@ -9,13 +9,15 @@ extension ConsulAPI {
         let catalog = catalog
         /// Adds a route that supports blocking queries. `missing` is the error message for an empty name in the path.
         func read(
-            _ pattern: String, _ name: String, needing missing: String? = nil,
+            _ pattern: String, _ name: String, needing missing: String? = nil, listsMembers: Bool = false,
             _ topics: @escaping @Sendable (ConsulRequest) -> [Topic],
             _ evaluate: @escaping @Sendable (ConsulRequest) throws(APIError) -> HTTPResponse
         ) {
             add(.get, pattern, name, to: &routes) { request throws(APIError) in
                 if let missing, request.name.isEmpty { throw APIError(.badRequest, missing, detail: "") }
-                let response = try await index.respond(request, { topics(request) }) { () throws(APIError) in
+                if listsMembers { await memberMonitor.updateForClient() }
+                let response = try await index.respond(request, { topics(request) + [.members] }) {
+                    () throws(APIError) in
                     try evaluate(request)
                 }
                 return try await nearestFirst(response, to: request, by: evaluate)
@@ -23,13 +25,17 @@ extension ConsulAPI {
         }
         let ofService: @Sendable (ConsulRequest) -> [Topic] = { catalog.topics(ofService: $0.name, $0.namespace) }
         let ofNode: @Sendable (ConsulRequest) -> [Topic] = {
+            if ConsulCatalog.mayBeNodeID($0.name) { return [.everything($0.namespace)] }
             let name = $0.name.lowercased()
             return [.node($0.namespace, name), .instances($0.namespace, onNode: name)]
         }
         read(
             "/v1/catalog/services", "ListServices",
-            { [.services($0.namespace)] + ($0.has("node-meta") ? [.nodes($0.namespace)] : []) }, catalog.services)
-        read("/v1/catalog/nodes", "ListNodes", { [.nodes($0.namespace), .services($0.namespace)] }, catalog.nodes)
+            { [.catalog($0.namespace)] + ($0.has("node-meta") || $0.hasFilter ? [.nodes($0.namespace)] : []) },
+            catalog.services)
+        read(
+            "/v1/catalog/nodes", "ListNodes", listsMembers: true, { [.nodes($0.namespace), .services($0.namespace)] },
+            catalog.nodes)
         read(
             "/v1/catalog/service/{name...}", "GetService", needing: "Missing service name", ofService, catalog.service)
         read("/v1/catalog/node/{name...}", "GetNode", needing: "Missing node name", ofNode, catalog.node)

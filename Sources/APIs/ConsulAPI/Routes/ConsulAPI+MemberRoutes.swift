@@ -1,18 +1,74 @@
 import APISupport
 import HTTPServer
 import JSON
+import RegistryStore
 
 extension ConsulAPI {
     func addMemberRoutes(to routes: inout RouteTable<Operation>) {
-        func add(_ method: RequestMethod, _ pattern: String, _ name: String, _ handle: @escaping Handler) {
-            self.add(method, pattern, name, to: &routes, handle)
+        func read(_ pattern: String, _ name: String, _ handle: @escaping Handler) {
+            add(.get, pattern, name, to: &routes, handle)
         }
-        add(.get, "/v1/agent/self", "AgentSelf") { request throws(APIError) in try .consul(agent.described, request) }
-        add(.get, "/v1/agent/members", "AgentMembers") { request throws(APIError) in
-            try .consul(.array([agent.member]), request)
+        read("/v1/agent/self", "AgentSelf") { request throws(APIError) in
+            try .consul(describeAgent(in: request.namespace), request)
         }
-        let leader = JSONValue.string(agent.serverAddress)
-        add(.get, "/v1/status/leader", "Leader") { request throws(APIError) in try .consul(leader, request) }
-        add(.get, "/v1/status/peers", "Peers") { request throws(APIError) in try .consul(.array([leader]), request) }
+        read("/v1/agent/members", "AgentMembers") { request throws(APIError) in try await listMembers(request) }
+        read("/v1/status/leader", "Leader") { request throws(APIError) in
+            try .consul(.string(agent.members.leader.serverAddress), request)
+        }
+        read("/v1/status/peers", "Peers") { request throws(APIError) in
+            await memberMonitor.updateForClient()
+            return try .consul(list: agent.members.servers.map { .string($0.serverAddress) }, request)
+        }
+        read("/v1/operator/raft/configuration", "RaftConfiguration") { request throws(APIError) in
+            await memberMonitor.updateForClient()
+            return try .consul(agent.raftConfiguration, request)
+        }
+        addControlRoutes(to: &routes)
+        addCoordinateRoutes(to: &routes)
+    }
+
+    /// These routes affect all tenants, so a multi-tenant server restricts them to operators.
+    private func addControlRoutes(to routes: inout RouteTable<Operation>) {
+        var control = RouteTable<Operation>()
+        func write(
+            _ pattern: String, _ name: String, _ run: @escaping @Sendable (ConsulRequest) async throws(APIError) -> Void
+        ) {
+            add(.put, pattern, name, to: &control) { request throws(APIError) in
+                try await run(request)
+                return HTTPResponse(status: .ok)
+            }
+        }
+        write("/v1/agent/join/{address...}", "AgentJoin") { request throws(APIError) in try await join(request) }
+        write("/v1/agent/leave", "AgentLeave") { _ throws(APIError) in try await leave() }
+        write("/v1/agent/force-leave/{node...}", "AgentForceLeave") { request throws(APIError) in
+            try await forceLeave(request)
+        }
+        write("/v1/agent/reload", "AgentReload") { _ throws(APIError) in
+            guard let reload = agent.environment.reload else {
+                throw APIError(.notImplemented, "Reloading is not available", detail: "send SIGHUP instead")
+            }
+            reload()
+        }
+        for (method, pattern, operation) in control.routes { routes.add(method, pattern, operation.forOperators) }
+    }
+
+    /// regdns has no network coordinates, so these respond as Consul does before it has computed any.
+    private func addCoordinateRoutes(to routes: inout RouteTable<Operation>) {
+        let remedy = "regdns does not compute network coordinates; `regdns members` shows round-trip times"
+        add(.get, "/v1/coordinate/nodes", "Coordinates", to: &routes) { request throws(APIError) in
+            try await index.respond(request, { [.members] }) { () throws(APIError) in try .consul(.array([]), request) }
+        }
+        add(.get, "/v1/coordinate/node/{node...}", "Coordinates", to: &routes) { request throws(APIError) in
+            throw APIError(.notFound, "Node \"\(request.name)\" has no coordinate", detail: remedy)
+        }
+        add(.put, "/v1/coordinate/update", "UpdateCoordinate", to: &routes) { _ throws(APIError) in
+            throw APIError(.notImplemented, "Coordinate support disabled", detail: remedy)
+        }
+        add(.get, "/v1/coordinate/datacenters", "Coordinates", to: &routes) { request throws(APIError) in
+            let datacenter = JSONValue.object([
+                ("Datacenter", .string(agent.datacenter)), ("AreaID", .string("wan")), ("Coordinates", .array([])),
+            ])
+            return try .consul(.array([datacenter]), request)
+        }
     }
 }

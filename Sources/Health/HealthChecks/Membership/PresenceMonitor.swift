@@ -9,9 +9,6 @@ struct PresenceMonitor {
     /// expired, and the other nodes need this time to write theirs again.
     static let settlingMilliseconds: Int64 = 8_000
 
-    private static let namespace = Namespace.default.with(.health)
-    private static let keyPrefix = Array("node/".utf8)
-
     let registry: Registry
     let writer: any RegistryWriter
     let membership: NodeMembership
@@ -40,7 +37,7 @@ struct PresenceMonitor {
 
     /// Renews this node's record if that is due, and updates the membership.
     mutating func step() async {
-        let key = Self.keyPrefix + KeyLayout.definitionKey(of: membership.localNode)
+        let key = PresenceRecord.key(of: membership.localNode)
         var isReachable = isStoreCurrent()
         if !membership.needsPresence {
             renewedAt = nil
@@ -48,7 +45,7 @@ struct PresenceMonitor {
             // No other node can write its record either, so a missing one does not show a failure.
             isReachable = false
         } else if isReachable {
-            let exists = registry.entry(namespace: Self.namespace, key: key) != nil
+            let exists = registry.entry(namespace: PresenceRecord.namespace, key: key) != nil
             // If this node's record was lost, those of other live nodes may have been lost too.
             if !exists, renewedAt != nil { reachableSince = nil }
             let now = clock.monotonicMilliseconds()
@@ -72,11 +69,13 @@ struct PresenceMonitor {
     private mutating func renew(_ key: [UInt8], exists: Bool) async -> Bool {
         isDenied = false
         // A renewal adds no revision to the store's history, unlike a put.
-        if exists, (try? await writer.apply([.renew(namespace: Self.namespace, key: key)])) != nil { return true }
+        if exists, (try? await writer.apply([.renew(namespace: PresenceRecord.namespace, key: key)])) != nil {
+            return true
+        }
         do {
             try await writer.apply([
                 .put(
-                    namespace: Self.namespace, key: key, value: .bytes(Array("{}".utf8)),
+                    namespace: PresenceRecord.namespace, key: key, value: .bytes(Array("{}".utf8)),
                     lease: .own(milliseconds: Self.leaseMilliseconds))
             ])
             return true
@@ -88,10 +87,11 @@ struct PresenceMonitor {
     }
 
     private var memberList: MemberList {
-        let range = KeyRange(prefix: Self.keyPrefix)
+        let range = KeyRange(prefix: PresenceRecord.keyPrefix)
         let records = registry.range(
-            namespace: Self.namespace, lower: range.lower, upper: range.upper, limit: MembershipTracker.maxNodes)
-        let names = records.entries.map { KeyLayout.decode($0.key.dropFirst(Self.keyPrefix.count)) }
+            namespace: PresenceRecord.namespace, lower: range.lower, upper: range.upper,
+            limit: MembershipTracker.maxNodes)
+        let names = records.entries.map { KeyLayout.decode($0.key.dropFirst(PresenceRecord.keyPrefix.count)) }
         return MemberList(nodes: Dictionary(names.map { ($0, .alive) }) { first, _ in first }, successors: names)
     }
 }

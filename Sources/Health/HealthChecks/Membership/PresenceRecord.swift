@@ -1,0 +1,14 @@
+package import RegistryStore
+
+/// The leased entry by which a node shows, in an external store, that it is running.
+package enum PresenceRecord {
+    static let namespace = Namespace.default.with(.health)
+    static let keyPrefix = Array("node/".utf8)
+
+    static func key(of node: String) -> [UInt8] { keyPrefix + KeyLayout.definitionKey(of: node) }
+
+    /// Whether a node has a record. A missing one does not prove a failure; `NodeMembership` decides that.
+    package static func exists(for node: String, in registry: Registry) -> Bool {
+        registry.entry(namespace: namespace, key: key(of: node)) != nil
+    }
+}
