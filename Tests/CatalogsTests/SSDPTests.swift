@@ -230,6 +230,42 @@ struct SSDPTests {
         #expect(Self.lines(devices) == ["a:B-v B-v h:1"])
     }
 
+    @Test(
+        "A device matches the listed URNs of its own or a lower version",
+        arguments: [
+            ("device:M:1", ["device:M:1"]), ("device:M:2", ["device:M:1"]),
+            ("device:M:10", ["device:M:1", "device:M:3"]), ("device:M:0", []), ("device:M:1.5", []),
+            ("device:M:+3", []), ("device:M:", []), ("device:M", []), ("device:N:3", []), ("service:M:3", []),
+            ("service:S:2", ["service:S:1"]), ("service:api:1.1", ["service:api:1.1"]), ("service:api:2", []),
+            ("other:O:1", ["other:O:1"]), ("other:O:2", []),
+        ] as [(String, [String])])
+    func versions(announced: String, expected: [String]) throws {
+        var names = SSDPNames()
+        for type in ["device:M:1", "device:M:3", "service:S:1", "service:api:1.1", "other:O:1"] {
+            try names.add("urn:d:" + type, tag: "T")
+        }
+        var devices = SSDPDevices()
+        _ = devices.use(names)
+        _ = devices.take(Array(Self.notice("a", "urn:d:" + announced, "http://h:1/").utf8), at: 0, now: 0)
+        try names.add("unrelated", tag: "T")
+        _ = devices.use(names)
+        #expect(Self.lines(devices) == expected.map { "a:T-\($0) T-\($0) h:1" })
+        #expect(devices.counters.unlisted == (expected.isEmpty ? 1 : 0))
+    }
+
+    @Test("A device that announces several versions is one instance until all of them have left")
+    func severalVersions() throws {
+        var names = SSDPNames()
+        try names.add("urn:d:device:M:1", tag: "T")
+        var devices = SSDPDevices()
+        _ = devices.use(names)
+        for (version, kind, port) in [(10, "alive", 10), (2, "alive", 2), (2, "byebye", 10), (10, "byebye", 0)] {
+            let notice = Self.notice("a", "urn:d:device:M:\(version)", "http://h:\(version)/", kind: kind)
+            _ = devices.take(Array(notice.utf8), at: 0, now: 0)
+            #expect(Self.lines(devices) == (port == 0 ? [] : ["a:T-device:M:1 T-device:M:1 h:\(port)"]))
+        }
+    }
+
     // MARK: Support
 
     private static func devices() -> SSDPDevices {

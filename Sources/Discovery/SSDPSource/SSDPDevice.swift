@@ -9,6 +9,7 @@ package struct SSDPDevice: Hashable, Sendable {
     package static let source = "ssdp"
 
     package let device: String
+    /// The announced URN, whose version may be higher than the one in `service`.
     package let urn: String
     /// The service name to register.
     package let service: String

@@ -15,7 +15,7 @@ struct SSDPDevices: Sendable {
         var expired = 0
     }
 
-    /// Identifies one service of one device.
+    /// Identifies one service of one device, by the URN that the device announces.
     private struct ServiceKey: Hashable {
         let device: String
         let urn: String
@@ -30,6 +30,7 @@ struct SSDPDevices: Sendable {
 
     let maxCount: Int
     private(set) var names = SSDPNames()
+    private var versions = SSDPVersionIndex()
     private(set) var counters = Counters()
     /// The announcements of each service, by the index of the `SSDPPort` that received them.
     private var announcementsByService: [ServiceKey: [Int: PortAnnouncement]] = [:]
@@ -43,19 +44,31 @@ struct SSDPDevices: Sendable {
 
     var isFull: Bool { announcementsByService.count >= maxCount }
 
-    /// All current services, by stable ID.
+    /// All current services, by stable ID. A service appears once for each listed URN that it satisfies.
     var devices: [String: SSDPDevice] {
         var devices: [String: SSDPDevice] = [:]
         for (key, announcements) in announcementsByService {
             let best = announcements.min { a, b in
                 (SSDPDevice.rank(a.value.location), a.key) < (SSDPDevice.rank(b.value.location), b.key)
             }
-            guard let best, let service = names.service(of: key.urn) else { continue }
-            devices["\(key.device) \(key.urn)"] = SSDPDevice(
-                device: key.device, urn: key.urn, service: service, location: best.value.location)
+            guard let best else { continue }
+            for listed in versions.listedURNs(satisfiedBy: key.urn) {
+                let id = "\(key.device) \(listed)"
+                // If a device announces several versions, use the one that is closest to the listed one.
+                if let other = devices[id],
+                    SSDPVersionIndex.split(other.urn).version < SSDPVersionIndex.split(key.urn).version
+                {
+                    continue
+                }
+                devices[id] = names.service(of: listed).map {
+                    SSDPDevice(device: key.device, urn: key.urn, service: $0, location: best.value.location)
+                }
+            }
         }
         return devices
     }
+
+    private func isListed(_ announced: String) -> Bool { !versions.listedURNs(satisfiedBy: announced).isEmpty }
 
     // MARK: Updates (each returns whether `devices` may have changed)
 
@@ -69,7 +82,7 @@ struct SSDPDevices: Sendable {
             if error == .unusable { counters.unusable += 1 }
             return false
         }
-        guard names.tags[message.urn] != nil else {
+        guard isListed(message.urn) else {
             counters.unlisted += 1
             return false
         }
@@ -127,7 +140,8 @@ struct SSDPDevices: Sendable {
     mutating func use(_ names: SSDPNames) -> Bool {
         guard names != self.names else { return false }
         self.names = names
-        announcementsByService = announcementsByService.filter { names.tags[$0.key.urn] != nil }
+        versions = SSDPVersionIndex(names.tags.keys)
+        announcementsByService = announcementsByService.filter { isListed($0.key.urn) }
         return true
     }
 
