@@ -217,6 +217,58 @@ struct AccessTests {
         }
     }
 
+    @Test("A proxied RangeStream has the same key permissions and tenant rules as Range")
+    func rangeStream() throws {
+        /// Returns each request to the client.
+        final class Echo: GRPCStreamHandler {
+            let stream: any GRPCServerStream
+            init(_ stream: any GRPCServerStream) { self.stream = stream }
+            func received(_ message: ByteBuffer) { stream.send(message) }
+            func endOfRequests() {}
+            func becameWritable() {}
+            func closed() {}
+        }
+        var proxy = GRPCRoutes()
+        proxy.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
+        proxy.add(service: "etcdserverpb.KV", "RangeStream", .streaming { stream, _ in Echo(stream) })
+        let proxied = EtcdHTTPHandler(
+            keyspace: try EtcdFixture().keyspace, proxy: proxy,
+            otherTenantsKeys: KeyRange(prefix: Array("/t/".utf8)), authenticator: Gate())
+        let tenants = EtcdTenants(proxied)
+        defer { withExtendedLifetime(tenants) {} }
+        guard case .immediateOrLater(let range)? = proxied.routes.methods["/etcdserverpb.KV/Range"],
+            case .streaming(let open)? = proxied.routes.methods["/etcdserverpb.KV/RangeStream"]
+        else { throw Missing() }
+        var outcomes: Set<String> = []
+        for token in ["operator", "tenant", "app", "other", "invalid"] {
+            for (key, end, _) in Self.ranges + [("/t/x", "", false)] {
+                let request = try Messages.write(EtcdRangeRequest.range(key, end))
+                let call = GRPCCall(path: "", metadata: [("token", token)])
+                let stream = FakeStream(loop: EmbeddedEventLoop())
+                var expected: GRPCStatus?
+                do throws(GRPCStatus) { _ = try range(request, call) } catch { expected = error }
+                do throws(GRPCStatus) { try open(stream, call).received(request) } catch { stream.status = error }
+                #expect(stream.status == expected, "\(token): \(key) to \(end)")
+                #expect(stream.takeBytes() == (expected == nil ? [request] : []), "\(token): \(key) to \(end)")
+                outcomes.insert(expected?.message ?? "")
+            }
+        }
+        #expect(outcomes.count == 4, "allowed, denied, default tenant only, and invalid token")
+    }
+
+    @Test("The built-in store reports RangeStream as unimplemented, so that clients fall back to Range")
+    func builtInRangeStream() throws {
+        guard case .immediateOrLater(let method)? = handler.routes.methods["/etcdserverpb.KV/RangeStream"] else {
+            throw Missing()
+        }
+        let request = try Messages.write(EtcdRangeRequest.range("/app/x"))
+        for token in ["operator", "tenant", "app"] {
+            let call = GRPCCall(path: "", metadata: [("token", token)])
+            let status = #expect(throws: GRPCStatus.self) { try method(request, call) }
+            #expect(status?.code == .unimplemented)
+        }
+    }
+
     @Test("Authenticate exchanges a user and password for a token")
     func session() async throws {
         for (user, password, isGood) in [("tenant", "good", true), ("tenant", "bad", false), ("x", "good", false)] {

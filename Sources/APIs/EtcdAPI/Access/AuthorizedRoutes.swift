@@ -47,15 +47,14 @@ struct AuthorizedRoutes: Sendable {
         case .streaming:
             return .streaming { stream, call throws(GRPCStatus) in
                 let caller = try caller(of: call, requiredLevel)
-                // Reject before the handler starts, because it would not be notified that the call has ended. Any
-                // caller that knows a lease ID may renew the lease.
-                guard caller.permissions == nil || name == "Watch" || name == "LeaseKeepAlive" else {
+                // Reject before the handler starts, because it would not be notified that the call has ended.
+                guard caller.permissions == nil || KeyPermissions.streamingMethods.contains(name) else {
                     throw .permissionDenied
                 }
                 var handler = try Self.open(caller.method(path, method), stream, forwardedCall(call))
                 if let tenant = caller.tenant { handler = TenantStream(handler, tenant) }
-                guard let permissions = caller.permissions, name == "Watch" else { return handler }
-                return AuthorizedWatch(handler, on: stream, permissions)
+                guard let permissions = caller.permissions else { return handler }
+                return AuthorizedStream(handler, on: stream, method: name, permissions)
             }
         }
     }

@@ -39,18 +39,26 @@ struct KeyPermissions: Sendable {
 
     // MARK: Calls
 
-    /// Throws `permissionDenied` unless the call is known to stay within the prefixes.
+    /// The streaming methods that `check` can authorize, one request at a time.
+    static let streamingMethods: Set<Substring> = ["RangeStream", "Watch", "LeaseKeepAlive"]
+
+    /// Throws `permissionDenied` unless the request is known to stay within the prefixes.
     func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
         guard try allows(method, request) else { throw .permissionDenied }
     }
 
     private func allows(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) -> Bool {
         switch method {
-        case "Range": return allows(try Messages.read(request) as EtcdRangeRequest)
+        case "Range", "RangeStream": return allows(try Messages.read(request) as EtcdRangeRequest)
         case "Put": return allows((try Messages.read(request) as EtcdPutRequest).key, [])
         case "DeleteRange": return allows(try Messages.read(request) as EtcdDeleteRangeRequest)
         case "Txn": return allows(try Messages.read(request) as EtcdTxnRequest, depth: 0)
-        case "LeaseGrant", "MemberList": return true
+        case "Watch":
+            let watch: EtcdWatchRequest = try Messages.read(request)
+            guard case .createRequest(let creation)? = watch.requestUnion else { return true }
+            return allows(creation)
+        // Any caller that knows a lease ID may renew the lease.
+        case "LeaseGrant", "LeaseKeepAlive", "MemberList": return true
         case "LeaseRevoke":
             let lease = (try Messages.read(request) as EtcdLeaseRevokeRequest).id
             return context?.keys(ofLease: lease).allSatisfy(allows) ?? false
@@ -61,7 +69,7 @@ struct KeyPermissions: Sendable {
 
     private func allows(_ request: EtcdRangeRequest) -> Bool { allows(request.key, request.rangeEnd) }
     private func allows(_ request: EtcdDeleteRangeRequest) -> Bool { allows(request.key, request.rangeEnd) }
-    func allows(_ request: EtcdWatchCreateRequest) -> Bool { allows(request.key, request.rangeEnd) }
+    private func allows(_ request: EtcdWatchCreateRequest) -> Bool { allows(request.key, request.rangeEnd) }
 
     private func allows(_ request: EtcdTxnRequest, depth: Int) -> Bool {
         // The KV service rejects deeper nesting too.
@@ -79,27 +87,28 @@ struct KeyPermissions: Sendable {
     }
 }
 
-/// A watch stream that fails if the client watches keys outside its allowed prefixes.
-final class AuthorizedWatch: GRPCStreamHandler {
+/// A streaming call that fails if one of its requests refers to keys outside the allowed prefixes.
+final class AuthorizedStream: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
     private let stream: any GRPCServerStream
+    private let method: Substring
     private let permissions: KeyPermissions
 
-    init(_ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, _ permissions: KeyPermissions) {
+    init(
+        _ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, method: Substring,
+        _ permissions: KeyPermissions
+    ) {
         self.inner = inner
         self.stream = stream
+        self.method = method
         self.permissions = permissions
     }
 
     func received(_ message: ByteBuffer) {
-        let request: EtcdWatchRequest
         do throws(GRPCStatus) {
-            request = try Messages.read(message)
+            try permissions.check(method, message)
         } catch {
             return stream.finish(error)
-        }
-        if case .createRequest(let creation)? = request.requestUnion, !permissions.allows(creation) {
-            return stream.finish(.permissionDenied)
         }
         inner.received(message)
     }

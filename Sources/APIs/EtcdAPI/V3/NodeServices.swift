@@ -98,6 +98,9 @@ struct NodeServices: Sendable {
     private static let noSnapshots = GRPCStatus(
         .unimplemented,
         "regdns: etcd snapshots are not supported; use 'regdns backup FILE'")
+    /// etcd before 3.7 returns the same code, which tells clients to fall back to `Range`.
+    private static let noRangeStream = GRPCStatus(
+        .unimplemented, "regdns: RangeStream needs --store etcd with etcd 3.7 or newer; use Range with a limit")
     private static let hashesDiffer = GRPCStatus(
         .failedPrecondition,
         "regdns: revisions are local to each node, so hashes are not comparable; compare nodes with "
@@ -108,6 +111,7 @@ struct NodeServices: Sendable {
 
     /// The methods that are recognized but never supported.
     static let refused: [UnsupportedMethods] = [
+        ("etcdserverpb.KV", ["RangeStream"], noRangeStream),
         ("etcdserverpb.Cluster", ["MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote"], membersFixed),
         ("etcdserverpb.Maintenance", ["MoveLeader", "Downgrade"], noLeader),
         ("etcdserverpb.Maintenance", ["Snapshot"], noSnapshots),

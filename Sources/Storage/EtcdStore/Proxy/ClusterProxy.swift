@@ -39,7 +39,7 @@ struct ClusterProxy: Sendable {
 
     /// The streaming methods, by service.
     private static let streaming: [String: [String]] = [
-        "etcdserverpb.Watch": ["Watch"], "etcdserverpb.Lease": ["LeaseKeepAlive"],
+        "etcdserverpb.KV": ["RangeStream"], "etcdserverpb.Watch": ["Watch"], "etcdserverpb.Lease": ["LeaseKeepAlive"],
         "etcdserverpb.Maintenance": ["Snapshot"], "v3electionpb.Election": ["Observe"],
     ]
 
