@@ -6,15 +6,21 @@ import Testing
 
 /// Consul-style names for registrations.
 @Suite struct ConsulNameTests {
+    private static let directory = FixedConsulDirectory(
+        nodes: [
+            "far.away": .init(host: .ipv4(0x0A00_0909), texts: ["os=linux"]),
+            "dual": .init(host: .ipv4(0x0A00_0908), taggedHosts: [.ipv6(0, 8)]),
+            "hosted": .init(host: .name("i2.web.skydns.local")), "circle": .init(host: .name("circle.node.consul")),
+        ],
+        instances: [
+            "alone": .init(addressNode: "far.away"), "on-dual": .init(addressNode: "dual"),
+            "on-hosted": .init(addressNode: "hosted"), "tagged": .init(addressNode: nil, taggedHosts: [.ipv6(0, 7)]),
+        ], servers: [("dual", 8300)])
+
     private static func server() throws -> ViewHarness {
         let name = try OwnerName("consul")
         let server = try ViewHarness {
-            let domain = ConsulDomain(name: name, datacenter: "DC1") { node in
-                node == "far.away" ? .init(host: .ipv4(0x0A00_0909), texts: ["os=linux"]) : nil
-            } addresslessNode: { entry in
-                entry.identity?.id == "alone" ? "far.away" : nil
-            }
-            $0.serveConsulNames(in: domain)
+            $0.serveConsulNames(in: ConsulDomain(name: name, datacenter: "DC1", directory: directory))
         }
         try server.register("web", "i1", host: .ipv4(0x0A00_0001), port: 8001, tags: ["blue", "V1.2"])
         try server.register("web", "i2", host: .ipv4(0x0A00_0002), port: 8002)
@@ -22,6 +28,13 @@ import Testing
         try server.register("six", "i4", host: .ipv6(0x2001_0db8_0000_0000, 9), port: 1)
         try server.register("lone", "alone", host: .ipv4(0x0A00_0909), port: 99)
         try server.register("Mixed", "i6", host: .ipv4(0x0A00_0006), tags: ["Red"])
+        try server.register("SEARCH", "s1", host: .ipv4(0x0A00_0011))
+        try server.register("Search", "s2", host: .ipv4(0x0A00_0012))
+        try server.register("search", "s3", host: .ipv4(0x0A00_0013))
+        try server.register("both", "on-dual", host: .ipv4(0x0A00_0908), port: 1)
+        try server.register("both", "tagged", host: .ipv4(0x0A00_0007), port: 2)
+        try server.register("sql", "on-hosted", host: .name("i2.web.skydns.local"), port: 5432)
+        try server.register("renamed", "r1", host: .name("mixed.service.consul"), port: 1)
         // A tag with the name of a service.
         try server.register("other", "i5", host: .ipv4(0x0A00_0005), tags: ["web"])
         return server
@@ -46,6 +59,17 @@ import Testing
             ("0a000001.addr.dc1.consul", .aaaa, ""), ("0a0001.addr.consul", .a, "NXDOMAIN"),
             ("zz.addr.consul", .a, "NXDOMAIN"), ("service.consul", .a, ""), ("web.consul", .a, "NXDOMAIN"),
             ("web.skydns.local", .a, "A 10.0.0.1|A 10.0.0.2"),
+            ("search.service.consul", .a, "A 10.0.0.17|A 10.0.0.18|A 10.0.0.19"),
+            ("both.service.consul", .aaaa, "AAAA ::7|AAAA ::8"), ("both.service.consul", .a, "A 10.0.0.7|A 10.0.9.8"),
+            ("dual.node.consul", .aaaa, "AAAA ::8"), ("dual.node.consul", .a, "A 10.0.9.8"),
+            ("_web._blue.dc1.consul", .a, "A 10.0.0.1"), ("_web._udp.service.consul", .a, "NXDOMAIN"),
+            ("_tcp.service.consul", .a, ""), ("_tcp.dc1.consul", .a, ""), ("2.web.service.consul", .a, ""),
+            ("away.node.consul", .a, ""), ("way.node.consul", .a, "NXDOMAIN"), ("_tcp.node.consul", .a, "NXDOMAIN"),
+            ("consul.service.consul", .a, "A 10.0.9.8"), ("red.consul.service.consul", .a, "NXDOMAIN"),
+            ("consul.service.consul", .srv, "SRV 1 1 8300 dual.node.dc1.consul."),
+            ("sql.service.consul", .srv, "SRV 1 1 5432 i2.web.skydns.local."),
+            ("circle.node.consul", .a, "CNAME circle.node.consul."),
+            ("8.9.0.10.in-addr.arpa", .ptr, "PTR dual.node.dc1.consul."),
         ])
     func names(name: String, type: RRType, expected: String) throws {
         let answer = try Self.server().ask(name, type)
@@ -85,6 +109,18 @@ import Testing
             let answer = try server.ask("moved.service.consul", .a)
             #expect(Set(answer.answers.map(\.rdata)) == [[10, 0, 9, 9], [10, 0, 0, 1]])
         }
+    }
+
+    @Test(
+        "Host names are followed, in the Consul domain too",
+        arguments: [("hosted.node.consul", 2), ("sql.service.consul", 2), ("renamed.service.consul", 6)]
+            as [(String, UInt8)])
+    func hostNames(name: String, lastByte: UInt8) throws {
+        let server = try Self.server()
+        let answer = try server.ask(name, .a)
+        #expect(answer.answers.map(\.type) == [.cname, .a] && answer.answers.last?.rdata == [10, 0, 0, lastByte])
+        guard name.hasSuffix("service.consul") else { return }
+        #expect(try server.ask(name, .srv).additionals.map(\.rdata) == [[10, 0, 0, lastByte]])
     }
 
     @Test func consulResponsesHaveATTLOfZero() throws {

@@ -11,11 +11,8 @@ import Testing
     private static func server(responseBytes: Int = AnswerMemory.defaultLimit) throws -> ViewHarness {
         let consul = try OwnerName("consul")
         let server = try ViewHarness(responseBytes: responseBytes) {
-            let domain = ConsulDomain(name: consul, datacenter: "dc1") { _ in
-                nil
-            } addresslessNode: { entry in
-                entry.identity?.id == "alone" ? "far" : nil
-            }
+            let directory = FixedConsulDirectory(instances: ["alone": .init(addressNode: "far")])
+            let domain = ConsulDomain(name: consul, datacenter: "dc1", directory: directory)
             $0.serveConsulNames(in: domain)
         }
         for number in 1...3 {

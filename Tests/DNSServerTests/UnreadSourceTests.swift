@@ -13,7 +13,7 @@ import Testing
         let server = try ViewHarness {
             $0.otherTenants = [tenant]
             $0.serveConsulNames(
-                in: ConsulDomain(name: consul, datacenter: "dc1", node: { _ in nil }, addresslessNode: { _ in nil }))
+                in: ConsulDomain(name: consul, datacenter: "dc1", directory: FixedConsulDirectory()))
         }
         let zone = "corp.test. 60 SOA ns h 1 1 1 1 30\nshop.corp.test. 60 CNAME cart.shop.skydns.local.\n"
         server.view.setZones([server.view.prepare(try ZoneFileParser.parse(Array(zone.utf8), file: "test.zone"))])

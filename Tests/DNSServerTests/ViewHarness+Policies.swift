@@ -79,11 +79,7 @@ extension ViewHarness {
 
     /// A server that also has Consul-style names.
     static func withConsulNames() throws -> ViewHarness {
-        let domain = ConsulDomain(name: try OwnerName("consul"), datacenter: "dc1") { _ in
-            nil
-        } addresslessNode: { _ in
-            nil
-        }
+        let domain = ConsulDomain(name: try OwnerName("consul"), datacenter: "dc1", directory: FixedConsulDirectory())
         return try ViewHarness { $0.serveConsulNames(in: domain) }
     }
 

@@ -40,12 +40,9 @@ extension Composition {
     }
 
     private func makeConsulDomain(_ name: OwnerName, _ registry: Registry) -> ConsulDomain {
-        let nodes = ConsulNodes(registry: registry, agent: settings.consulAgent)
-        return ConsulDomain(name: name, datacenter: settings.dns.consulDatacenter) { name in
-            nodes.node(named: name).map { ConsulDomain.Node(host: $0.host, texts: $0.texts) }
-        } addresslessNode: { entry in
-            nodes.addresslessNode(of: entry)
-        }
+        let nodes = ConsulNodes(registry: registry, agent: consulAgent)
+        return ConsulDomain(
+            name: name, datacenter: settings.dns.consulDatacenter, directory: ConsulNodeDirectory(nodes: nodes))
     }
 
     func makeGuards(_ access: AccessControl, _ view: DNSView) -> ListenerGuards {
@@ -68,13 +65,18 @@ extension Composition {
     }
 
     func makeConsul(
-        _ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?, _ health: HealthService
+        _ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?, _ health: HealthService,
+        _ store: ExternalStoreService?
     ) -> ConsulPart {
         ConsulPart(
             .init(
-                agent: settings.consulAgent, requiresTokens: !settings.access.isOpen,
+                agent: connectConsulAgent(to: gossip), requiresTokens: !settings.access.isOpen,
                 supportsConditionalWrites: gossip == nil),
-            context: context, registry: registry, writer: writer, health: health, dialect: Amalgam8Dialect(clock: clock)
+            context: context, registry: registry, writer: writer, health: health,
+            dialect: Amalgam8Dialect(clock: clock),
+            consistentReads: ConsistentReads { (range, namespace) async throws(RegistryError) in
+                try await store?.catchUp(with: range, in: namespace)
+            }
         ) {
             await gossip?.roundTripTimes() ?? [:]
         }

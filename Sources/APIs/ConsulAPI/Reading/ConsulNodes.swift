@@ -1,30 +1,73 @@
+import Basics
+import JSON
 package import RegistryStore
 
-/// Fast node lookups in the default namespace, for the DNS server.
+/// Fast lookups of nodes and Consul fields in the default namespace, for the DNS server.
 package struct ConsulNodes: Sendable {
-    let registry: Registry
-    let agent: ConsulAgent
+    private let lookup: NodeLookup
+    private let index = NodeAddressIndex()
 
+    /// Starts to observe the registry.
     package init(registry: Registry, agent: ConsulAgent) {
-        self.registry = registry
-        self.agent = agent
+        lookup = NodeLookup(registry: registry, members: agent.members)
+        registry.addObserver(index)
     }
 
-    /// Looks up a registered node, or this node, by case-insensitive name. Returns its address and its metadata as
+    /// Looks up a registered node or a member, by case-insensitive name. Returns its addresses and its metadata as
     /// `name=value` strings (RFC 1464), or the bare value if the name starts with `rfc1035-`.
-    package func node(named name: String) -> (host: ServiceHost, texts: [String])? {
-        let key = NodeRecord.key(of: name)
-        if let entry = registry.entry(namespace: Namespace.default.with(.consul), key: key),
-            let record = NodeRecord(entry)
-        {
-            let texts = record.meta.map { $0.name.hasPrefix("rfc1035-") ? $0.text : "\($0.name)=\($0.text)" }
-            return (ServiceHost(text: record.address), texts)
+    package func node(named name: String) -> (host: ServiceHost, taggedHosts: [ServiceHost], texts: [String])? {
+        guard let node = lookup.node(named: name, in: .default) else { return nil }
+        let texts = node.meta.map { name, text in
+            name.lowercased().hasPrefix("rfc1035-") ? text : "\(name)=\(text.replacing("`", with: "``"))"
         }
-        return name.lowercased() == agent.node.lowercased() ? (ServiceHost(text: agent.address), []) : nil
+        return (ServiceHost(text: node.address), Self.hosts(tagged: node.taggedAddresses), texts)
     }
 
-    /// Returns the node of an instance that has no address of its own; nil for all other instances.
-    package func addresslessNode(of entry: Entry) -> String? {
-        ServiceRecord.hasNoAddress(entry) ? ServiceRecord.node(of: entry) : nil
+    /// Whether some node's name ends with a dot and the lowercase `suffix`.
+    package func hasNodes(below suffix: String) -> Bool {
+        index.hasNodes(below: suffix)
+            || lookup.members.servers.contains { $0.name.lowercased().hasSuffix(".\(suffix)") }
+    }
+
+    /// Returns the name of a node with this address: a member if there is one, and otherwise the first by name.
+    package func nodeName(at address: ServiceHost) -> String? {
+        let text = address.text
+        // The stored address of a member may be out of date.
+        let names = [lookup.members.servers.first { $0.address == text }?.name, index.firstNode(at: address)]
+        return names.lazy.compactMap { $0.flatMap { lookup.node(named: $0, in: .default) } }
+            .first { ServiceHost(text: $0.address) == address }?.name
+    }
+
+    /// The members that have no critical check, with the port of their `consul` service.
+    package var servers: [(node: String, port: Int)] {
+        lookup.members.servers
+            .filter { lookup.node(named: $0.name, in: .default)?.shownChecks.status != .critical }
+            .map { ($0.name, $0.serverPort) }
+    }
+
+    /// Returns an instance's node if it has no address of its own, and its tagged addresses. Nil for the instances of
+    /// other APIs.
+    package func details(of entry: Entry) -> (addressNode: String?, taggedHosts: [ServiceHost])? {
+        guard let instance = entry.instance, instance.origin == ServiceRecord.origin else { return nil }
+        // Most instances have no tagged addresses, and are not parsed.
+        let isTagged = instance.extra?.contains(text: #""lan_ipv"#) ?? false
+        return (
+            ServiceRecord.hasNoAddress(entry) ? ServiceRecord.node(of: entry) : nil,
+            isTagged ? Self.hosts(tagged: ServiceRecord(entry)?.taggedAddresses) : []
+        )
+    }
+
+    /// Returns the tagged addresses that the DNS serves. Those of a node are strings, and those of a service objects.
+    private static func hosts(tagged addresses: JSONValue?) -> [ServiceHost] {
+        ["lan_ipv4", "lan_ipv6"].compactMap { tag in
+            guard let value = addresses?.member(tag), let text = (value.member("Address") ?? value).stringValue else {
+                return nil
+            }
+            let host = ServiceHost(text: text)
+            switch host {
+            case .ipv4, .ipv6: return host
+            case .name, .none: return nil
+            }
+        }
     }
 }

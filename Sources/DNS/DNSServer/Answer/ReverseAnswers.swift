@@ -18,6 +18,8 @@ extension Resolver {
             return .sections(dynamic, domains.isOpenToAll ? location : nil)
         }
         guard lookup.type == .ptr else { return .forward }
+        let nodePointers = consulNodePointers(lookup)
+        if !nodePointers.isEmpty { (records, authoritative) = (nodePointers + records, true) }
         if records.isEmpty, Localhost.reverseNames.contains(lookup.question) {
             lookup.notes?.noteLocalAddress()
             authoritative = true

@@ -1,0 +1,21 @@
+import DNSWire
+import RegistryStore
+
+@testable import DNSServer
+
+/// Consul nodes and instance fields that never change.
+struct FixedConsulDirectory: ConsulDirectory {
+    /// By lowercase name.
+    var nodes: [String: ConsulDomain.Node] = [:]
+    /// By instance ID.
+    var instances: [String: ConsulDomain.InstanceDetails] = [:]
+    var servers: [(node: String, port: Int)] = []
+
+    func node(named name: String) -> ConsulDomain.Node? { nodes[name] }
+
+    func hasNodes(below suffix: String) -> Bool { nodes.keys.contains { $0.hasSuffix(".\(suffix)") } }
+
+    func nodeName(at address: ServiceHost) -> String? { nodes.first { $0.value.host == address }?.key }
+
+    func details(of entry: Entry) -> ConsulDomain.InstanceDetails? { entry.identity.flatMap { instances[$0.id] } }
+}
