@@ -23,8 +23,7 @@ package struct DNSSECConfiguration: Sendable {
         denialMode = values.withSkyDNSDenialDefault().value(DNSSECSettings.denial).flatMap(DenialMode.init) ?? .compact
         isFromStore = values.hasStoredDNSSECKey
         location = values.location(of: DNSSECSettings.key.spec.name)
-        let dns = try DNSConfiguration(values)
-        domains = dns.tenants.all.flatMap(\.domains) + [dns.consulDomain].compactMap(\.self)
+        domains = try DNSConfiguration(values).servedDomains
         zoneFiles = try ZoneLocations(values)
     }
 

@@ -51,8 +51,7 @@ enum ForwardZones {
         let entries = values.list(ForwardSettings.zone)
         guard !entries.isEmpty else { return [:] }
         let location = values.location(of: ForwardSettings.zone.spec.name)
-        let dns = try DNSConfiguration(values)
-        let served = dns.tenants.all.flatMap(\.domains) + [dns.consulDomain].compactMap(\.self)
+        let served = try DNSConfiguration(values).servedDomains
         var table: [OwnerName: [UpstreamAddress]] = [:]
         var zones: [OwnerName] = []
         for entry in entries {

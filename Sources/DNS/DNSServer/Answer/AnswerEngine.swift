@@ -48,6 +48,8 @@ struct AnswerEngine: ~Copyable {
     let table: NameTable
     /// The table of synthesized names.
     private let synthesizedTable: NameTable
+    /// Nil if the view has no provided domain.
+    let providedResponses: ProvidedResponses?
     let deadlines: LeaseDeadlines
     /// This engine's slot in `view.epochs`. While it is entered, the cached responses that it reads are not freed.
     let reader: Int
@@ -119,6 +121,7 @@ struct AnswerEngine: ~Copyable {
         self.view = view
         table = view.table
         synthesizedTable = view.synthesizedNames.table
+        providedResponses = view.providedResponses
         self.deadlines = deadlines
         self.reader = reader
         self.stubs = stubs
@@ -330,12 +333,16 @@ struct AnswerEngine: ~Copyable {
             case .outside:
                 // A signed zone proves that a forward zone inside it has no DS record.
                 if variant == .dnssec, parsed.qtype == .ds { return nil }
+                if parsed.qtype == .ptr {
+                    return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
+                }
                 return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
                     ?? deferToForwarder(parsed)
             case .undetermined:
                 if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
                     return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
                 }
+                return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
             }
         }
         guard let node, let block = published(at: node, type: parsed.qtype, variant: variant) else { return nil }

@@ -60,6 +60,10 @@ struct Lookup {
     var knowsRegistry = true
     /// Whether a source of the default namespace had yet to be loaded when the lookup began.
     var awaitsSource = false
+    /// Whether a name was looked up in a `RecordProvider` that has yet to be loaded.
+    var awaitsProvider = false
+    /// Where the response is cached, if the query name is in the `ProvidedDomain`.
+    var providedKey: ProvidedResponses.Key?
     /// The questions that must be forwarded before the response can be completed.
     var missing: Set<ExternalQuestion> = []
     /// Whether the response depends on names outside the query name's subtree.

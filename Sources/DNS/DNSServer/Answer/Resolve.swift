@@ -19,7 +19,9 @@ extension Resolver {
     /// Finds the records for a lowercased query name.
     func find(_ lookup: inout Lookup) -> LookupResult {
         let name = lookup.question
-        guard let number = zone(of: name), let zone = zones.zones[number] else { return findReverse(&lookup) }
+        guard let number = zone(of: name), let zone = zones.zones[number] else {
+            return findProvidedPointers(&lookup) ?? findReverse(&lookup)
+        }
         lookup.notes?.note(zone)
         let types: Set<RRType> = [lookup.type]
         if let cut = zone.cut(above: name, types: types, table) {
@@ -43,6 +45,7 @@ extension Resolver {
         }
         let found = exactLocation(of: name)
         let isReverse = ReverseName.isReverse(name)
+        if isReverse, let pointers = findProvidedPointers(&lookup) { return pointers }
         if isReverse, let sections = reverseSections(inZoneAt: found, &lookup) { return .sections(sections, nil) }
         if found?.file?.hasRecords != true, found?.dynamic?.isEmpty != false,
             let pattern = WildcardPattern(name, in: zone),

@@ -61,7 +61,7 @@ struct Resolver {
     /// Whether a missing name may belong to a source that has not been loaded yet.
     func mayBeInUnreadSource(_ name: [UInt8], _ lookup: Lookup) -> Bool {
         guard lookup.awaitsSource, let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
-        if zone.authority.scheme != nil { return true }
+        if let scheme = zone.authority.scheme { return !(scheme is ProvidedDomain) }
         return zone.authority.isDomain && domains.owner(of: name) == Domains.defaultTenant
     }
 

@@ -11,6 +11,8 @@ package struct AnswerExplanation: Sendable {
         case zone
         /// A hosts file.
         case hosts
+        /// Kubernetes cluster DNS.
+        case kubernetes
         /// An upstream or stub zone server.
         case forward
         /// The cache of upstream responses.

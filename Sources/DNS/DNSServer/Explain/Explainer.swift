@@ -101,8 +101,15 @@ final class Explainer: Sendable {
         default: return .none
         }
         if let source = notes.contents.source { return source }
+        if let provided = providedDomain(containing: notes.question) { return provided.source }
         let isInRegistryDomain = view.domains.owner(of: notes.question) != nil
         return isInRegistryDomain ? .registry : .zone
+    }
+
+    private func providedDomain(containing name: [UInt8]) -> ProvidedDomain? {
+        view.domains.domainOffset(name).flatMap {
+            view.configuration.nameScheme(of: Array(name[$0...])) as? ProvidedDomain
+        }
     }
 
     private func reasons(
@@ -145,7 +152,8 @@ final class Explainer: Sendable {
     /// Describes the signatures of an authoritative response. Returns nil if its zone is not signed.
     private func signingReason(_ message: Message, _ notes: AnswerNotes) -> AnswerReason? {
         let zones = view.base.zones
-        guard [.registry, .zone, .hosts].contains(source(of: message, notes)), message.flags.contains(.authoritative),
+        guard [.registry, .zone, .hosts, .kubernetes].contains(source(of: message, notes)),
+            message.flags.contains(.authoritative),
             let number = zones.number(of: notes.question, view.table), zones.isSigned(number),
             let zone = zones.zones[number]
         else { return nil }
@@ -186,6 +194,8 @@ final class Explainer: Sendable {
             ExtendedErrorCode(rawValue: UInt16($0.data[0]) << 8 | UInt16($0.data[1]))
         }
         switch code {
+        case .notReady? where providedDomain(containing: notes.question) != nil:
+            return "\(name) cannot be resolved until the data of its domain has been loaded."
         case .notReady?: return "The registry has not finished loading or may be out of date."
         case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."
         case .noReachableAuthority?, .networkError?: return "No upstream server could be reached."

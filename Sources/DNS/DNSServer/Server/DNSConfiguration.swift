@@ -26,6 +26,8 @@ package struct DNSConfiguration: Sendable {
     let ptrNames: PTRNames
     /// The domain of Consul-style names, or nil if they are not served.
     package let consulDomain: OwnerName?
+    /// The Kubernetes cluster domain, or nil if it is not served.
+    package let kubernetesDomain: OwnerName?
     /// The datacenter name reported to Consul clients.
     package let consulDatacenter: String
     /// The maximum size of a UDP response in bytes. `udpSizeLocal` applies to loopback and private networks.
@@ -50,6 +52,7 @@ package struct DNSConfiguration: Sendable {
         subtreeAnswers = values.value(DNSSettings.subtreeAnswers) ?? true
         ptrNames = values.value(DNSSettings.ptrNames).flatMap(PTRNames.init) ?? .instance
         consulDomain = try tenants.consulDomain(values)
+        kubernetesDomain = try tenants.kubernetesDomain(values, consulDomain: consulDomain)
         consulDatacenter = values.value(DNSSettings.consulDatacenter) ?? "dc1"
         udpSize = values.value(DNSSettings.udpSize) ?? 1_232
         udpSizeLocal = max(udpSize, values.value(DNSSettings.udpSizeLocal) ?? 8_192)
@@ -60,6 +63,11 @@ package struct DNSConfiguration: Sendable {
 
     /// The first domain of the default namespace.
     package var domain: OwnerName { tenants.defaultTenant.domain }
+
+    /// All domains that are served without a zone file.
+    package var servedDomains: [OwnerName] {
+        tenants.all.flatMap(\.domains) + [consulDomain, kubernetesDomain].compactMap(\.self)
+    }
 
     /// The registry's key layout: the path prefix, and the domains that belong to each namespace.
     package var layout: KeyLayout {

@@ -70,6 +70,11 @@ package enum DNSSettings {
         "consul-datacenter", "NAME", .text, default: "dc1",
         help: "Datacenter name in the Consul API and in Consul-style DNS names.")
 
+    /// The `KubernetesDNS` module serves this domain, and lists the setting with its own.
+    package static let kubernetesDomain = Setting(
+        "kubernetes-dns", "NAME", .text, default: "off",
+        help: "Serve Kubernetes cluster DNS, such as web.default.svc.cluster.local, under this domain.")
+
     /// The settings other than `domain` that shape responses, in help order.
     package static let responses = [
         ttl.spec, minTTL.spec, priority.spec, hostmaster.spec, local.spec, ndots.spec, pathPrefix.spec,

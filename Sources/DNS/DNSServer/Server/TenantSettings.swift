@@ -49,6 +49,28 @@ package struct TenantSettings: Sendable {
             remedy: "use a separate domain, such as consul")
     }
 
+    /// Parses `--kubernetes-dns`. No other domain may hide the cluster's service or pod names.
+    func kubernetesDomain(_ values: SettingValues, consulDomain: OwnerName?) throws(UserError) -> OwnerName? {
+        guard let text = values.value(DNSSettings.kubernetesDomain), !["off", "false"].contains(text) else {
+            return nil
+        }
+        let location = values.location(of: DNSSettings.kubernetesDomain.spec.name)
+        guard text != "true", text != "in-cluster", !text.contains("/") else {
+            throw UserError(
+                what: location, why: "\(PlainText.quoted(text)) is not a cluster domain",
+                remedy: "use a name such as cluster.local, and name the API server with --kubernetes-dns-server")
+        }
+        let domain = try Self.domain(text, location)
+        let subdomains = ["svc", "pod"].compactMap { try? domain.prepending(label: $0.utf8) }
+        let others = all.flatMap(\.domains) + [consulDomain].compactMap(\.self)
+        guard let other = others.first(where: { $0 == domain || subdomains.contains(where: $0.isSubdomain) }) else {
+            return domain
+        }
+        throw UserError(
+            what: location, why: "\(other.textWithoutFinalDot) is already served from the registry",
+            remedy: "remove it from --domain, --namespace-domain or --consul-domain")
+    }
+
     private static func add(_ domain: OwnerName, to tenant: inout Tenant) {
         if !tenant.domains.contains(domain) { tenant.otherDomains.append(domain) }
     }

@@ -68,6 +68,9 @@ extension DNSView {
             if case .nxdomain = resolution, resolver.mayBeInUnreadSource(question, lookup) {
                 return .failure(.notReady)
             }
+            if lookup.awaitsProvider, case .answer(let answer, _) = resolution, answer.rcode == .servFail {
+                return .failure(.notReady)
+            }
             if variant == .dnssec {
                 resolution = resolver.addingProof(to: resolution, &lookup)
                 if let priority = lookup.slowPriority { return .slow(priority) }
@@ -77,6 +80,7 @@ extension DNSView {
             case .signingFailed?: return .failure(.other)
             case nil: break
             }
+            if let reply = cacheProvided(resolution, lookup, base) { return reply }
             switch resolution {
             case .nxdomain(let zone): return .nxdomain(zone: zone)
             case .forward: return .forward
@@ -124,7 +128,7 @@ extension DNSView {
     }
 
     /// Whether responses of this type are cached. A fixed set keeps clients from growing a name's list without limit.
-    private static func isCacheable(_ type: RRType) -> Bool {
+    static func isCacheable(_ type: RRType) -> Bool {
         switch type {
         case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .cds, .cdnskey, .dhcid,
             .any:

@@ -12,6 +12,7 @@ package final class DNSView: RegistryObserver, Sendable {
     let table: NameTable
     let epochs: Epochs
     let synthesizedNames: SynthesizedNames
+    let providedResponses: ProvidedResponses?
     let domains: Domains
     /// The aliases for the name configured with `--local`.
     let localAliases: Set<[UInt8]>
@@ -68,6 +69,7 @@ package final class DNSView: RegistryObserver, Sendable {
         let memory = AnswerMemory(limit: responseBytes)
         let table = NameTable(seed: seed, answers: memory)
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
+        providedResponses = configuration.providedDomain.map { ProvidedResponses($0, seed: seed, answers: memory) }
         let domains = configuration.domains
         let others =
             configuration.localAliases + domains.enclosers + configuration.nameSchemes.flatMap(\.permanentNames)
@@ -372,7 +374,9 @@ package final class DNSView: RegistryObserver, Sendable {
         parts.withLock { parts in
             state.withLock { state in
                 var total = 0
-                for table in [table, synthesizedNames.table] { table.forEach { total += $0.responseBytes } }
+                for table in [table, synthesizedNames.table, providedResponses?.table] {
+                    table?.forEach { total += $0.responseBytes }
+                }
                 // A built-in zone retains its responses while a file replaces it.
                 let served = state.zones.zones.compactMap { $0 }
                 for zone in served + parts.own.filter({ own in !served.contains { $0 === own } }) {
@@ -479,5 +483,10 @@ package final class DNSView: RegistryObserver, Sendable {
     func publish(_ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: Base) -> Bool {
         guard base.zones.hosts?.contains(lookup.question) != true else { return false }
         return state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
+    }
+
+    /// Publishes a response of the provided domain. Its stamps are checked whenever it is read.
+    func publish(_ answer: AnswerBlock, as key: ProvidedResponses.Key) -> Bool {
+        state.withLock { providedResponses?.publish(answer, as: key, &$0) ?? false }
     }
 }

@@ -27,6 +27,8 @@ package struct ViewConfiguration: Sendable {
     package var ptrNames = PTRNames.instance
     /// The domains whose names are synthesized by a `NameScheme`.
     private(set) var nameSchemes: [any NameScheme] = []
+    /// The name scheme whose records come from another module, if there is one.
+    var providedDomain: ProvidedDomain?
     /// Whether any external names are forwarded, which sets RA in responses.
     package var forwards = true
     /// Which names are forwarded, and for which clients.

@@ -20,6 +20,7 @@ struct ViewState {
     /// The services whose fail-open threshold must be evaluated at the end of the current batch.
     var unsettled: Set<ServiceKey> = []
     private var synthesizedUse = SynthesizedNames.Usage()
+    var providedUse = ProvidedResponses.Usage()
     /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
