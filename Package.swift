@@ -80,6 +80,12 @@ let core: [Target] = [
 
 let dns: [Target] = [
     module(
+        "DNS/KubernetesDNS",
+        [
+            "Catalogs", "DNSServer", "DNSWire", "JSON", "KubernetesSource", "Metrics", "RegistryStore", "ServerRuntime",
+            "Settings", "Logging", "ServiceLifecycle",
+        ]),
+    module(
         "DNS/DNSTransfer",
         [
             "Basics", "DNSClient", "DNSServer", "DNSWire", "Files", "Metrics", "RegistryStore", "ServerRuntime",
