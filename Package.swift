@@ -265,7 +265,7 @@ let discovery: [Target] = [
             "APISupport", "Basics", "Catalogs", "Files", "HTTPServer", "JSON", "Metrics", "RegistryStore", "Settings",
             "NIOCore", "NIOPosix",
         ]),
-    module("Discovery/SourceAttributes", ["JSON", "RegistryStore"]),
+    module("Discovery/SourceAttributes", ["Basics", "JSON", "RegistryStore"]),
 ]
 
 let client: [Target] = [

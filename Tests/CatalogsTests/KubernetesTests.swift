@@ -124,7 +124,7 @@ struct KubernetesTests {
     func types(_ transport: String, _ name: String, _ application: String, _ expected: String?) {
         let port = EndpointPort(name: name, number: 80, transport: transport, application: application)
         let reading = read([EndpointGroup(endpoints: [Endpoint(address: "10.0.0.1")], ports: [port])])
-        #expect(reading.items.first?.registration.instance?.endpointType == expected)
+        #expect(reading.items.first { $0.registration.port == 80 }?.registration.instance?.endpointType == expected)
         #expect(reading.warnings.isEmpty == (expected != nil))
     }
 
@@ -183,7 +183,73 @@ struct KubernetesTests {
         #expect(core.warnings.isEmpty)
     }
 
+    @Test("A service without usable ports has one instance for each ready address")
+    func noPorts() {
+        let endpoints = [
+            Endpoint(address: "10.0.0.1", targetID: "u"), Endpoint(address: "fd00::1", targetID: "u"),
+            Endpoint(address: "10.0.0.2", isReady: false),
+        ]
+        for ports in [[], [EndpointPort(transport: "TCP")], [EndpointPort(number: 80, transport: "SCTP")]] {
+            #expect(
+                lines([read([EndpointGroup(endpoints: endpoints, ports: ports)])]) == [
+                    "u web shop 10.0.0.1 tcp kubernetes", "u-ipv6 web shop fd00::1 tcp kubernetes",
+                ])
+        }
+        // A pod that lacks the service's named target port receives no traffic.
+        let port = EndpointPort(number: 80, transport: "TCP")
+        let served = EndpointGroup(endpoints: [Endpoint(address: "10.0.0.3")], ports: [port])
+        #expect(read([EndpointGroup(endpoints: endpoints), served]).items.map(\.id) == ["10.0.0.3-80"])
+    }
+
+    @Test(
+        "Host names and all names of a port are stored with the instance",
+        arguments: [
+            #""addressType":"IPv4","endpoints":[{"addresses":["10.0.0.1"],"hostname":"db-0"}],PORTS"#,
+            #""subsets":[{"addresses":[{"ip":"10.0.0.1","hostname":"db-0"}],PORTS}]"#,
+        ])
+    func hostAndPortNames(_ fields: String) throws {
+        let ports = #""ports":[{"name":"sql","port":1,"protocol":"TCP"},{"name":"pg","port":1,"protocol":"TCP"}]"#
+        var reader = JSONReader(Array("{\(fields.replacing("PORTS", with: ports))}".utf8))
+        let extras = read(try KubernetesObject(&reader).groups).items.compactMap(\.registration.instance?.extra)
+        #expect(
+            extras.map { String(decoding: $0, as: UTF8.self) } == [
+                #"{"kubernetes_namespace":"shop","kubernetes_hostname":"db-0","kubernetes_ports":["pg","sql"]}"#
+            ])
+    }
+
+    @Test("A service without endpoints exists, so that it reserves its name")
+    func emptyServices() throws {
+        let rules = KubernetesRules()
+        var cache = KubernetesCache(rules)
+        let metadata = #""metadata":{"namespace":"shop","name":"api","labels":{"kubernetes.io/service-name":"api"}}"#
+        let name = ObjectName(namespace: "shop", name: "api")
+        for kind in [KubernetesCache.Kind.services, .endpoints] {
+            var reader = JSONReader(Array(#"{\#(metadata),"addressType":"IPv4","endpoints":null}"#.utf8))
+            let object = try rules.decoder(kind)(&reader)
+            let (added, readings) = (cache.take(kind, object, isGone: false), cache.readAll())
+            #expect(added == [name] && cache.services == [name] && readings.isEmpty)
+            let removed = cache.take(kind, object, isGone: true)
+            #expect(removed == [name] && !cache.contains(service: name))
+        }
+    }
+
     // MARK: Pods
+
+    @Test("A pod with more labels or larger annotations than a registration can hold is registered without them")
+    func largePods() throws {
+        var data = KubernetesObject.Metadata()
+        data.labels = (100..<170).map { ("l\($0)", "x") }
+        // The quotes double in size when they are escaped.
+        data.annotations = [("note", String(repeating: "\"", count: 40_000)), ("team", "green")]
+        let pod = KubernetesRules(tags: .labels).pod(data)
+        #expect(pod.tags.count == 64 && pod.metadata == Array(#"{"team":"green"}"#.utf8))
+        let group = EndpointGroup(endpoints: [Endpoint(address: "10.0.0.1", pod: "web-0")])
+        let start = "shop/web: pod web-0 exceeds the registration limits; dropped "
+        #expect(
+            read([group], pods: ["web-0": pod]).warnings == [
+                start + "all but the first 64 of its 70 labels", start + "the annotation note",
+            ])
+    }
 
     @Test(
         "The version tag comes from a label or from the controller's name",

@@ -24,8 +24,7 @@ struct KubernetesCache: Sendable {
     struct Object: Sendable {
         fileprivate enum Content: Sendable {
             case endpoints(EndpointsObject)
-            /// A service with `publishNotReadyAddresses`.
-            case servicePublishingNotReady
+            case service(publishesNotReady: Bool)
             case pod(KubernetesRules.Pod)
             case nothing
         }
@@ -38,8 +37,8 @@ struct KubernetesCache: Sendable {
     private var endpointObjects: [ObjectName: EndpointsObject] = [:]
     /// The names of each service's Endpoints or EndpointSlice objects.
     private var objectNamesByService: [ObjectName: Set<ObjectName>] = [:]
-    /// The services with `publishNotReadyAddresses`.
-    private var servicesPublishingNotReady: Set<ObjectName> = []
+    /// Whether each Service object has `publishNotReadyAddresses`.
+    private var publishesNotReady: [ObjectName: Bool] = [:]
     private var pods: [ObjectName: KubernetesRules.Pod] = [:]
     /// The registrations and warnings (the *reading*) last reported for each service, by name.
     private var readings: [String: CatalogReading] = [:]
@@ -55,7 +54,7 @@ struct KubernetesCache: Sendable {
         func isListed(_ name: ObjectName) -> Bool { namespace == nil || name.namespace == namespace }
         switch kind {
         case .endpoints: for name in endpointObjects.keys where isListed(name) { set(name, nil) }
-        case .services: servicesPublishingNotReady = servicesPublishingNotReady.filter { !isListed($0) }
+        case .services: publishesNotReady = publishesNotReady.filter { !isListed($0.key) }
         case .pods: pods = pods.filter { !isListed($0.key) }
         }
         for object in objects { put(object) }
@@ -71,10 +70,9 @@ struct KubernetesCache: Sendable {
             if !isGone { put(object) }
             return Set([before, endpointObjects[name]?.service].compactMap { $0 })
         case .services:
-            let before = servicesPublishingNotReady.contains(name)
-            servicesPublishingNotReady.remove(name)
+            let before = publishesNotReady.removeValue(forKey: name)
             if !isGone { put(object) }
-            return before == servicesPublishingNotReady.contains(name) ? [] : [name]
+            return before == publishesNotReady[name] ? [] : [name]
         case .pods:
             let before = pods[name]
             pods[name] = nil
@@ -92,7 +90,7 @@ struct KubernetesCache: Sendable {
     private mutating func put(_ object: Object) {
         switch object.content {
         case .endpoints(let endpoints): set(object.name, endpoints)
-        case .servicePublishingNotReady: servicesPublishingNotReady.insert(object.name)
+        case .service(let publishes): publishesNotReady[object.name] = publishes
         case .pod(let pod): pods[object.name] = pod
         case .nothing: break
         }
@@ -110,11 +108,13 @@ struct KubernetesCache: Sendable {
 
     // MARK: Services
 
-    /// The services that have an Endpoints or EndpointSlice object, with or without ready addresses.
-    var services: Set<ObjectName> { Set(objectNamesByService.keys) }
+    /// The services that have a Service, Endpoints or EndpointSlice object, with or without addresses.
+    var services: Set<ObjectName> { Set(objectNamesByService.keys).union(publishesNotReady.keys) }
 
     /// Whether a service is among `services`.
-    func contains(service: ObjectName) -> Bool { objectNamesByService[service] != nil }
+    func contains(service: ObjectName) -> Bool {
+        objectNamesByService[service] != nil || publishesNotReady[service] != nil
+    }
 
     /// Returns the registrations of all services.
     mutating func readAll() -> [String: CatalogReading] {
@@ -136,8 +136,9 @@ struct KubernetesCache: Sendable {
     private func read(_ service: ObjectName) -> CatalogReading? {
         guard let names = objectNamesByService[service] else { return nil }
         let endpointObjects = names.compactMap { self.endpointObjects[$0] }
+        guard endpointObjects.contains(where: { !$0.groups.isEmpty }) else { return nil }
         var reading = rules.read(
-            service, endpointObjects.flatMap(\.groups), publishesNotReady: servicesPublishingNotReady.contains(service)
+            service, endpointObjects.flatMap(\.groups), publishesNotReady: publishesNotReady[service] == true
         ) { pods[ObjectName(namespace: service.namespace, name: $0)] }
         if endpointObjects.contains(where: \.isTruncated) {
             reading.warnings.append(
@@ -167,7 +168,7 @@ extension KubernetesRules {
         let content: KubernetesCache.Object.Content =
             switch kind {
             case .endpoints: Self.endpointsObject(object).map { .endpoints($0) } ?? .nothing
-            case .services: object.publishesNotReady ? .servicePublishingNotReady : .nothing
+            case .services: .service(publishesNotReady: object.publishesNotReady)
             case .pods: .pod(pod(object.metadata))
             }
         return KubernetesCache.Object(name: object.objectName, content: content)
@@ -177,7 +178,8 @@ extension KubernetesRules {
         let data = object.metadata
         // An EndpointSlice names its service in a label; an Endpoints object has the service's name.
         let service = data.label("kubernetes.io/service-name") ?? (object.isSlice ? "" : data.name)
-        guard !object.groups.isEmpty, !service.isEmpty else { return nil }
+        // Empty Endpoints objects also serve as leader election locks.
+        guard object.isSlice || !object.groups.isEmpty, !service.isEmpty else { return nil }
         return KubernetesCache.EndpointsObject(
             service: ObjectName(namespace: data.namespace, name: service), groups: object.groups,
             isTruncated: data.annotation("endpoints.kubernetes.io/over-capacity") != nil)

@@ -99,6 +99,8 @@ struct Endpoint: Hashable, Sendable {
     var targetID = ""
     /// The pod's name; empty if the target is not a pod.
     var pod = ""
+    /// The `hostname`, which the members of a StatefulSet have; empty if it is not set.
+    var hostName = ""
 }
 
 // MARK: Reading
@@ -133,6 +135,7 @@ extension EndpointGroup {
                     try reader.forEachField { (name, reader) throws(JSONError) in
                         switch name {
                         case "ip": endpoint.address = try reader.text()
+                        case "hostname": endpoint.hostName = try reader.text()
                         case "targetRef": try endpoint.readTarget(&reader)
                         default: try reader.skipValue()
                         }
@@ -187,6 +190,7 @@ extension Endpoint {
                         try reader.skipValue()
                     }
                 }
+            case "hostname": endpoint.hostName = try reader.text()
             case "targetRef": try endpoint.readTarget(&reader)
             default: try reader.skipValue()
             }

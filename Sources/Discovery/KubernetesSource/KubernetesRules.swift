@@ -5,6 +5,7 @@ import RegistryStore
 import SourceAttributes
 
 /// Maps Kubernetes services to registrations. As in Amalgam8, each combination of address and port is one instance.
+/// A service without ports has one instance for each address.
 struct KubernetesRules: Sendable {
     /// How tags are derived from a pod.
     enum Tags: String, CaseIterable, Sendable {
@@ -35,15 +36,40 @@ struct KubernetesRules: Sendable {
         let tags: [String]
         /// Compact JSON; nil without any.
         let metadata: [UInt8]?
+        /// What was dropped to stay within the limits of a registration, as phrases for warnings.
+        var omissions: [String] = []
     }
+
+    private static let limits = RegistryLimits()
+    /// The part of a registration's size limit that is set aside for everything except its tags and metadata.
+    private static let reservedBytes = 2_048
 
     // MARK: Pods
 
+    /// Kubernetes allows more labels and larger annotations than a registration can hold. The excess is dropped, the
+    /// largest annotations first, so that the pod's address is still registered.
     func pod(_ data: KubernetesObject.Metadata) -> Pod {
-        let annotations = data.annotations.filter(isCopied).sorted { $0.name < $1.name }
-        let metadata = JSONValue.object(annotations.map { ($0.name, .string($0.value)) })
-        return Pod(
-            id: data.uid, tags: tags(of: data), metadata: annotations.isEmpty ? nil : metadata.serialized())
+        var omissions: [String] = []
+        var tags = tags(of: data)
+        if tags.count > Self.limits.maxTags {
+            omissions.append("all but the first \(Self.limits.maxTags) of its \(tags.count) labels")
+            tags.removeLast(tags.count - Self.limits.maxTags)
+        }
+        var available = Self.limits.maxRegistrationBytes - Self.reservedBytes - tags.reduce(0) { $0 + $1.utf8.count }
+        var (fields, dropped) = ([(String, JSONValue)](), [String]())
+        let annotations = data.annotations.filter(isCopied)
+        for (name, value) in annotations.sorted(by: { ($0.value.utf8.count, $0.name) < ($1.value.utf8.count, $1.name) })
+        {
+            let field = (name, JSONValue.string(value))
+            available -= JSONValue.object([field]).serialized().count
+            if available >= 0 { fields.append(field) } else { dropped.append(name) }
+        }
+        if let largest = dropped.last {
+            let others = dropped.count > 1 ? " and \(dropped.count - 1) more" : ""
+            omissions.append("the annotation \(largest)\(others)")
+        }
+        let metadata = fields.isEmpty ? nil : JSONValue.object(fields.sorted { $0.0 < $1.0 }).serialized()
+        return Pod(id: data.uid, tags: tags, metadata: metadata, omissions: omissions)
     }
 
     private func isCopied(_ annotation: (name: String, value: String)) -> Bool {
@@ -98,27 +124,11 @@ struct KubernetesRules: Sendable {
     func read(
         _ service: ObjectName, _ groups: [EndpointGroup], publishesNotReady: Bool, pods: (String) -> Pod?
     ) -> CatalogReading {
-        var (candidates, warnings) = ([InstanceAddress: Candidate](), Set<String>())
-        for group in groups {
-            for port in group.ports {
-                guard 1...65_535 ~= port.number else { continue }
-                guard let type = Self.type(port) else {
-                    let transport = port.transport.isEmpty ? "none" : port.transport
-                    warnings.insert("\(service): skipped port \(port.number) with unsupported protocol \(transport)")
-                    continue
-                }
-                for endpoint in group.endpoints where endpoint.isReady || publishesNotReady {
-                    // An endpoint may appear twice while it moves between slices.
-                    let instanceAddress = InstanceAddress(endpoint.address, port.number, isDatagram: type == "udp")
-                    if let known = candidates[instanceAddress], known.type <= type { continue }
-                    candidates[instanceAddress] = Candidate(endpoint: endpoint, type: type)
-                }
-            }
-        }
-        var reading = CatalogReading(warnings: warnings.sorted())
+        var warnings = Set<String>()
+        let candidates = Self.candidates(of: service, groups, publishesNotReady: publishesNotReady, &warnings)
+        var reading = CatalogReading()
         reading.items.reserveCapacity(candidates.count)
         var ids = Set<String>(minimumCapacity: candidates.count)
-        let extra = InstanceAttributes.extra(kubernetesNamespace: service.namespace)
         for (instanceAddress, candidate) in candidates.sorted(by: { $0.key < $1.key }) {
             let endpoint = candidate.endpoint
             let pod =
@@ -128,30 +138,70 @@ struct KubernetesRules: Sendable {
                     // The pod may have been replaced by another with the same name.
                     endpoint.targetID.isEmpty || pod.id == endpoint.targetID ? pod : nil
                 }
+            for omission in pod?.omissions ?? [] {
+                warnings.insert("\(service): pod \(endpoint.pod) exceeds the registration limits; dropped \(omission)")
+            }
             // Use the shortest ID that is still unused within the service.
-            let plain = "\(endpoint.targetID.isEmpty ? endpoint.address : endpoint.targetID)-\(instanceAddress.port)"
+            let target = endpoint.targetID.isEmpty ? endpoint.address : endpoint.targetID
+            let plain = instanceAddress.port == 0 ? target : "\(target)-\(instanceAddress.port)"
             let id = [
                 plain, plain + instanceAddress.suffix, "\(plain)\(instanceAddress.suffix)-\(instanceAddress.address)",
             ].first {
                 ids.insert($0).inserted
             }
             guard let id else { continue }
+            let extra = InstanceAttributes.extra(
+                kubernetesNamespace: service.namespace, hostName: endpoint.hostName,
+                portNames: candidate.portNames.sorted())
             reading.items.append(
                 CatalogItem(
                     service: service.name, id: id, endpointType: candidate.type,
-                    endpoint: HostPort.text(instanceAddress.address, instanceAddress.port),
+                    endpoint: instanceAddress.text,
                     tags: pod?.tags ?? tags(ofPod: endpoint.pod),
                     metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL))
         }
+        reading.warnings = warnings.sorted()
         // Two services may have the same pods, and an address may be in two namespaces.
         reading.mark = "-\(service.name).\(service.namespace)"
         return reading
     }
 
+    /// Returns the ready combinations of address and port. If the service has no usable port, they have the port 0.
+    private static func candidates(
+        of service: ObjectName, _ groups: [EndpointGroup], publishesNotReady: Bool, _ warnings: inout Set<String>
+    ) -> [InstanceAddress: Candidate] {
+        var candidates: [InstanceAddress: Candidate] = [:]
+        func add(_ group: EndpointGroup, _ port: EndpointPort, type: String) {
+            for endpoint in group.endpoints where endpoint.isReady || publishesNotReady {
+                // An endpoint may appear twice while it moves between slices, and a port may have several names.
+                let address = InstanceAddress(endpoint.address, port.number, isDatagram: type == "udp")
+                var candidate = candidates[address] ?? Candidate(endpoint: endpoint, type: type)
+                if type < candidate.type { (candidate.endpoint, candidate.type) = (endpoint, type) }
+                if !port.name.isEmpty { candidate.portNames.insert(port.name.lowercased()) }
+                candidates[address] = candidate
+            }
+        }
+        var hasPorts = false
+        for group in groups {
+            for port in group.ports where 1...65_535 ~= port.number {
+                guard let type = Self.type(port) else {
+                    let transport = port.transport.isEmpty ? "none" : port.transport
+                    warnings.insert("\(service): skipped port \(port.number) with unsupported protocol \(transport)")
+                    continue
+                }
+                hasPorts = true
+                add(group, port, type: type)
+            }
+        }
+        if !hasPorts { for group in groups { add(group, EndpointPort(), type: "tcp") } }
+        return candidates
+    }
+
     /// The endpoint that provides an address and port, and its endpoint type, such as `tcp` or `http`.
     private struct Candidate {
-        let endpoint: Endpoint
-        let type: String
+        var endpoint: Endpoint
+        var type: String
+        var portNames: Set<String> = []
     }
 
     /// An address, port and transport. The sort order decides which gets the unsuffixed ID when a pod has both IPv4 and
@@ -168,6 +218,9 @@ struct KubernetesRules: Sendable {
         }
 
         private var isIPv6: Bool { address.utf8.contains(UInt8(ascii: ":")) }
+
+        /// The instance's endpoint value.
+        var text: String { port == 0 ? address : HostPort.text(address, port) }
 
         var suffix: String { (isIPv6 ? "-ipv6" : "") + (isDatagram ? "-udp" : "") }
 

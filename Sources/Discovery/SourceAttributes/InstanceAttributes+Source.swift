@@ -1,3 +1,4 @@
+import Basics
 import JSON
 package import RegistryStore
 
@@ -5,6 +6,8 @@ package import RegistryStore
 /// must not change.
 private enum ExtraField {
     static let namespace = "kubernetes_namespace"
+    static let hostName = "kubernetes_hostname"
+    static let portNames = "kubernetes_ports"
     /// Eureka's name for the field, because a mirrored Eureka instance stores its own fields in `extra`.
     static let leaseSeconds = "durationInSecs"
 }
@@ -13,6 +16,28 @@ extension InstanceAttributes {
     /// Returns the `extra` JSON for an instance discovered in a Kubernetes namespace.
     package static func extra(kubernetesNamespace name: String) -> [UInt8] {
         JSONValue.object([(ExtraField.namespace, .string(name))]).serialized()
+    }
+
+    /// Returns the `extra` JSON for a Kubernetes endpoint with a host name, which may be empty, and named ports.
+    package static func extra(kubernetesNamespace name: String, hostName: String, portNames: [String]) -> [UInt8] {
+        var fields: [(String, JSONValue)] = [(ExtraField.namespace, .string(name))]
+        if !hostName.isEmpty { fields.append((ExtraField.hostName, .string(hostName))) }
+        if !portNames.isEmpty { fields.append((ExtraField.portNames, .array(portNames.map { .string($0) }))) }
+        return JSONValue.object(fields).serialized()
+    }
+
+    /// The host name of a Kubernetes endpoint, such as `db-0` in a StatefulSet. It stays the same when the pod is
+    /// replaced.
+    package var kubernetesHostName: String? {
+        // Most instances have none, and searching is much cheaper than parsing.
+        guard let extra, CatalogOrigin.mayBe(origin), extra.contains(text: ExtraField.hostName) else { return nil }
+        return field(ExtraField.hostName, in: extra)?.stringValue
+    }
+
+    /// The names that a Kubernetes service gives to the instance's port.
+    package var kubernetesPortNames: [String] {
+        guard let extra, CatalogOrigin.mayBe(origin) else { return [] }
+        return field(ExtraField.portNames, in: extra)?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
     /// The Kubernetes namespace in which a source discovered the instance, or nil for all other instances.

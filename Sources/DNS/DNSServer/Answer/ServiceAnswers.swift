@@ -28,7 +28,7 @@ extension Resolver {
         _ members: [Member], owner: [UInt8], withAddresses: Bool = true, _ lookup: inout Lookup
     ) -> Sections {
         // A registration with only text has no target and must not count toward the weights.
-        let members = members.filter { $0.registration.host != .none }
+        let members = members.filter { $0.registration.host != .none && !$0.registration.isPortlessPod }
         var byPriority: [Int: SRVWeights] = [:]
         for member in members {
             let priority = priority(of: member)
@@ -123,10 +123,11 @@ extension Resolver {
     }
 
     /// Returns the SRV or MX target, with `targetStrip` applied. This is the member's own name in host name form if its
-    /// host is an address, and otherwise the host.
+    /// host is an address, and otherwise the host. A Kubernetes endpoint with a host name uses that name.
     private func target(of member: Member, _ lookup: inout Lookup) -> [UInt8]? {
         switch member.registration.host {
         case .ipv4, .ipv6:
+            if let podName = view.entryNames.podName(of: member.entry) { return names.hostName(of: podName) }
             var name = TreeName.stripped(member.name, member.registration.targetStrip)
             // Stripping must not attach the address to another tenant's name.
             if !domains.haveSameTenant(name, member.name) { name = member.name }

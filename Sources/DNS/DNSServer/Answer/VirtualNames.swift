@@ -107,20 +107,31 @@ extension Resolver {
         return .sections(exact, location)
     }
 
-    /// Returns the instances at `<service>.<under>` whose endpoint uses the queried protocol.
+    /// Returns the instances at `<label>.<under>` whose endpoint uses the queried protocol. If there are none, `label`
+    /// may be the name of a port of the Kubernetes service `under`.
     private func serviceMembers(
         _ label: [UInt8], isUDP: Bool, under: [UInt8], _ lookup: inout Lookup,
         where isWanted: (Member) -> Bool = { _ in true }
     ) -> [Member] {
-        guard let name = TreeName.make(labels: [label], under: under), domains.mayShow(name, lookup.tenant),
-            let node = names.node(of: name),
-            var own = readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
-        else { return [] }
-        // A tag may have the same name as the service.
-        return members(below: node, &lookup) { member in
-            guard let instance = member.registration.instance, Self.isUDP(instance) == isUDP else { return nil }
-            return own.isOf(instance.service) && isWanted(member) ? member : nil
+        func isListed(_ member: Member) -> Bool {
+            // A pod is also in the tree under its host name, but DNS-SD must list it only once.
+            member.registration.instance.flatMap(Self.isUDP) == isUDP
+                && view.entryNames.podName(of: member.entry) != member.name && isWanted(member)
         }
+        guard let name = TreeName.make(labels: [label], under: under), domains.mayShow(name, lookup.tenant) else {
+            return []
+        }
+        if let node = names.node(of: name),
+            var own = readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
+        {
+            // A tag may have the same name as the service.
+            let found = members(below: node, &lookup) { member in
+                guard let instance = member.registration.instance else { return nil }
+                return own.isOf(instance.service) && isListed(member) ? member : nil
+            }
+            if !found.isEmpty { return found }
+        }
+        return members(withPortName: label, ofKubernetesService: under, &lookup, where: isListed)
     }
 
     /// Whether the endpoint has `_udp` names (true), `_tcp` names (false), or neither.

@@ -34,5 +34,6 @@ extension Entry {
         guard own?.hasSameBytes(as: others) ?? (others == nil) else { return false }
         guard let instance, let another else { return instance == nil && another == nil }
         return instance.hasSameNames(as: another) && instance.kubernetesNamespace == another.kubernetesNamespace
+            && instance.kubernetesHostName == another.kubernetesHostName
     }
 }

@@ -31,6 +31,7 @@ struct EntryNames {
             let (id, service) = (instance.id, instance.service)
             add(name(id, service, nil, under: domain))
             for qualifier in instance.qualifiers { add(name(id, service, qualifier, under: domain)) }
+            add(podName(of: entry))
             // An instance's key is internal to the store, unless it was written through an etcd API.
             if entry.storedValue == nil { return names }
         }
@@ -40,6 +41,17 @@ struct EntryNames {
             names.append(name)
         }
         return names
+    }
+
+    /// Returns `HOSTNAME.SERVICE.NAMESPACE.DOMAIN` for a Kubernetes endpoint with a host name. Unlike the names with its
+    /// ID, this one outlives the pod, so it is the target of SRV and PTR records.
+    func podName(of entry: Entry) -> [UInt8]? {
+        guard let instance = entry.instance, let host = instance.kubernetesHostName,
+            !WildcardPattern.isWildcard(Array(host.utf8)), let namespace = instance.kubernetesNamespace,
+            let tenant = domains.number(of: entry.namespace),
+            let name = plainName(host, instance.service, namespace, under: domains.tenants[tenant].domain.wire)
+        else { return nil }
+        return domains.mayHave(tenant, name) ? name : nil
     }
 
     /// Whether the name is at or below `localhost`, which registrations cannot override (RFC 6761 §6.3).

@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import SourceAttributes
 
 /// A registration with just an IPv4 address, a port and SRV parameters, which is alone at its name.
 struct PlainMember: Hashable, Sendable {
@@ -19,6 +20,7 @@ struct PlainMember: Hashable, Sendable {
     init?(_ entry: Entry, at treeIndex: ViewTree.Index) {
         guard let registration = entry.registration, case .ipv4(let address) = registration.host, address != 0,
             registration.text.isEmpty, registration.group.isEmpty, registration.targetStrip == 0,
+            !registration.isPortlessPod, registration.instance?.kubernetesHostName == nil,
             let priority = UInt16(exactly: registration.priority),
             let weight = UInt16(exactly: registration.weight)
         else { return nil }
