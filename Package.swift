@@ -300,9 +300,9 @@ let executable = Target.executableTarget(
             "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSClient",
             "DNSForwarder", "DNSHosts", "DNSSEC", "DNSServer", "DNSTransfer", "DNSUpdate", "DNSWire", "DNSZones",
             "Dashboard", "EncryptedDNS", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin",
-            "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI", "Persistence", "RegistryService",
-            "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Telemetry", "Transfer", "ArgumentParser", "Logging",
-            "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "KubernetesDNS", "LegacyCLI", "Persistence",
+            "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Telemetry", "Transfer",
+            "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: CompilerSettings.sizeOptimized)
 

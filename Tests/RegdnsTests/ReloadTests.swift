@@ -68,6 +68,7 @@ struct ReloadTests {
             "transfer": "dhcp", "notify": "the DNS address of the server", "transfer-refresh": "30", "transfer-id": "7",
             "transfer-max-rrset": "200",
             "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
+            "kubernetes-dns-server": "http://127.0.0.1:1", "kubernetes-dns-ttl": "30",
             "allow-skew": "true", "preservation": "on",
         ]
     }

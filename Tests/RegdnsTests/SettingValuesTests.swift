@@ -41,6 +41,7 @@ struct SettingValuesTests {
             gossip-key-file passphrase-file domain zones data-dir store store-address store-ca store-cert store-key
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             dns-https dns-https-plain dns-tls-cert dns-tls-key http-dns-query dns-client-connections
+            kubernetes-dns kubernetes-dns-server kubernetes-dns-ttl
             hosts hosts-ttl subtree-answers ptr-names tsig-key-file update-policy
             transfer notify transfer-refresh transfer-id transfer-max-rrset
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl

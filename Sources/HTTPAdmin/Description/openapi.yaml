@@ -1299,10 +1299,11 @@ components:
         authoritative: {type: boolean}
         truncated: {type: boolean, description: 'Whether some records were omitted'}
         source:
-          enum: [registry, zone, hosts, forward, cache, local, none]
+          enum: [registry, zone, hosts, kubernetes, forward, cache, local, none]
           description: >-
-            Origin of the response: registered instances (registry), a zone file (zone), a hosts file (hosts), an
-            upstream server (forward), the forwarding cache (cache), a built-in name (local), or none if the query was
+            Origin of the response: registered instances (registry), a zone file (zone), a hosts file (hosts),
+            Kubernetes cluster DNS (kubernetes),
+            an upstream server (forward), the forwarding cache (cache), a built-in name (local), or none if the query was
             refused or failed
         answers: {type: array, items: {$ref: '#/components/schemas/Record'}}
         authority: {type: array, items: {$ref: '#/components/schemas/Record'}}

@@ -8,6 +8,7 @@ import DNSWire
 import EtcdAPI
 import HTTPAdmin
 import HealthChecks
+import KubernetesDNS
 import Logging
 import NIOCore
 import Persistence
@@ -33,10 +34,17 @@ extension Composition {
         return try DataService(data, registry: registry, clock: clock, logger: logs.logger("data"))
     }
 
-    func makeDNS(_ registry: Registry, _ forwarding: ForwardingPart, taps: [QueryTap]) -> DNSPart {
-        DNSPart(settings.dns, context: context, registry: registry, clock: clock, forwarding: forwarding, taps: taps) {
+    func makeDNS(
+        _ registry: Registry, _ forwarding: ForwardingPart, _ kubernetesDNS: KubernetesDNSPart, taps: [QueryTap]
+    ) -> DNSPart {
+        let dns = DNSPart(
+            settings.dns, context: context, registry: registry, clock: clock, forwarding: forwarding, taps: taps
+        ) {
             if let name = settings.dns.consulDomain { $0.serveConsulNames(in: makeConsulDomain(name, registry)) }
+            kubernetesDNS.addDomain(to: &$0)
         }
+        kubernetesDNS.attach(to: dns.view)
+        return dns
     }
 
     private func makeConsulDomain(_ name: OwnerName, _ registry: Registry) -> ConsulDomain {

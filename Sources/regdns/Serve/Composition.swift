@@ -13,6 +13,7 @@ import EtcdAPI
 import HTTPAdmin
 import HTTPServer
 import HealthChecks
+import KubernetesDNS
 import Logging
 import NIOCore
 import NIOPosix
@@ -91,7 +92,8 @@ struct Composition: Sendable {
         let queryLog = try QueryLogWriter(settings.telemetry, context: context)
         let dnstap = try DnstapPart(settings.telemetry, context: context)
         let forwarding = ForwardingPart(settings.forwarding, context: context, taps: dnstap.map { [$0.tap] } ?? [])
-        let dns = makeDNS(registry, forwarding, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
+        let kubernetesDNS = KubernetesDNSPart(settings.kubernetesDNS, context: context, clock: clock)
+        let dns = makeDNS(registry, forwarding, kubernetesDNS, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
         let zones = try ZoneFiles(settings.zones, context: context, view: dns.view)
         try forwarding.loadUpstreams()
         let hosts = HostsPart(settings.hosts, context: context, server: dns.server)
@@ -170,6 +172,7 @@ struct Composition: Sendable {
         parts.add(traces)
         parts.add(zones)
         parts.add(hosts)
+        parts.add(kubernetesDNS)
         parts.add(store)
         parts.add(store?.etcdAccess?.fullKeyspace.map(FullKeyspacePart.init))
         // Stops before the external store and the cluster, which its writes need.

@@ -14,6 +14,7 @@ import DNSZones
 import EncryptedDNS
 import EtcdAPI
 import HealthChecks
+import KubernetesDNS
 import Logging
 import Persistence
 import RegistryService
@@ -34,6 +35,8 @@ struct ServeSettings: Sendable {
     let updates: UpdateConfiguration
     let transfers: TransferConfiguration
     let hosts: HostsConfiguration
+    /// Nil if Kubernetes cluster DNS is off.
+    let kubernetesDNS: KubernetesDNSConfiguration?
     let forwarding: ForwardingConfiguration
     let registry: RegistryConfiguration
     let health: HealthConfiguration
@@ -70,6 +73,7 @@ struct ServeSettings: Sendable {
         updates = UpdateConfiguration(values)
         transfers = try TransferConfiguration(values)
         hosts = HostsConfiguration(values)
+        kubernetesDNS = try KubernetesDNSConfiguration(values)
         forwarding = try ForwardingConfiguration(values)
         registry = try RegistryConfiguration(values)
         health = HealthConfiguration(values)
@@ -80,7 +84,8 @@ struct ServeSettings: Sendable {
         let namespaces = access.isOpen ? Set(dns.tenants.all.map(\.namespace)) : nil
         discovery = try DiscoveryConfiguration(
             DiscoverySources.all, values,
-            environment: SourceEnvironment(hostName: hostName, reachableNamespaces: namespaces))
+            environment: SourceEnvironment(hostName: hostName, reachableNamespaces: namespaces),
+            usedElsewhere: kubernetesDNS?.sharedSettings ?? [])
         telemetry = TelemetryConfiguration(values)
         var traceWarnings: [String] = []
         traces = try TraceConfiguration(values, warnings: &traceWarnings)
@@ -96,7 +101,7 @@ struct ServeSettings: Sendable {
         warnings += store.warnings(values) + forwarding.warnings
         warnings += DataConfiguration.warnings(values, externalStore: store.externalName)
         warnings += ClusterConfiguration.warnings(values, externalStore: store.externalName)
-        warnings += discovery.warnings
+        warnings += discovery.warnings + KubernetesDNSConfiguration.warnings(kubernetesDNS, values)
         warnings += TraceConfiguration.warnings(values)
         warnings += values.unknownVariableWarnings
         warnings += AccessConfiguration.openListenerWarnings(["http": http.endpoints, "etcd": etcd.endpoints], values)

@@ -12,6 +12,7 @@ import DNSZones
 import EncryptedDNS
 import EtcdAPI
 import HealthChecks
+import KubernetesDNS
 import Persistence
 import RegistryService
 import ServerRuntime
@@ -44,6 +45,7 @@ enum DNSSection: SettingSection {
     static let title = "DNS"
     static let settings: [SettingSpec] =
         [DNSSettings.domain.spec] + ZoneSettings.all + HostsSettings.all + DNSSettings.responses
+        + KubernetesDNSSettings.all
         + DNSSECSettings.all + TSIGSettings.all + UpdateSettings.all + TransferSettings.all + ProtectionSettings.all
 }
 
