@@ -76,7 +76,7 @@ extension Resolver {
                 serviceTargets[service] = .some(target)
                 lookup.notes?.notePointer(toService: service, isUsed: target != nil)
             }
-            return (target ?? names.hostName(of: own)).flatMap {
+            return (target ?? names.hostName(of: view.entryNames.podName(of: entry) ?? own)).flatMap {
                 pointer(of: entry, at: lookup.question, to: $0, lookup)
             }
         }
