@@ -16,7 +16,7 @@ struct ActiveCheckTests {
     private static func definition(_ fields: String) throws -> ProbeDefinition {
         let body = Array(#"{"Name":"c","Interval":"10s",\#(fields)}"#.utf8)
         return try #require(
-            ProbeDefinition(Check(ServiceRecord.members(of: body), id: nil, name: nil, isOfAgent: true)))
+            ProbeDefinition(Check(agent: ServiceRecord.members(of: body), id: nil, name: nil)))
     }
 
     @Test("A service resolves only while its probes pass")

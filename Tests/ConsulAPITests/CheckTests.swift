@@ -161,7 +161,7 @@ struct CheckTests {
             (#"{"Name":"c","HTTP":"http://h/"}"#, "Interval"),
             (#"{"Name":"c","TTL":"soon"}"#, "TTL: expected a duration"),
             (#"{"Name":"c","TTL":"1s","Status":"well"}"#, "not one of passing, warning, critical"),
-            (#"{"Name":"c","TTL":"1s","ServiceID":"none"}"#, "Unknown service ID"), ("[]", "decode"),
+            (#"{"Name":"c","TTL":"1s","ServiceID":"none"}"#, "does not exist"), ("[]", "decode"),
         ])
     func refused(body: String, reason: String) async throws {
         let fixture = try ConsulFixture()

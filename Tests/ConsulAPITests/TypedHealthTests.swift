@@ -71,8 +71,8 @@ struct TypedHealthTests {
     @Test("Every service that fits without typed health is accepted", arguments: [0, 40, 400, 3_000])
     func sizeLimit(spareBytes: Int) async throws {
         func body(padding: Int) -> String {
-            #"{"Name":"web","Meta":{"m":"\#(String(repeating: "x", count: padding))"},"#
-                + #""Check":{"TCP":"10.0.0.1:80","Interval":"1s"}}"#
+            #"{"Name":"web","Check":{"Notes":"\#(String(repeating: "x", count: padding))","#
+                + #""TCP":"10.0.0.1:80","Interval":"1s"}}"#
         }
         try await fixture.register(body(padding: 0))
         try downgrade()

@@ -27,7 +27,7 @@ struct LosslessTransferTests {
     /// Writes through every API.
     private func fill(_ server: RunningServer) async throws {
         let checks = #"[{"TTL":"1h","Status":"warning"},{"TCP":"127.0.0.1:1","Interval":"1000000h"}]"#
-        let meta = String(repeating: "m", count: 2_000)
+        let meta = String(repeating: "m", count: 512)
         try await send(
             server.http, .PUT, "/v1/agent/service/register",
             #"{"Name":"db","Port":1,"Meta":{"m":"\#(meta)"},"Weights":{"Passing":9,"Warning":2},"Checks":\#(checks)}"#)

@@ -2,23 +2,30 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The agent and catalog endpoints that write.
+/// The agent endpoints that write.
 extension ConsulAPI {
     private static let done = HTTPResponse(status: .ok)
 
     // MARK: Services
 
     func registerAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
-        let body = try ServiceRecord.members(of: request.body)
-        var record = try ServiceRecord(body, nameMember: "Name", on: changes.agentNode)
-        record.isOfAgent = true
-        try record.readChecks(body)
-        for (index, check) in record.checks.enumerated() {
-            record.checks[index] = try admit(check, of: record.checkSubject, request)
-        }
-        let replaces = try request.boolean("replace-existing-checks") ?? false
-        try await changes.register(record, replacesChecks: replaces, in: request.namespace)
+        let record = try ServiceRecord(try ServiceRecord.members(of: request.body), from: .agent, on: changes.agentNode)
+        try await register(
+            record, replacesChecks: try request.boolean("replace-existing-checks") ?? false,
+            isLocalClient: request.isLocalRequest, in: request.namespace)
         return Self.done
+    }
+
+    /// Registers a service at this agent.
+    func register(
+        _ record: ServiceRecord, replacesChecks: Bool, isLocalClient: Bool, in namespace: Namespace
+    ) async throws(APIError) {
+        var record = record
+        for (index, check) in record.checks.enumerated() {
+            record.checks[index] = try admit(check, of: record.checkSubject, isLocalClient: isLocalClient, namespace)
+        }
+        try await changes.register(record, replacesChecks: replacesChecks, in: namespace)
+        try await removeDuplicates(of: record.checks, ownedBy: .service(record.storeID), in: namespace)
     }
 
     func deregisterAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
@@ -26,6 +33,97 @@ extension ConsulAPI {
             throw ConsulChanges.unknown(service: request.name)
         }
         return Self.done
+    }
+
+    // MARK: Maintenance
+
+    func setServiceMaintenance(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        guard !request.name.isEmpty else { throw APIError(.badRequest, "Missing service ID", detail: "") }
+        let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
+        do throws(APIError) {
+            return try await setMaintenance(
+                request, of: .service(storeID), id: Check.serviceMaintenance + request.name,
+                name: Check.serviceMaintenanceName)
+        } catch  where error.status == .notFound {
+            throw APIError(.notFound, "No service registered with ID \"\(request.name)\"", detail: error.detail)
+        }
+    }
+
+    func setNodeMaintenance(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        try await setMaintenance(
+            request, of: .node(agent.node), id: Check.nodeMaintenance, name: "Node Maintenance Mode")
+    }
+
+    /// Turns maintenance mode on or off. It is a critical check that hides a service, or all services of a node.
+    private func setMaintenance(
+        _ request: ConsulRequest, of holder: CheckHolder, id: String, name: String
+    ) async throws(APIError) -> HTTPResponse {
+        guard let text = request.value("enable") else {
+            throw APIError(.badRequest, "Missing value for enable", detail: "expected true or false")
+        }
+        guard !text.isEmpty, let isOn = try? request.boolean("enable") else {
+            throw APIError(.badRequest, "Invalid value for enable: \"\(text)\"", detail: "expected true or false")
+        }
+        let reason = request.value("reason") ?? ""
+        // Consul's tools read the reason from `Notes`. The other APIs of regdns show the output.
+        var check = Check(
+            id: id, name: name, status: .critical, output: reason.isEmpty ? "Maintenance mode is enabled" : reason)
+        let subject = id == Check.nodeMaintenance ? "node" : "service"
+        check.notes =
+            reason.isEmpty
+            ? "Maintenance mode is enabled for this \(subject), but no reason was provided. This is a default message."
+            : reason
+        check.declaredType = Check.maintenanceType
+        try await changes.set(check: isOn ? check : nil, id: id, of: holder, in: request.namespace)
+        return Self.done
+    }
+
+    // MARK: Checks
+
+    func registerCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        let body = try ServiceRecord.members(of: request.body)
+        try await register(
+            try Check(agent: body, id: nil, name: nil), ofService: try body.nonEmptyString("ServiceID"),
+            isLocalClient: request.isLocalRequest, in: request.namespace)
+        return Self.done
+    }
+
+    /// Registers a check at this agent.
+    ///
+    /// - Parameter service: The ID of its service; nil for a check of the node.
+    func register(
+        _ check: Check, ofService service: String?, isLocalClient: Bool, in namespace: Namespace
+    ) async throws(APIError) {
+        try checkTTLIsSupported(check)
+        var (holder, subject) = (CheckHolder.node(agent.node), changes.agentNode.checkSubject)
+        if let service {
+            let storeID = ServiceRecord.storeID(node: agent.node, id: service)
+            try await changes.seek(storeID, in: namespace)
+            guard let record = changes.record(ofService: storeID, in: namespace) else {
+                let error = changes.unknown(storeID: storeID, in: namespace)
+                guard error.status == .notFound else { throw error }
+                throw APIError(.notFound, "ServiceID \"\(service)\" does not exist", detail: error.detail)
+            }
+            (holder, subject) = (.service(storeID), record.checkSubject)
+        }
+        let check = try admit(check, of: subject, isLocalClient: isLocalClient, namespace)
+        try await changes.set(check: check, id: check.id, of: holder, in: namespace)
+        try await removeDuplicates(of: [check], ownedBy: holder, in: namespace)
+    }
+
+    /// A check's ID is unique at its agent, so registering it for one service or for the node takes it from any other.
+    private func removeDuplicates(
+        of checks: [Check], ownedBy owner: CheckHolder, in namespace: Namespace
+    ) async throws(APIError) {
+        for id in checks.map(\.id) {
+            for holder in inventory.holders(ofCheck: id, in: namespace) where holder != owner {
+                do throws(APIError) {
+                    try await changes.set(check: nil, id: id, of: holder, in: namespace)
+                } catch  where error.status == .notFound {
+                    // The other service has just been deregistered.
+                }
+            }
+        }
     }
 
     /// Rejects a TTL check if the store cannot persist its heartbeats. Otherwise the service would be registered and
@@ -39,57 +137,18 @@ extension ConsulAPI {
     }
 
     /// Validates a new check and returns it as it is to be stored.
-    private func admit(_ check: Check, of subject: CheckSubject, _ request: ConsulRequest) throws(APIError) -> Check {
+    private func admit(
+        _ check: Check, of subject: CheckSubject, isLocalClient: Bool, _ namespace: Namespace
+    ) throws(APIError) -> Check {
         try checkTTLIsSupported(check)
-        guard check.ttl == nil else { return check }
-        guard let probe = ProbeDefinition(check) else {
-            throw APIError(
-                .badRequest, "Invalid check",
-                detail: "expected an http:// or https:// URL in HTTP, or host:port in TCP or GRPC")
-        }
-        try probe.validate(at: subject.address, isLocalRequest: request.isLocalRequest, policy: targetPolicy)
+        try check.validateTarget(at: subject.address, isLocalClient: isLocalClient, policy: targetPolicy)
         var check = check
-        if request.isLocalRequest {
-            changes.registrants.markLocal(&check, of: subject, in: request.namespace)
-        } else if probe.needsLocalRegistrant {
+        if isLocalClient {
+            changes.registrants.markLocal(&check, of: subject, in: namespace)
+        } else if check.needsLocalRegistrant {
             check.registrant = CheckRegistrants.remote
         }
         return check
-    }
-
-    /// Turns maintenance mode on or off. It is a critical check that hides a service, or all services of a node.
-    func maintain(
-        _ request: ConsulRequest, _ holder: CheckHolder, id: String, name: String
-    ) async throws(APIError) -> HTTPResponse {
-        guard request.value("enable")?.isEmpty == false, let isOn = try request.boolean("enable") else {
-            throw APIError(.badRequest, "Missing value for enable", detail: "expected true or false")
-        }
-        let reason = request.value("reason") ?? ""
-        let check = Check(
-            id: id, name: name, status: .critical, output: reason.isEmpty ? "Maintenance mode is enabled" : reason)
-        try await changes.set(check: isOn ? check : nil, id: id, of: holder, in: request.namespace)
-        return Self.done
-    }
-
-    // MARK: Checks
-
-    func registerCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
-        let body = try ServiceRecord.members(of: request.body)
-        var check = try Check(body, id: nil, name: nil, isOfAgent: true)
-        try checkTTLIsSupported(check)
-        let service = try body.string("ServiceID") ?? ""
-        let storeID = ServiceRecord.storeID(node: agent.node, id: service)
-        let holder = service.isEmpty ? CheckHolder.node(agent.node) : .service(storeID)
-        if service.isEmpty {
-            check = try admit(check, of: changes.agentNode.checkSubject, request)
-        } else if check.ttl == nil {
-            guard let record = changes.record(ofService: storeID, in: request.namespace) else {
-                throw ConsulChanges.unknown(service: service)
-            }
-            check = try admit(check, of: record.checkSubject, request)
-        }
-        try await changes.set(check: check, id: check.id, of: holder, in: request.namespace)
-        return Self.done
     }
 
     func deregisterCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
@@ -102,8 +161,12 @@ extension ConsulAPI {
 
     func updateCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
-        guard let status = try Check.status(try body.string("Status")) else {
-            throw APIError(.badRequest, "Invalid check status", detail: "Status: missing")
+        try BodyFields.checkUpdate.validate(body)
+        let text = try body.string("Status") ?? ""
+        guard let status = Check.Status(rawValue: text) else {
+            throw APIError(
+                .badRequest, "Invalid check status: '\(text.prefix(60))'",
+                detail: "expected passing, warning or critical")
         }
         return try await set(status, try body.string("Output") ?? "", ofCheck: request.name, request)
     }
@@ -119,78 +182,11 @@ extension ConsulAPI {
             (check) throws(APIError) in
             guard check.ttl != nil else {
                 throw APIError(
-                    .badRequest, "CheckID \"\(id)\" does not have associated TTL",
+                    .internalServerError, "CheckID \"\(id)\" does not have associated TTL",
                     detail: "only the status of a TTL check can be set")
             }
-            (check.status, check.output) = (status, Check.truncated(output: output))
+            check.report(status, output: output)
         }
         return Self.done
     }
-
-    // MARK: The catalog
-
-    /// Handles `catalog/register`: registers a node that has no agent, and optionally a service and checks.
-    func register(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
-        let body = try ServiceRecord.members(of: request.body)
-        try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
-        let skipsNode = try body.bool("SkipNodeUpdate") ?? false
-        var node = try NodeRecord(body, requiresAddress: !skipsNode)
-        if node.address.isEmpty { node.address = try address(ofNode: node.name, in: request.namespace) }
-        let service = try body.object("Service").map { (service) throws(APIError) in
-            try ServiceRecord(service, nameMember: "Service", on: node)
-        }
-        var checks: [(check: Check, service: String)] = []
-        for members in try Check.bodies(in: body) {
-            let check = try Check(members, id: nil, name: try members.string("CheckID"), isOfAgent: false)
-            checks.append((check, try members.string("ServiceID") ?? ""))
-        }
-        let ofNode = checks.filter { $0.service.isEmpty }.map(\.check)
-        try await changes.change(node: node.name, in: request.namespace, cause: .request) { known in
-            var changed = skipsNode ? known ?? node : node
-            changed.checks = ((known?.checks ?? []) + ofNode).withoutDuplicates
-            return changed
-        }
-        var ofServices = checks.filter { !$0.service.isEmpty }
-        if var record = service {
-            record.checks = ofServices.filter { $0.service == record.id }.map(\.check)
-            ofServices.removeAll { $0.service == record.id }
-            try await changes.register(record, replacesChecks: false, preservesStatus: false, in: request.namespace)
-        }
-        // One write per service, however many checks it gets.
-        for (service, checks) in Dictionary(grouping: ofServices, by: \.service).sorted(by: { $0.key < $1.key }) {
-            let storeID = ServiceRecord.storeID(node: node.name, id: service)
-            try await changes.replace(checks: checks.map(\.check), ofService: storeID, in: request.namespace)
-        }
-        return .boolean(true)
-    }
-
-    /// Returns the address of an existing node, for a registration with `SkipNodeUpdate` that has none.
-    private func address(ofNode name: String, in namespace: Namespace) throws(APIError) -> String {
-        if let node = changes.node(name, in: namespace) { return node.address }
-        if name == agent.node { return agent.address }
-        throw APIError(
-            .badRequest, "Must provide node and address",
-            detail: "Address: missing, and node \"\(name)\" is not registered")
-    }
-
-    /// Handles `catalog/deregister`: removes a service, a check or a whole node.
-    func deregister(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
-        let body = try ServiceRecord.members(of: request.body)
-        try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
-        guard let node = try body.string("Node"), !node.isEmpty else {
-            throw APIError(.badRequest, "Must provide node", detail: "Node: missing or empty")
-        }
-        if let service = try body.string("ServiceID"), !service.isEmpty {
-            if try await !changes.deregister(node: node, id: service, in: request.namespace) {
-                try await changes.deregisterUnseen(node: node, id: service, in: request.namespace)
-            }
-        } else if let check = try body.string("CheckID"), !check.isEmpty {
-            try await changes.remove(check: check, onNode: node, in: request.namespace)
-        } else {
-            try await changes.deregister(node: node, in: request.namespace)
-        }
-        return .boolean(true)
-    }
 }
-
-/// The agent's description of itself.

@@ -13,6 +13,12 @@ final class AgentInventory: Sendable {
         let noticedAt: Int64
     }
 
+    /// What service definition files have contributed to a record of this agent.
+    struct FileContent: Sendable {
+        let isService: Bool
+        let checkIDs: [String]
+    }
+
     private struct CheckName: Hashable {
         let namespace: Namespace
         let id: String
@@ -22,8 +28,9 @@ final class AgentInventory: Sendable {
         /// The store's content at startup, until it has been read.
         var initial: RegistrySnapshot?
         var local: [RecordKey: (entry: Entry, checkIDs: [String])] = [:]
-        /// Consul requires a check's ID to be unique on its node, but regdns does not enforce that.
+        /// Consul requires a check's ID to be unique on its node, but earlier versions did not enforce that.
         var holders: [CheckName: [CheckHolder]] = [:]
+        var fileContent: [RecordKey: FileContent] = [:]
         /// The records of all other nodes, by node name.
         var remote: [String: Set<RecordKey>] = [:]
         /// The names in the node records of `remote`, whose keys are lowercase.
@@ -76,11 +83,18 @@ final class AgentInventory: Sendable {
         if let heartbeat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
             return heartbeat.holder
         }
+        return holders(ofCheck: id, in: namespace).first
+    }
+
+    /// Returns every service or node of this agent that has a check with the ID.
+    func holders(ofCheck id: String, in namespace: Namespace) -> [CheckHolder] {
         refresh()
-        return state.withLock { $0.holders[CheckName(namespace: namespace, id: id)]?.first }
+        return state.withLock { $0.holders[CheckName(namespace: namespace, id: id)] ?? [] }
     }
 
     // MARK: This agent
+
+    var fileContent: [RecordKey: FileContent] { state.withLock { $0.fileContent } }
 
     var hasLocalRecords: Bool { state.withLock { !$0.local.isEmpty } }
 
@@ -178,7 +192,11 @@ final class AgentInventory: Sendable {
         let old = state.local[key]
         guard old?.entry !== entry else { return }
         state.changedLocal.insert(key)
-        let checks = entry.flatMap { key.isNode ? NodeRecord($0)?.checks : ServiceRecord($0)?.checks } ?? []
+        let service = key.isNode ? nil : entry.flatMap { ServiceRecord($0) }
+        let checks = (key.isNode ? entry.flatMap { NodeRecord($0) }?.checks : service?.checks) ?? []
+        let content = FileContent(
+            isService: service?.isFromFile ?? false, checkIDs: checks.filter(\.isFromFile).map(\.id))
+        state.fileContent[key] = content.isService || !content.checkIDs.isEmpty ? content : nil
         let ids = checks.map(\.id)
         state.local[key] = entry.map { ($0, ids) }
         if entry != nil {

@@ -112,7 +112,8 @@ struct AgentRecovery: Sendable {
     /// Returns the intents that delete a record of the former name, and its heartbeat entries.
     private func removal(of entry: Entry, node: String, checks: [Check], in namespace: Namespace) -> [Intent] {
         [.delete(namespace: entry.namespace, key: entry.key)]
-            + changes.heartbeatIntents([], node: node, service: "", from: checks, to: [], in: namespace)
+            + changes.heartbeatIntents(
+                [], node: node, service: entry.instance?.id ?? "", from: checks, to: [], in: namespace)
     }
 
     /// A drain refers to the instance ID, which contains the node's name.

@@ -3,110 +3,122 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Parsing of check definitions in request bodies.
+/// Parsing of the checks that an agent probes or receives heartbeats for.
 extension Check {
     /// The minimum `DeregisterCriticalServiceAfter`, in milliseconds. A shorter time would deregister services that are
     /// only restarting.
     private static let shortestDeregisterAfter: Int64 = 60_000
 
-    /// - Parameters:
-    ///   - defaultID: The ID to use if the body has none.
-    ///   - isOfAgent: Whether this server runs the check or receives its heartbeats. Otherwise clients set its status.
-    init(_ body: JSONMembers, id defaultID: String?, name defaultName: String?, isOfAgent: Bool) throws(APIError) {
-        func text(_ name: String) throws(APIError) -> String? {
-            guard let text = try body.string(name), !text.isEmpty else { return nil }
-            return text
-        }
-        guard let name = try text("Name") ?? defaultName else {
+    /// - Parameter defaultID: The ID to use if the body has none. Nil for a check that is not part of a service's
+    ///   definition, whose ID defaults to its name.
+    init(agent body: JSONMembers, id defaultID: String?, name defaultName: String?) throws(APIError) {
+        try BodyFields.agentCheck.validate(body)
+        guard let name = try body.nonEmptyString("Name") ?? defaultName else {
             throw APIError(.badRequest, "Missing check name", detail: "Name: missing or empty")
         }
-        let (checkID, plainID) = (try text("CheckID"), try text("ID"))
-        let id = checkID ?? plainID ?? defaultID ?? name
-        self.init(id: id, name: name, status: try Self.status(try text("Status")) ?? .critical)
-        notes = try text("Notes") ?? ""
-        output = try text("Output") ?? ""
+        let (checkID, plainID) = (try body.nonEmptyString("CheckID"), try body.nonEmptyString("ID"))
+        let statusText = try body.nonEmptyString("Status") ?? Status.critical.rawValue
+        guard let status = Status(rawValue: statusText) else {
+            throw APIError(
+                .badRequest,
+                defaultID == nil ? "Bad check status" : "Status for checks must 'passing', 'warning', 'critical'",
+                detail: "\(body.location(of: "Status")): \(Self.unknownStatus(statusText))")
+        }
+        self.init(id: checkID ?? plainID ?? defaultID ?? name, name: name, status: status)
+        try readCommonFields(body)
+        if let deregisterAfter { define("DeregisterCriticalServiceAfter", milliseconds: deregisterAfter) }
+        try readType(body)
+        if let size = try body.integer("OutputMaxSize", in: .min ... .max), size != 0 {
+            guard size > 0 else { throw Self.invalid("MaxOutputMaxSize must be positive", "OutputMaxSize", in: body) }
+            if size < Self.maxOutputBytes { definition.append(("OutputMaxSize", .number("\(size)"))) }
+        }
+    }
+
+    /// Reads the optional fields that the checks of the agent and of the catalog share.
+    mutating func readCommonFields(_ body: JSONMembers) throws(APIError) {
+        notes = try body.string("Notes") ?? ""
+        output = try body.string("Output") ?? ""
         if let after = try body.milliseconds("DeregisterCriticalServiceAfter"), after > 0 {
             deregisterAfter = max(after, Self.shortestDeregisterAfter)
-        }
-        guard isOfAgent else { return }
-        if let deregisterAfter {
-            definition.append(
-                ("DeregisterCriticalServiceAfter", .string(DurationText.format(.milliseconds(deregisterAfter)))))
-        }
-        try Self.rejectScriptCheck(body)
-        if let ttl = try body.milliseconds("TTL"), ttl > 0 {
-            self.ttl = ttl
-            type = "ttl"
-            definition.append(("TTL", .string(DurationText.format(.milliseconds(ttl)))))
-        } else {
-            try readActive(body)
         }
     }
 
     /// The checks of a request: one in `Check`, several in `Checks`. Throws if there are too many.
     static func bodies(in body: JSONMembers) throws(APIError) -> [JSONMembers] {
         // Clients send an empty `Check` for a service that has none.
-        let single = try body.object("Check").flatMap { isPresent(body.any("Check")) ? [$0] : nil } ?? []
-        try checkCount(single.count + (body.any("Checks")?.arrayValue?.count ?? 0))
-        return single + (try body.objects("Checks") ?? [])
+        let single = try body.object("Check").map { check in
+            check.fields(otherThan: []).allSatisfy { $0.value.isZero || $0.value == .string("0s") } ? [] : [check]
+        }
+        try checkCount((single?.count ?? 0) + (body.any("Checks")?.arrayValue?.count ?? 0))
+        return (single ?? []) + (try body.objects("Checks") ?? [])
     }
 
-    static func status(_ text: String?) throws(APIError) -> Status? {
-        guard let text else { return nil }
-        guard let status = Status(rawValue: text.lowercased()) else {
-            throw APIError(
-                .badRequest, "Invalid check status", detail: "\"\(text)\" is not one of passing, warning, critical")
-        }
-        return status
+    static func unknownStatus(_ text: String) -> String {
+        "\(PlainText.quoted(text)) is not one of passing, warning, critical"
     }
 
-    /// Rejects script and alias checks. regdns never runs programs that it receives over the network.
-    private static func rejectScriptCheck(_ body: JSONMembers) throws(APIError) {
-        let names = ["Args", "ScriptArgs", "Script", "DockerContainerID", "AliasNode", "AliasService", "OSService"]
-        for name in names where isPresent(body.any(name)) {
-            throw APIError(
-                .badRequest, "Invalid check", detail: "\(name): only TTL, HTTP, TCP and GRPC checks are supported")
+    /// Reads `Header`, in which each name has a list of values. A single string counts as a list of one.
+    static func header(in body: JSONMembers) throws(APIError) -> JSONValue? {
+        guard let header = body.any("Header") else { return nil }
+        guard case .object(let fields) = header else { throw body.mismatch("Header", header, expected: "an object") }
+        var lists: [(String, JSONValue)] = []
+        for (name, value) in fields where value != .null {
+            let values = value.arrayValue ?? [value]
+            guard values.allSatisfy({ $0.stringValue != nil }) else {
+                throw body.mismatch("Header.\(name)", value, expected: "an array of strings")
+            }
+            lists.append((name, .array(values)))
         }
+        return lists.isEmpty ? nil : .object(lists)
     }
 
-    /// Whether a value is anything but the zero value that Go clients send for an unset field.
-    private static func isPresent(_ value: JSONValue?) -> Bool {
-        switch value {
-        case nil, .null?, .string("")?, .array([])?, .bool(false)?, .number("0")?: false
-        case .object(let fields)?: fields.contains { isPresent($0.1) }
-        default: true
-        }
+    private static func invalid(_ rule: String, _ field: String, in body: JSONMembers) -> APIError {
+        let value = body.any(field).map { String(decoding: $0.serialized().prefix(60), as: UTF8.self) } ?? "missing"
+        return APIError(.badRequest, "Invalid check: \(rule)", detail: "\(body.location(of: field)) is \(value)")
     }
 
-    /// The body field that holds the target of each type of active check, and the type's name.
-    private static let targets = [("HTTP", "http"), ("TCP", "tcp"), ("GRPC", "grpc")]
+    private mutating func define(_ name: String, milliseconds: Int64) {
+        definition.append((name, .string(DurationText.format(.milliseconds(milliseconds)))))
+    }
 
-    private mutating func readActive(_ body: JSONMembers) throws(APIError) {
-        for (name, type) in Self.targets {
-            guard let target = try body.string(name), !target.isEmpty else { continue }
-            self.type = type
-            definition.append((name, .string(target)))
-            break
+    /// Reads the TTL, or the target and options of a probe.
+    private mutating func readType(_ body: JSONMembers) throws(APIError) {
+        var targets: [(field: String, text: String)] = []
+        for field in ["HTTP", "TCP", "GRPC"] {
+            if let text = try body.nonEmptyString(field) { targets.append((field, text)) }
         }
-        guard !type.isEmpty else {
-            throw APIError(.badRequest, "Invalid check", detail: "expected one of TTL, HTTP, TCP, GRPC")
+        let (ttl, interval) = (try body.milliseconds("TTL") ?? 0, try body.milliseconds("Interval") ?? 0)
+        if ttl > 0, interval > 0 { throw Self.invalid("Interval and TTL cannot both be specified", "TTL", in: body) }
+        guard let target = targets.first else {
+            guard ttl > 0 else {
+                let error = Self.invalid("TTL must be > 0 for TTL checks", "TTL", in: body)
+                throw error.with(detail: "\(error.detail); expected one of TTL, HTTP, TCP, GRPC")
+            }
+            (self.ttl, type) = (ttl, "ttl")
+            return define("TTL", milliseconds: ttl)
         }
-        guard let interval = try body.milliseconds("Interval"), interval > 0 else {
-            throw APIError(
-                .badRequest, "Invalid check", detail: "Interval: must be greater than 0 for this type of check")
+        guard interval > 0 else {
+            throw Self.invalid("Interval must be > 0 for Script, HTTP, or TCP checks", "Interval", in: body)
         }
-        definition.append(("Interval", .string(DurationText.format(.milliseconds(interval)))))
-        if let timeout = try body.milliseconds("Timeout"), timeout > 0 {
-            definition.append(("Timeout", .string(DurationText.format(.milliseconds(timeout)))))
+        if let other = targets.dropFirst().first {
+            throw Self.invalid("\(target.field) and \(other.field) cannot both be specified", other.field, in: body)
         }
+        type = target.field.lowercased()
+        definition.append((target.field, .string(target.text)))
+        define("Interval", milliseconds: interval)
+        try readProbeOptions(body)
+        try readThresholds(body)
+    }
+
+    private mutating func readProbeOptions(_ body: JSONMembers) throws(APIError) {
+        if let timeout = try body.milliseconds("Timeout"), timeout > 0 { define("Timeout", milliseconds: timeout) }
         for name in ["Method", "Body", "TLSServerName"] {
-            if let text = try body.string(name), !text.isEmpty { definition.append((name, .string(text))) }
+            if let text = try body.nonEmptyString(name) { definition.append((name, .string(text))) }
         }
         for name in ["TLSSkipVerify", "GRPCUseTLS", "DisableRedirects"] where try body.bool(name) == true {
             definition.append((name, .bool(true)))
         }
-        if let header = body.any("Header") { definition.append(("Header", header)) }
-        try readThresholds(body)
+        if let header = try Self.header(in: body) { definition.append(("Header", header)) }
     }
 
     private mutating func readThresholds(_ body: JSONMembers) throws(APIError) {
@@ -125,5 +137,11 @@ extension Check {
                 detail: "FailuresBeforeWarning: \(beforeWarning), expected at most FailuresBeforeCritical "
                     + "(\(beforeCritical))")
         }
+    }
+}
+
+extension JSONMembers {
+    func nonEmptyString(_ name: String) throws(APIError) -> String? {
+        try string(name).flatMap { $0.isEmpty ? nil : $0 }
     }
 }

@@ -16,6 +16,8 @@ struct Check: Sendable {
     var output = ""
     /// `ttl`, `http`, `tcp` or `grpc`; empty if clients set the status through the catalog API.
     var type = ""
+    /// The type that is shown if `type` is empty: `maintenance`, or that of a catalog check.
+    var declaredType = ""
     /// How long a heartbeat is valid, in milliseconds.
     var ttl: Int64?
     /// Milliseconds that the check may be critical before its service is deregistered; nil means never.
@@ -24,6 +26,8 @@ struct Check: Sendable {
     var definition: [(String, JSONValue)] = []
     /// Who registered a check that needs a local registrant; see `CheckRegistrants`. The Consul API never shows it.
     var registrant: String?
+    /// Whether a service definition file defines the check.
+    var isFromFile = false
 
     /// The most checks that one request, service or node may have. Far fewer fit into a service's 64 KiB.
     static let countLimit = 1_024
@@ -44,11 +48,22 @@ struct Check: Sendable {
         return String(decoding: output.utf8[..<end], as: UTF8.self)
     }
 
+    /// The size at which this check's output is truncated.
+    var outputLimit: Int { Int(clamping: definitionValue("OutputMaxSize")?.int64Value ?? Int64(Self.maxOutputBytes)) }
+
+    /// Sets the result of a heartbeat.
+    mutating func report(_ status: Status, output: String) {
+        (self.status, self.output) = (status, Self.truncated(output: output, to: max(0, outputLimit)))
+        let (captured, total) = (self.output.utf8.count, output.utf8.count)
+        if captured < total { self.output += " ... (captured \(captured) of \(total) bytes)" }
+    }
+
     /// The ID of the check that puts a node into maintenance mode.
     static let nodeMaintenance = "_node_maintenance"
     /// The prefix of the corresponding check ID for a service. The service ID follows it.
     static let serviceMaintenance = "_service_maintenance:"
     static let serviceMaintenanceName = "Service Maintenance Mode"
+    static let maintenanceType = "maintenance"
 
     /// Whether this check represents maintenance mode for its service or node.
     var isMaintenance: Bool { id == Self.nodeMaintenance || id.hasPrefix(Self.serviceMaintenance) }
@@ -58,9 +73,11 @@ struct Check: Sendable {
 
     /// How often the status is updated: the TTL or the probe interval, in whole seconds and at least 1.
     var intervalSeconds: UInt32? {
-        let interval = definition.first { $0.0 == "Interval" }?.1.stringValue.flatMap { DurationText.parse($0) }
+        let interval = definitionValue("Interval")?.stringValue.flatMap { DurationText.parse($0) }
         return (ttl.map { $0 / 1_000 } ?? interval?.components.seconds).map { UInt32(clamping: max(1, $0)) }
     }
+
+    func definitionValue(_ name: String) -> JSONValue? { definition.first { $0.0 == name }?.1 }
 
     func hasSameProbe(as other: Check) -> Bool {
         type == other.type && JSONValue.object(definition) == .object(other.definition)
@@ -87,6 +104,8 @@ struct Check: Sendable {
         self.init(id: id, name: text("Name"), status: status, output: text("Output"))
         notes = text("Notes")
         type = text("Type")
+        declaredType = text("DeclaredType")
+        isFromFile = value.member("File")?.boolValue ?? false
         ttl = value.member("TTL")?.int64Value
         deregisterAfter = value.member("DeregisterAfter")?.int64Value
         registrant = value.member("Registrant")?.stringValue
@@ -94,15 +113,17 @@ struct Check: Sendable {
     }
 
     var storedJSON: JSONValue {
-        var members = common
+        var members = common(type: type)
         if let ttl { members.append(("TTL", .number("\(ttl)"))) }
         if let deregisterAfter { members.append(("DeregisterAfter", .number("\(deregisterAfter)"))) }
         if let registrant { members.append(("Registrant", .string(registrant))) }
+        if !declaredType.isEmpty { members.append(("DeclaredType", .string(declaredType))) }
+        if isFromFile { members.append(("File", .bool(true))) }
         return .object(members)
     }
 
     /// The fields that the stored form and the API form share.
-    private var common: [(String, JSONValue)] {
+    private func common(type: String) -> [(String, JSONValue)] {
         [
             ("CheckID", .string(id)), ("Name", .string(name)), ("Status", .string(status.rawValue)),
             ("Notes", .string(notes)), ("Output", .string(output)), ("Type", .string(type)),
@@ -115,12 +136,17 @@ struct Check: Sendable {
     /// - Parameter service: The check's service; nil for a node check.
     func rendered(node: String, service: ServiceRecord?, _ indexes: [(String, JSONValue)]) -> JSONValue {
         .object(
-            [("Node", .string(node))] + common + [
-                ("Interval", definition.first { $0.0 == "Interval" }?.1 ?? .string("")),
-                ("Timeout", definition.first { $0.0 == "Timeout" }?.1 ?? .string("")),
+            [("Node", .string(node))] + common(type: isOfAgent ? type : declaredType) + [
+                ("Interval", definitionValue("Interval") ?? .string("")),
+                ("Timeout", definitionValue("Timeout") ?? .string("")),
                 ("ServiceID", .string(service?.id ?? "")), ("ServiceName", .string(service?.name ?? "")),
                 ("ServiceTags", .array((service?.tags ?? []).map(JSONValue.string))),
             ] + indexes)
+    }
+
+    /// Returns the check as the agent API shows it, which is without indexes.
+    func renderedAtAgent(_ node: String, service: ServiceRecord?) -> JSONValue {
+        rendered(node: node, service: service, [("CreateIndex", .number("0")), ("ModifyIndex", .number("0"))])
     }
 }
 

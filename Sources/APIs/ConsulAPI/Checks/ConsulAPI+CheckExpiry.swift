@@ -89,7 +89,7 @@ extension ConsulAPI {
     private func restoreMissingHeartbeats() async throws(APIError) {
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
             let entries = changes.registry.instances(namespace: namespace).filter { $0.storedValue == nil }
-            for record in catalog.localServices(among: entries) {
+            for record in localServices(among: entries) {
                 for check in record.checks where check.awaitsHeartbeats {
                     let heartbeat = CheckHeartbeat(node: record.node, check: check.id, service: record.storeID)
                     let key = CheckHeartbeat.key(node: record.node, check: check.id)

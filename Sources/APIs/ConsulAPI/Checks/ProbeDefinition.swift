@@ -11,6 +11,7 @@ struct ProbeDefinition: Hashable, Sendable {
     /// How long the check is a warning before it becomes critical: the probes from `FailuresBeforeWarning` to
     /// `FailuresBeforeCritical`.
     private(set) var warningPeriod = Duration.zero
+    private let outputBytes: Int
 
     /// The largest number of consecutive results that a check may wait for.
     static let maxThreshold = 1_000_000
@@ -20,6 +21,7 @@ struct ProbeDefinition: Hashable, Sendable {
     /// Returns nil unless the check is an active check with a valid target.
     init?(_ source: Check) {
         guard source.isOfAgent, source.ttl == nil else { return nil }
+        outputBytes = min(source.outputLimit, Check.maxOutputBytes)
         let fields = JSONValue.object(source.definition)
         func text(_ name: String) -> String { fields.member(name)?.stringValue ?? "" }
         func flag(_ name: String) -> Bool { fields.member(name)?.boolValue ?? false }
@@ -59,7 +61,7 @@ struct ProbeDefinition: Hashable, Sendable {
         return ProbeTarget(
             check: check,
             instanceHost: ServiceHost(text: isBracketed ? String(address.dropFirst().dropLast()) : address),
-            instancePort: 0, hasLocalRegistrant: hasLocalRegistrant, outputBytes: Check.maxOutputBytes)
+            instancePort: 0, hasLocalRegistrant: hasLocalRegistrant, outputBytes: outputBytes)
     }
 
     /// Whether the target is loopback, or a name that could resolve to it.
@@ -110,5 +112,20 @@ struct ProbeDefinition: Hashable, Sendable {
         return fields.flatMap { name, values in
             (values.arrayValue ?? [values]).compactMap { $0.stringValue.map { .init(name: name, value: $0) } }
         }
+    }
+}
+
+extension Check {
+    /// Rejects an active check whose target is malformed or could never be probed.
+    ///
+    /// - Parameter address: The address of the check's service or node.
+    func validateTarget(at address: String, isLocalClient: Bool, policy: TargetPolicy) throws(APIError) {
+        guard ttl == nil else { return }
+        guard let probe = ProbeDefinition(self) else {
+            throw APIError(
+                .badRequest, "Invalid check",
+                detail: "expected an http:// or https:// URL in HTTP, or host:port in TCP or GRPC")
+        }
+        try probe.validate(at: address, isLocalRequest: isLocalClient, policy: policy)
     }
 }

@@ -149,18 +149,21 @@ extension ServiceRecord {
     ///   - retainsStatuses: Whether checks that exist in both retain their status.
     mutating func inherit(from known: ServiceRecord, checks retainsChecks: Bool, statuses retainsStatuses: Bool) {
         (health, agentFailedSince) = (known.health, known.agentFailedSince)
-        isOfAgent = isOfAgent || known.isOfAgent
+        // A catalog write does not change who defined the service, and a file replaces the checks that it defined.
+        let replacesFileChecks = isFromFile
+        if !isOfAgent { (isOfAgent, isFromFile) = (known.isOfAgent, known.isFromFile) }
         let (oldChecks, newChecks) = (known.checks.byID, checks.byID)
         for index in checks.indices where retainsStatuses {
             guard let old = oldChecks[checks[index].id] else { continue }
             (checks[index].status, checks[index].output) = (old.status, old.output)
         }
-        if retainsChecks { checks += known.checks.filter { newChecks[$0.id] == nil } }
+        guard retainsChecks else { return }
+        checks += known.checks.filter { newChecks[$0.id] == nil && !(replacesFileChecks && $0.isFromFile) }
     }
 }
 
 extension Check {
-    /// Consul's check of a node whose agent has failed. Unlike Consul, regdns does not list it while it passes.
+    /// Consul's check of a node whose agent has failed.
     static let agentFailure = Check(
         id: "serfHealth", name: "Serf Health Status", status: .critical, output: "Agent not live or unreachable")
 
@@ -187,7 +190,7 @@ extension Check {
         let reason = drain.reason.isEmpty ? "drained" : drain.reason
         self.init(
             id: Self.serviceMaintenance + service, name: Self.serviceMaintenanceName, status: .critical, output: reason)
-        (notes, type) = (reason, "maintenance")
+        (notes, type) = (reason, Self.maintenanceType)
     }
 }
 

@@ -32,6 +32,8 @@ struct ServiceRecord: Sendable {
     var isNodeCritical = false
     /// Whether it was registered through the agent API. Earlier versions do not record that.
     var isOfAgent = false
+    /// Whether a service definition file defines it.
+    var isFromFile = false
     /// When its agent was found to have failed, in Unix milliseconds. Nil while the agent is alive.
     var agentFailedSince: Int64?
     /// The status that applies while no check is critical. Only other APIs set it to anything but `UP`.
@@ -51,8 +53,8 @@ struct ServiceRecord: Sendable {
     /// The address of the service, or of its node if it has none.
     var effectiveAddress: String { address.isEmpty ? nodeAddress : address }
 
-    /// The DNS weight that the checks imply.
-    var weight: Int { !isNodeCritical && checks.status == .warning ? weights.warning : weights.passing }
+    /// The DNS weight that the checks imply. It is at least 1, because 0 means "unset" in the store.
+    var weight: Int { max(1, !isNodeCritical && checks.status == .warning ? weights.warning : weights.passing) }
 
     /// Whether a check or the failure of its agent removes it from the DNS.
     var isCritical: Bool { isNodeCritical || agentFailedSince != nil || checks.status == .critical }
@@ -82,7 +84,7 @@ struct ServiceRecord: Sendable {
     /// avoids parsing `extra`.
     static func hasNoAddress(_ entry: Entry) -> Bool {
         guard let instance = entry.instance, instance.origin == origin else { return false }
-        return instance.extra?.contains(text: #""Address":"""#) ?? false
+        return instance.extra?.contains(text: #""Address":"","Weights":"#) ?? false
     }
 
     /// Whether the instance has an active check. False for values written through the etcd API, which were never
@@ -109,6 +111,7 @@ struct ServiceRecord: Sendable {
         case enableTagOverride = "EnableTagOverride"
         case checks = "Checks"
         case isNodeCritical = "IsNodeCritical"
+        case isFromFile = "File"
         case isOfAgent = "Agent"
     }
 
@@ -137,6 +140,7 @@ struct ServiceRecord: Sendable {
         ]
         if let taggedAddresses { members.append((.taggedAddresses, taggedAddresses)) }
         if isNodeCritical { members.append((.isNodeCritical, .bool(true))) }
+        if isFromFile { members.append((.isFromFile, .bool(true))) }
         if isOfAgent { members.append((.isOfAgent, .bool(true))) }
         return .object(members.map { ($0.0.rawValue, $0.1) })
     }
@@ -148,14 +152,14 @@ struct ServiceRecord: Sendable {
         self.init(
             name: identity.service, id: identity.id, node: Self.node(of: entry), nodeAddress: registration.host.text)
         tags = identity.tags
-        port = registration.port
+        (address, port) = (nodeAddress, registration.port)
         guard let instance = registration.instance else {
             // A plain SkyDNS value has no status or checks, but it can be drained.
             if let drain = entry.health?.drain { derivedChecks = [Check(drain, service: id)] }
             return
         }
         meta = Self.meta(instance.metadata)
-        if Self.isDevice(instance) { (id, address) = (NodeServiceID(instance.id).id, nodeAddress) }
+        if Self.isDevice(instance) { id = NodeServiceID(instance.id).id }
         if instance.origin == Self.origin, let extra = instance.extra.flatMap({ try? JSONValue.parse($0) }) {
             read(extra)
         }
@@ -194,6 +198,7 @@ struct ServiceRecord: Sendable {
         enableTagOverride = extra.member(Member.enableTagOverride.rawValue)?.boolValue ?? false
         taggedAddresses = extra.member(Member.taggedAddresses.rawValue)
         isNodeCritical = extra.member(Member.isNodeCritical.rawValue)?.boolValue ?? false
+        isFromFile = extra.member(Member.isFromFile.rawValue)?.boolValue ?? false
         isOfAgent = extra.member(Member.isOfAgent.rawValue)?.boolValue ?? false
         checks = (extra.member(Member.checks.rawValue)?.arrayValue ?? []).compactMap(Check.init)
     }
@@ -213,8 +218,16 @@ struct ServiceRecord: Sendable {
     private var metaShown: JSONValue { .object(meta.map { ($0.name, .string($0.text)) }) }
     private var tagsShown: JSONValue { .array(tags.map(JSONValue.string)) }
 
-    /// Returns the service as it appears in agent, node and health responses.
+    /// What Consul shows for a service that is not a proxy.
+    private static let noProxy = JSONValue.object([("MeshGateway", .object([])), ("Expose", .object([]))])
+
+    /// Returns the service as it appears in node and health responses.
     func rendered(_ more: [(String, JSONValue)]) -> JSONValue {
+        renderedAtAgent([("Proxy", Self.noProxy), ("Connect", .object([]))] + more)
+    }
+
+    /// Returns the service as it appears in agent responses.
+    func renderedAtAgent(_ more: [(String, JSONValue)]) -> JSONValue {
         var members: [(String, JSONValue)] = [
             ("ID", .string(id)), ("Service", .string(name)), ("Tags", tagsShown), ("Meta", metaShown),
             ("Port", .number("\(port)")), ("Address", .string(address)), ("Weights", weightsShown),
@@ -234,7 +247,8 @@ struct ServiceRecord: Sendable {
                 ("ServiceName", .string(name)), ("ServiceTags", tagsShown), ("ServiceAddress", .string(address)),
                 ("ServiceTaggedAddresses", taggedAddresses ?? .object([])), ("ServiceWeights", weightsShown),
                 ("ServiceMeta", metaShown), ("ServicePort", .number("\(port)")),
-                ("ServiceEnableTagOverride", .bool(enableTagOverride)),
+                ("ServiceEnableTagOverride", .bool(enableTagOverride)), ("ServiceProxy", Self.noProxy),
+                ("ServiceConnect", .object([])),
             ] + indexes)
     }
 }

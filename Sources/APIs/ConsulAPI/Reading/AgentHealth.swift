@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 import JSON
 import RegistryStore
@@ -12,10 +13,13 @@ extension ConsulAPI {
         /// Built on demand, because it repeats the checks of the node for each service.
         let rendered: () -> JSONValue
 
+        /// Orders the statuses: passing, warning, critical, maintenance.
+        var severity: Int { word == Check.maintenanceType ? .max : Int(status.code) }
+
         /// - Parameter node: The node's checks, which apply to all of its services.
         init(_ record: ServiceRecord, _ node: [Check], on name: String) {
             let checks = node + record.shownChecks
-            word = checks.contains(where: \.isMaintenance) ? "maintenance" : checks.status.rawValue
+            word = checks.contains(where: \.isMaintenance) ? Check.maintenanceType : checks.status.rawValue
             status =
                 switch checks.status {
                 case .passing: .ok
@@ -24,10 +28,10 @@ extension ConsulAPI {
                 }
             rendered = { [word] in
                 let shownChecks =
-                    node.map { $0.rendered(node: name, service: nil, []) }
-                    + record.shownChecks.map { $0.rendered(node: name, service: record, []) }
+                    record.shownChecks.map { $0.renderedAtAgent(name, service: record) }
+                    + node.map { $0.renderedAtAgent(name, service: nil) }
                 return .object([
-                    ("AggregatedStatus", .string(word)), ("Service", record.rendered([])),
+                    ("AggregatedStatus", .string(word)), ("Service", record.renderedAtAgent([])),
                     ("Checks", .array(shownChecks)),
                 ])
             }
@@ -36,35 +40,41 @@ extension ConsulAPI {
 
     private func health(of entries: [Entry], _ tenant: Namespace) -> some Sequence<Health> {
         let node = changes.node(agent.node, in: tenant)?.checks ?? []
-        return catalog.localServices(among: entries).lazy.map { Health($0, node, on: agent.node) }
+        return localServices(among: entries).lazy.map { Health($0, node, on: agent.node) }
     }
 
     func healthByID(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+        guard !request.name.isEmpty else { throw APIError(.badRequest, "Missing serviceID", detail: "") }
         let id = ServiceRecord.storeID(node: agent.node, id: request.name)
         let entry = changes.registry.entry(namespace: request.namespace, id: id)
         let found = health(of: [entry].compactMap { $0 }, request.namespace).first { _ in true }
         let unknown = JSONValue.object([
             ("AggregatedStatus", .string(Check.Status.critical.rawValue)), ("Service", .null), ("Checks", .null),
         ])
-        return respond(found, try .consul(found?.rendered() ?? unknown, request), request)
+        let json = try HTTPResponse.consul(found?.rendered() ?? unknown, request)
+        return respond(found, json, ifMissing: "ServiceId \(request.name) not found", request)
     }
 
     func healthByName(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+        guard !request.name.isEmpty else { throw APIError(.badRequest, "Missing service Name", detail: "") }
         let entries = changes.registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let found = health(of: entries, request.namespace)
-        let worst = found.max { $0.status.code < $1.status.code }
-        return respond(worst, try .consul(list: found.lazy.map { $0.rendered() }, request), request)
+        let worst = found.max { $0.severity < $1.severity }
+        let json = try HTTPResponse.consul(list: found.lazy.map { $0.rendered() }, request)
+        return respond(worst, json, ifMissing: "ServiceName \(request.name) Not Found", request)
     }
 
-    private func respond(_ worst: Health?, _ json: HTTPResponse, _ request: ConsulRequest) -> HTTPResponse {
+    private func respond(
+        _ worst: Health?, _ json: HTTPResponse, ifMissing missing: String, _ request: ConsulRequest
+    ) -> HTTPResponse {
         var response = json
-        if request.value("format") == "text" {
-            let word = worst?.word ?? "Service \"\(request.name)\" not found"
+        let reason = worst?.word ?? PlainText.oneLine(missing)
+        if request.value("format").map({ $0 == "text" }) ?? request.prefersPlainText {
             response = HTTPResponse(
-                status: .ok, headers: [.contentType: "text/plain; charset=utf-8"], body: .bytes(Array(word.utf8)))
+                status: .ok, headers: [.contentType: "text/plain"], body: .bytes(Array(reason.utf8)))
         }
-        // The worst health has the highest status code: 200, 429, 503.
         response.status = worst?.status ?? .notFound
+        response.headers[HeaderName("X-Consul-Reason")] = reason
         return response
     }
 }

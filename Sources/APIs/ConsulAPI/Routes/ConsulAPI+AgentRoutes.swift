@@ -3,7 +3,6 @@ import HTTPServer
 
 extension ConsulAPI {
     func addAgentRoutes(to routes: inout RouteTable<Operation>) {
-        let catalog = catalog
         func add(_ method: RequestMethod, _ pattern: String, _ name: String, _ handle: @escaping Handler) {
             self.add(method, pattern, name, to: &routes) { request throws(APIError) in
                 if method != .get { await recoverBeforeWrite() }
@@ -11,11 +10,11 @@ extension ConsulAPI {
             }
         }
         add(.get, "/v1/agent/services", "AgentServices") { request throws(APIError) in
-            try catalog.agentServices(request)
+            try agentServices(request)
         }
-        add(.get, "/v1/agent/checks", "AgentChecks") { request throws(APIError) in try catalog.agentChecks(request) }
+        add(.get, "/v1/agent/checks", "AgentChecks") { request throws(APIError) in try agentChecks(request) }
         add(.get, "/v1/agent/service/{id...}", "AgentService") { request throws(APIError) in
-            try catalog.agentService(request)
+            try await agentService(request)
         }
         add(.put, "/v1/agent/service/register", "AgentRegister") { request throws(APIError) in
             try await registerAtAgent(request)
@@ -24,13 +23,10 @@ extension ConsulAPI {
             try await deregisterAtAgent(request)
         }
         add(.put, "/v1/agent/service/maintenance/{id...}", "AgentMaintenance") { request throws(APIError) in
-            let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
-            return try await maintain(
-                request, .service(storeID), id: Check.serviceMaintenance + request.name,
-                name: Check.serviceMaintenanceName)
+            try await setServiceMaintenance(request)
         }
         add(.put, "/v1/agent/maintenance", "AgentMaintenance") { request throws(APIError) in
-            try await maintain(request, .node(agent.node), id: Check.nodeMaintenance, name: "Node Maintenance Mode")
+            try await setNodeMaintenance(request)
         }
         add(.put, "/v1/agent/check/register", "AgentRegisterCheck") { request throws(APIError) in
             try await registerCheck(request)

@@ -17,14 +17,16 @@ extension ConsulChanges {
         by body: (NodeRecord?) throws(APIError) -> NodeRecord?
     ) async throws(APIError) -> Bool {
         var (exists, affectsServices) = (false, false)
+        var newAddress: String?
         try await applyWithRetry { () throws(APIError) in
-            (exists, affectsServices) = (false, false)
+            (exists, affectsServices, newAddress) = (false, false, nil)
             let known = node(name, in: namespace)
             let oldChecks = known?.checks ?? []
             guard var record = try body(known) else { return [] }
             if record.checks.count > oldChecks.count { try Check.checkCount(record.checks.count) }
             if known?.isOfAgent == true { record.isOfAgent = true }
             exists = true
+            if let known, known.address != record.address { newAddress = record.address }
             affectsServices =
                 oldChecks.statuses != record.checks.statuses
                 || oldChecks.intervalSeconds != record.checks.intervalSeconds
@@ -41,8 +43,24 @@ extension ConsulChanges {
                 + heartbeatIntents(
                     heartbeats, node: name, service: "", from: oldChecks, to: record.checks, in: namespace)
         }
+        if let newAddress { try await moveServices(ofNode: name, to: newAddress, in: namespace) }
         if affectsServices { try await updateServices(ofNode: name, in: namespace) }
         return exists
+    }
+
+    /// Rewrites the services that use their node's address, so that they resolve to the new one.
+    private func moveServices(ofNode name: String, to address: String, in namespace: Namespace) async throws(APIError) {
+        for listed in registry.instances(namespace: namespace)
+        where ServiceRecord.node(of: listed) == name && ServiceRecord.hasNoAddress(listed) {
+            try await applyWithRetry {
+                guard let entry = registry.entry(namespace: namespace, key: listed.key),
+                    let known = ServiceRecord(consul: entry), known.nodeAddress != address
+                else { return [] }
+                var record = known
+                record.nodeAddress = address
+                return registrationIntents(record, over: entry, known, heartbeats: [], in: namespace)
+            }
+        }
     }
 
     /// Amends a node's services so that they reflect the node's current checks.

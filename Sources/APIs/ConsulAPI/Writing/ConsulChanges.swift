@@ -125,6 +125,8 @@ struct ConsulChanges: Sendable {
             guard var check else { return checks.filter { $0.id != id } }
             guard let index else { return checks + [check] }
             (check.status, check.output) = (checks[index].status, checks[index].output)
+            // Enabling maintenance mode again does not change its reason.
+            if check.isMaintenance, !checks[index].notes.isEmpty { check.notes = checks[index].notes }
             checks[index] = check
             return checks
         }
@@ -205,11 +207,13 @@ struct ConsulChanges: Sendable {
             let heartbeat = CheckHeartbeat(node: node, check: id, service: service)
             let key = CheckHeartbeat.key(node: node, check: id)
             let known = registry.entry(namespace: namespace.with(.consul), key: key)
+            let isOwn = known.flatMap(CheckHeartbeat.init)?.service == service
             guard let after, after.awaitsHeartbeats else {
-                return known == nil ? nil : heartbeat.intent(for: nil, in: namespace)
+                // When a check moves to another service, its heartbeat entry moves with it.
+                return known == nil || after == nil && !isOwn ? nil : heartbeat.intent(for: nil, in: namespace)
             }
             // A renewal publishes no change event.
-            if let known, before?.ttl == after.ttl, before?.awaitsHeartbeats == true {
+            if let known, isOwn, before?.ttl == after.ttl, before?.awaitsHeartbeats == true {
                 return .renew(namespace: known.namespace, key: key)
             }
             return heartbeat.intent(for: after, in: namespace)

@@ -130,6 +130,28 @@ package struct JSONMembers: Sendable {
         return objects
     }
 
+    /// Returns the entries of a map whose values are objects.
+    package func objects(byKey name: String) throws(APIError) -> [(key: String, object: JSONMembers)]? {
+        guard let value = value(name) else { return nil }
+        guard case .object(let entries) = value else { throw mismatch(name, value, expected: "an object") }
+        var objects: [(key: String, object: JSONMembers)] = []
+        for (key, entry) in entries where entry != .null {
+            guard case .object(let fields) = entry else {
+                throw mismatch("\(name).\(key)", entry, expected: "an object")
+            }
+            objects.append((key, JSONMembers(fields, path: "\(path)\(name).\(key).", in: self)))
+        }
+        return objects
+    }
+
+    /// Returns the fields that none of `names` matches.
+    package func fields(otherThan names: [String]) -> [(name: String, value: JSONValue)] {
+        fields.filter { field in !names.contains { isNamed(field, $0) } }.map { ($0.name, $0.value) }
+    }
+
+    /// Returns the path of a field in the body, for error messages.
+    package func location(of name: String) -> String { path + name }
+
     /// Returns the entries of a string-to-string map.
     package func texts(_ name: String) throws(APIError) -> [(name: String, text: String)]? {
         guard let value = value(name) else { return nil }

@@ -1,0 +1,55 @@
+import Basics
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// The agent endpoints that list its own services and checks.
+extension ConsulAPI {
+    func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+        let matches = try request.filter(.agentService)
+        let services = localServices(in: request.namespace).lazy.map { ($0.id, $0.renderedAtAgent(datacenterField)) }
+        return try .consul(fields: services.filter { matches($0.1) }, request)
+    }
+
+    /// Responds with one service. With `?hash=`, it blocks until the service's definition changes.
+    func agentService(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
+        let topic = ChangeIndex.Topic.instances(request.namespace, onNode: agent.node.lowercased())
+        return try await index.respond(request, hashing: [topic]) { () throws(APIError) in
+            let entry = changes.registry.entry(namespace: request.namespace, id: storeID)
+            guard let record = entry.flatMap({ ServiceRecord($0) }) else {
+                throw APIError(
+                    .notFound, "unknown service ID: \(request.name)",
+                    detail: ConsulChanges.unknown(service: request.name).detail)
+            }
+            let hash = String(FNV1a(record.renderedAtAgent([]).serialized()).value, radix: 16)
+            let service = record.renderedAtAgent([("ContentHash", .string(hash))] + datacenterField)
+            return (try .consul(service, request), hash)
+        }
+    }
+
+    func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+        let matches = try request.filter(.agentCheck)
+        let nodeChecks = changes.node(agent.node, in: request.namespace)?.checks ?? []
+        let ofNode = nodeChecks.map { ($0.id, $0.renderedAtAgent(agent.node, service: nil)) }
+        let ofServices = localServices(in: request.namespace).lazy.flatMap { [agent] record in
+            record.shownChecks.map { ($0.id, $0.renderedAtAgent(agent.node, service: record)) }
+        }
+        let checks = [AnySequence(ofNode), AnySequence(ofServices)].joined()
+        return try .consul(fields: checks.lazy.filter { matches($0.1) }, request)
+    }
+
+    /// Returns the entries that are services of this agent. They are parsed lazily.
+    func localServices(among entries: [Entry]) -> AnySequence<ServiceRecord> {
+        let local = entries.filter {
+            $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node
+        }
+        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0) })
+    }
+
+    private func localServices(in namespace: Namespace) -> AnySequence<ServiceRecord> {
+        localServices(among: changes.registry.instances(namespace: namespace))
+    }
+
+    private var datacenterField: [(String, JSONValue)] { [("Datacenter", .string(agent.datacenter))] }
+}

@@ -1,0 +1,99 @@
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// The catalog endpoints that write.
+extension ConsulAPI {
+    /// Handles `catalog/register`: registers a node that has no agent, and optionally a service and checks.
+    func register(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        let (body, namespace) = (try ServiceRecord.members(of: request.body), request.namespace)
+        try BodyFields.catalogRegistration.validate(body)
+        try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
+        let skipsNode = try body.bool("SkipNodeUpdate") ?? false
+        let node = try nodeToRegister(body, skipsUpdate: skipsNode, in: namespace)
+        var service = try body.object("Service").map { (service) throws(APIError) in
+            try ServiceRecord(service, from: .catalog, on: node)
+        }
+        // The checks by service ID. Those of the node have an empty one.
+        var checks: [String: [Check]] = [:]
+        for members in try Check.bodies(in: body) {
+            let check = try Check(catalog: members, onNode: node.name)
+            checks[try members.string("ServiceID") ?? "", default: []].append(check)
+        }
+        let nodeChecks = checks.removeValue(forKey: "") ?? []
+        if let id = service?.id { service?.checks = checks.removeValue(forKey: id)?.withoutDuplicates ?? [] }
+        for id in checks.keys { try await requireService(id, on: node, in: namespace) }
+
+        try await changes.change(node: node.name, in: namespace, cause: .request) { known in
+            var changed = skipsNode ? known ?? node : node
+            changed.checks = ((known?.checks ?? []) + nodeChecks).withoutDuplicates
+            return changed
+        }
+        if let service {
+            try await changes.register(service, replacesChecks: false, preservesStatus: false, in: namespace)
+        }
+        // One write per service, however many checks it gets.
+        for (id, checks) in checks.sorted(by: { $0.key < $1.key }) {
+            let storeID = ServiceRecord.storeID(node: node.name, id: id)
+            try await changes.replace(checks: checks, ofService: storeID, in: namespace)
+        }
+        return .boolean(true)
+    }
+
+    /// Handles `catalog/deregister`: removes a service, a check or a whole node.
+    func deregister(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        let (body, namespace) = (try ServiceRecord.members(of: request.body), request.namespace)
+        try BodyFields.catalogDeregistration.validate(body)
+        try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
+        guard let name = try body.nonEmptyString("Node") else { throw NodeRecord.missingName }
+        // Earlier versions stored each service under the spelling that it was registered with.
+        let spellings = Set([name, existingNode(named: name, in: namespace)?.name ?? name])
+        for node in spellings.sorted() {
+            if let service = try body.nonEmptyString("ServiceID") {
+                if try await !changes.deregister(node: node, id: service, in: namespace) {
+                    try await changes.deregisterUnseen(node: node, id: service, in: namespace)
+                }
+            } else if let check = try body.nonEmptyString("CheckID") {
+                try await changes.remove(check: check, onNode: node, in: namespace)
+            } else {
+                try await changes.deregister(node: node, in: namespace)
+            }
+        }
+        return .boolean(true)
+    }
+
+    private func existingNode(named name: String, in namespace: Namespace) -> NodeRecord? {
+        NodeLookup(registry: changes.registry, members: agent.members).node(named: name, in: namespace)
+    }
+
+    /// Reads the node of a registration. Node names are case-insensitive, but the IDs of services contain them, so an
+    /// existing node retains its spelling.
+    private func nodeToRegister(
+        _ body: JSONMembers, skipsUpdate: Bool, in namespace: Namespace
+    ) throws(APIError) -> NodeRecord {
+        var node = try NodeRecord(body, requiresAddress: !skipsUpdate)
+        if let existing = existingNode(named: node.name, in: namespace) {
+            node.name = existing.name
+            if skipsUpdate { node.address = existing.address }
+        }
+        guard !node.address.isEmpty else {
+            throw APIError(
+                .badRequest, "Must provide node and address",
+                detail: "Address: missing, and node \"\(node.name)\" is not registered")
+        }
+        return node
+    }
+
+    /// Throws unless the service exists, so that a registration with a check for it fails before anything is written.
+    private func requireService(_ id: String, on node: NodeRecord, in namespace: Namespace) async throws(APIError) {
+        let storeID = ServiceRecord.storeID(node: node.name, id: id)
+        try await changes.seek(storeID, in: namespace)
+        guard changes.record(ofService: storeID, in: namespace) == nil else { return }
+        if changes.registry.entry(namespace: namespace, id: storeID) != nil {
+            throw changes.unknown(storeID: storeID, in: namespace)
+        }
+        throw APIError(
+            .internalServerError, "failed inserting check: Missing service registration on node \"\(node.name)\"",
+            detail: "ServiceID: \"\(id)\" is not registered")
+    }
+}
