@@ -84,7 +84,7 @@ struct ContainerTests {
     func registrations(_ one: Case) {
         let rules = one.rules
         let lines = one.containers.flatMap { container in
-            let owner = one.containers.first { $0.id == container.networkOwner }
+            let owner = one.containers.first { $0.id == container.network.owner }
             let hostAddress = one.hostName == "testhost" ? "192.168.1.102" : nil
             return rules.read(.init(container, hostAddress: hostAddress, networkOwner: owner)).items
         }.map { item in

@@ -35,14 +35,15 @@ struct FailedContainerTests {
             {"Id":"a1","Name":"/c1","State":{\(state)},"HostConfig":{"NetworkMode":"default"},
              "Config":{"Image":"web","Env":["SERVICE_443_ID=own"],
               "ExposedPorts":{"80/tcp":{},"53/udp":{},"443/tcp":{}}},
-             "NetworkSettings":{"Ports":{}}}
+             "NetworkSettings":{"Ports":{},"IPAddress":"172.17.0.2"}}
             """
         return try #require(Container(try JSONValue.parse(Array(text.utf8))))
     }
 
     @Test("A stopped container's IDs are derived without published ports")
     func ids() throws {
-        #expect(ContainerRules(hostName: "h").ids(of: try container()) == ["h:c1:80", "h:c1:53:udp", "own"])
+        let ids = ["h:c1:80", "h:c1:53:udp", "own"]
+        #expect(ContainerRules(hostName: "h").ids(of: try container()) == Set(ids + ids.map { $0 + ":ipv6" }))
     }
 
     @Test(

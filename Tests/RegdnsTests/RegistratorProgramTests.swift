@@ -1,4 +1,5 @@
 import Catalogs
+import HTTPClient
 import Publishing
 import Settings
 import Testing
@@ -54,6 +55,13 @@ struct RegistratorProgramTests {
     func errors(_ line: String, _ expected: String) {
         let error = #expect(throws: UserError.self) { try read(line) }
         #expect(error?.description.hasPrefix(expected) == true, "\(error?.description ?? "")")
+    }
+
+    @Test("CONTAINER_HOST selects a Podman engine, and errors name that variable")
+    func podman() throws {
+        #expect(try read("consul:", ["CONTAINER_HOST": "unix:/p"]).docker.origin.socketPath == "/p")
+        let error = #expect(throws: UserError.self) { try read("consul:", ["CONTAINER_HOST": "ssh://p"]) }
+        #expect(error?.description.hasPrefix("regdns: CONTAINER_HOST: 'ssh://p' is not a valid") == true)
     }
 
     @Test("An invalid engine address is reported under DOCKER_HOST")

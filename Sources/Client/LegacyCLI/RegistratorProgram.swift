@@ -2,7 +2,6 @@ import Basics
 import CLI
 import Catalogs
 import DockerSource
-import FoundationEssentials
 import HTTPClient
 import HealthChecks
 import Logging
@@ -45,13 +44,10 @@ struct RegistratorProgram {
         ("tags", DockerSettings.tags.spec), ("deregister", DockerSettings.deregister.spec),
     ]
 
-    /// Maps the remaining settings to the Docker variable or flag that sets them, for error messages.
-    ///
-    /// The engine setting must be last, because its name is a prefix of the others.
+    /// Maps the TLS and lease settings to the Docker variable or flag that sets them, for error messages.
     private static let settingLocations: [(setting: SettingSpec, displayName: String)] = [
         (DockerSettings.authority.spec, "DOCKER_CERT_PATH"), (DockerSettings.certificate.spec, "DOCKER_CERT_PATH"),
         (DockerSettings.key.spec, "DOCKER_CERT_PATH"), (DockerSettings.lease.spec, "-ttl"),
-        (DockerSettings.engine.spec, "DOCKER_HOST"),
     ]
 
     let docker: DockerSourceConfiguration
@@ -132,7 +128,11 @@ struct RegistratorProgram {
     private static func docker(
         _ line: GoFlags, ttl: Int, environment: [String: String], table: SettingTable
     ) throws(UserError) -> DockerSourceConfiguration {
-        var given = engine(environment)
+        // Registrator's image expects the socket in /tmp.
+        let engine = EngineLocator(environment: environment, preferredSockets: ["/tmp/docker.sock"]).find()
+        let engineVariable = engine?.variable ?? "DOCKER_HOST"
+        var given = tlsSettings(environment)
+        given[DockerSettings.engine.spec.name] = [engine?.url ?? "unix:///var/run/docker.sock"]
         for (flag, setting) in settings { given[setting.name] = line.text(flag).map { [$0] } }
         // The lease also determines how long a failed container stays registered.
         if ttl > 0 { given[DockerSettings.lease.spec.name] = ["\(ttl)"] }
@@ -142,22 +142,24 @@ struct RegistratorProgram {
             guard var configuration = try DockerSourceConfiguration(values, hostName: ProcessEnvironment.hostName)
             else {
                 throw UserError(
-                    what: "DOCKER_HOST", why: "does not select an engine",
+                    what: engineVariable, why: "does not select an engine",
                     remedy: "use an address such as unix:///var/run/docker.sock")
             }
             configuration.containers.flagPrefix = "-"
+            // Other registries would expect separate heartbeats for a second instance.
+            configuration.containers.registersBothFamilies = false
             return configuration
         } catch {
-            throw error.naming(settings.map { ($0.setting, "-" + $0.flag) } + settingLocations)
+            // The engine setting must be last, because its name is a prefix of the others.
+            let engineLocation = (setting: DockerSettings.engine.spec, displayName: engineVariable)
+            throw error.naming(settings.map { ($0.setting, "-" + $0.flag) } + settingLocations + [engineLocation])
         }
     }
 
-    /// Returns the engine's address and TLS settings, following the conventions of `docker` and Registrator's image.
-    private static func engine(_ environment: [String: String]) -> [String: [String]] {
+    /// Returns the engine's TLS settings, following the conventions of `docker`.
+    private static func tlsSettings(_ environment: [String: String]) -> [String: [String]] {
         func variable(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }
-        let inContainer = "/tmp/docker.sock"
-        let socket = FileManager.default.fileExists(atPath: inContainer) ? inContainer : "/var/run/docker.sock"
-        var given = [DockerSettings.engine.spec.name: [variable("DOCKER_HOST") ?? "unix://" + socket]]
+        var given: [String: [String]] = [:]
         if variable("DOCKER_TLS_VERIFY") != nil {
             let folder = variable("DOCKER_CERT_PATH") ?? (variable("HOME") ?? "") + "/.docker"
             given[DockerSettings.authority.spec.name] = [folder + "/ca.pem"]
@@ -238,9 +240,9 @@ struct RegistratorProgram {
         CommandHelp.page(
             "\(name) [FLAGS] REGISTRY",
             CommandHelp.wrap(
-                "Runs regdns as a replacement for Registrator: registers the containers of the Docker engine at "
-                    + "DOCKER_HOST (default: /tmp/docker.sock if it exists, otherwise /var/run/docker.sock). REGISTRY "
-                    + "is one of:"),
+                "Runs regdns as a replacement for Registrator: registers the containers of the Docker or Podman engine "
+                    + "at DOCKER_HOST or CONTAINER_HOST (default: /tmp/docker.sock, /var/run/docker.sock or Podman's "
+                    + "socket). REGISTRY is one of:"),
             TargetAddress.forms.map { "  " + $0 }.joined(separator: "\n"),
             GoFlags.help(flags),
             CommandHelp.wrap(

@@ -4,15 +4,6 @@ import RegistryStore
 
 /// The fields of Docker's `GET /containers/{id}/json` that determine a container's registrations.
 struct Container: Hashable, Sendable {
-    /// The host address and port at which a container port is published.
-    struct Binding: Hashable, Sendable {
-        let address: String
-        /// Empty when the port is not published.
-        let port: String
-
-        static let none = Binding(address: "", port: "")
-    }
-
     let id: String
     /// The name without Docker's leading slash.
     let name: String
@@ -26,14 +17,9 @@ struct Container: Hashable, Sendable {
     let tagProblem: String?
     /// The exposed ports, such as `80/tcp`, whether published or not.
     let exposedPorts: [String]
-    /// The first binding of each port in `NetworkSettings.Ports`.
-    let bindings: [String: Binding]
-    /// `default`, `bridge`, `host`, `none`, the name of a network, or `container:` and an id.
-    let networkMode: String
-    /// The address in the default bridge network; empty if it is not attached.
-    let bridgeAddress: String
-    /// Addresses by network.
-    let networkAddresses: [String: String]
+    let network: ContainerNetwork
+    /// Whether it is the infra container of a Podman pod, which only holds the pod's network stack.
+    let isPodInfra: Bool
 
     /// True for a paused container. False while it is restarting, since it has no ports then.
     let isRunning: Bool
@@ -49,7 +35,7 @@ struct Container: Hashable, Sendable {
     /// Returns nil if `json` does not describe a container.
     init?(_ json: JSONValue, tags: TagTemplate = .none) {
         guard let id = json.member("Id")?.stringValue, let name = json.member("Name")?.stringValue, !id.isEmpty,
-            let config = json.member("Config"), let network = json.member("NetworkSettings")
+            let config = json.member("Config"), let networkSettings = json.member("NetworkSettings")
         else { return nil }
         self.id = id
         self.name = String(name.drop { $0 == "/" })
@@ -62,14 +48,11 @@ struct Container: Hashable, Sendable {
             (commonTags, tagProblem) = ("", error.why)
         }
         exposedPorts = config.fields("ExposedPorts").keys.sorted()
-        bindings = network.fields("Ports").mapValues { list in
-            list.arrayValue?.first.map { Binding(address: $0.text("HostIp"), port: $0.text("HostPort")) } ?? .none
-        }
-        networkMode = json.member("HostConfig")?.text("NetworkMode") ?? ""
-        networkAddresses = network.fields("Networks").mapValues { $0.text("IPAddress") }
-        let address = network.text("IPAddress")
-        // Newer engines report the address only per network.
-        bridgeAddress = address.isEmpty ? networkAddresses["bridge"] ?? "" : address
+        let networkMode = json.member("HostConfig")?.text("NetworkMode") ?? ""
+        network = ContainerNetwork(mode: networkMode, settings: networkSettings)
+        // The Docker-compatible API has no field for this. Older versions of Podman build an image for the purpose.
+        let onlyPauses = json.text("Path") == "/catatonit" && json.member("Args") == .array([.string("-P")])
+        isPodInfra = onlyPauses || image.hasPrefix("localhost/podman-pause:")
         let state = json.member("State")
         let isRestarting = state?.member("Restarting")?.boolValue ?? false
         isRunning = state?.member("Running")?.boolValue ?? false && !isRestarting
@@ -89,26 +72,16 @@ struct Container: Hashable, Sendable {
         return nanoseconds > 0 ? .nanoseconds(nanoseconds) : .seconds(30)
     }
 
-    /// The address at which other containers reach it.
-    var ownAddress: String {
-        guard bridgeAddress.isEmpty else { return bridgeAddress }
-        return networkAddresses.sorted { $0.key < $1.key }.first { !$0.value.isEmpty }?.value ?? ""
-    }
-
-    /// The container whose network this one uses; nil when it has its own.
-    var networkOwner: String? {
-        networkMode.hasPrefix("container:") ? String(networkMode.dropFirst("container:".count)) : nil
-    }
-
     /// Whether it exited with an error code rather than because of a signal, which gives 128 plus its number.
     var hasFailed: Bool { !isRunning && exitCode != 0 && exitCode & 128 == 0 }
 }
 
 extension JSONValue {
-    fileprivate func text(_ name: String) -> String { member(name)?.stringValue ?? "" }
+    /// Returns the string field `name`, or an empty string.
+    func text(_ name: String) -> String { member(name)?.stringValue ?? "" }
 
     /// Returns the object field `name` as a dictionary with case-sensitive keys.
-    fileprivate func fields(_ name: String) -> [String: JSONValue] {
+    func fields(_ name: String) -> [String: JSONValue] {
         guard case .object(let fields)? = member(name) else { return [:] }
         return Dictionary(fields.map { ($0.0, $0.1) }) { $1 }
     }

@@ -31,6 +31,8 @@ package struct ContainerRules: Hashable, Sendable {
     var isExplicit = false
     /// `-useIpFromLabel`: the label that has a container's address.
     var addressLabel: String?
+    /// Whether a container that is registered at its own IPv4 address gets a second instance for its IPv6 address.
+    package var registersBothFamilies = true
     /// The DNS TTL of the instances, in seconds. A shorter health check interval overrides it.
     var dnsTTL = CatalogItem.defaultDNSTTL
     /// The prefix of these flags' names, for use in warnings.
@@ -38,79 +40,80 @@ package struct ContainerRules: Hashable, Sendable {
 
     init(hostName: String) { self.hostName = hostName }
 
-    /// A port of a container that others can reach.
-    private struct Port {
-        /// The port number inside the container.
-        let inner: String
-        let transport: String
-        let binding: Container.Binding
-    }
+    // MARK: Registrations
 
-    // MARK: Ports
+    /// The suffix of the ID of a dual-stack port's second instance.
+    private static let ipv6Suffix = ":ipv6"
 
     /// Returns the registrations for a container's ports, and any warnings about them.
     func read(_ seen: Observation) -> CatalogReading {
-        let ports = ports(of: seen.container)
+        let endpoints = Self.ports(of: seen.container).compactMap { port in endpoint(of: port, seen).map { (port, $0) }
+        }
+        let isOneOfMany = endpoints.count { !$0.1.addresses.isEmpty } > 1
         var reading = CatalogReading()
-        for port in ports { add(port, of: seen, isOneOfMany: ports.count > 1, to: &reading) }
+        for (port, endpoint) in endpoints { add(port, at: endpoint, of: seen, isOneOfMany: isOneOfMany, to: &reading) }
         return reading
     }
 
-    /// Returns the IDs that a stopped container may have been registered under. It no longer has published ports.
+    /// Returns the IDs that a stopped container may have been registered under. It no longer has any endpoints.
     func ids(of container: Container) -> Set<String> {
-        var rules = self
-        rules.isInternal = true
-        return Set(rules.read(Observation(container, hostAddress: nil, networkOwner: nil)).items.map(\.id))
+        let ids = Self.ports(of: container).compactMap { id(of: $0, container) }
+        return Set(ids + ids.map { $0 + Self.ipv6Suffix })
     }
 
-    /// Returns the ports to register, sorted by number.
-    private func ports(of container: Container) -> [Port] {
-        // With host networking nothing is published: exposed ports are reachable directly.
-        var bindings: [String: Container.Binding] = [:]
-        for port in container.exposedPorts {
-            bindings[port] = Container.Binding(address: "0.0.0.0", port: String(port.prefix { $0 != "/" }))
+    /// Returns the instances that have a check of their own. One heartbeat covers both instances of a dual-stack port.
+    func checkedItems(_ seen: Observation) -> [CatalogItem] {
+        let sharingHeartbeats = Self.ports(of: seen.container).compactMap { port in
+            ServiceVariables(seen.container, port: port.number).hasTTLCheck
+                ? id(of: port, seen.container).map { $0 + Self.ipv6Suffix } : nil
         }
-        bindings.merge(container.bindings) { $1 }
-        let ports = bindings.map { name, binding in
-            let parts = name.split(separator: "/", maxSplits: 1)
-            return Port(
-                inner: String(parts.first ?? ""), transport: parts.count == 2 ? String(parts[1]) : "tcp",
-                binding: binding)
-        }
-        return ports.filter { isInternal || !$0.binding.port.isEmpty }.sorted {
-            (Int($0.inner) ?? 0, $0.transport) < (Int($1.inner) ?? 0, $1.transport)
-        }
+        return read(seen).items.filter { !sharingHeartbeats.contains($0.id) }
     }
 
-    // MARK: Registrations
+    /// Returns the instance ID of a port, or nil if the container's variables exclude the port.
+    private func id(of port: Port, _ container: Container) -> String? {
+        let variables = ServiceVariables(container, port: port.number)
+        let needsName = isExplicit || container.isPodInfra
+        guard (variables["ignore"] ?? "").isEmpty, !needsName || !(variables["name"] ?? "").isEmpty else { return nil }
+        if let id = variables["id"], !id.isEmpty { return id }
+        return "\(hostName):\(container.name):\(port.number)" + (port.transport == "udp" ? ":udp" : "")
+    }
 
-    private func add(_ port: Port, of seen: Observation, isOneOfMany: Bool, to reading: inout CatalogReading) {
+    private func add(
+        _ port: Port, at endpoint: Endpoint, of seen: Observation, isOneOfMany: Bool, to reading: inout CatalogReading
+    ) {
         let container = seen.container
-        var words = ServiceVariables(container, port: port.inner)
-        let ownName = words.take("name")
-        guard (words["ignore"] ?? "").isEmpty, !isExplicit || !ownName.isEmpty else { return }
-        var service = ownName.isEmpty ? Self.service(ofImage: container.image) : ownName
-        if isOneOfMany, !words.namesPort { service += "-\(port.inner)" }
+        guard let id = id(of: port, container) else { return }
+        var variables = ServiceVariables(container, port: port.number)
+        _ = variables.take("id")
+        var service = variables.take("name")
+        // Podman can run a container from a directory, without an image.
+        if service.isEmpty {
+            service = container.image.isEmpty ? container.name : Self.service(ofImage: container.image)
+        }
+        if isOneOfMany, !variables.namesPort { service += "-\(port.number)" }
         let isDatagram = port.transport == "udp"
-        let tags = Self.tags(words.take("tags")) + Self.tags(container.commonTags) + (isDatagram ? ["udp"] : [])
-        var id = words.take("id")
-        if id.isEmpty { id = "\(hostName):\(container.name):\(port.inner)" + (isDatagram ? ":udp" : "") }
-        guard !seen.checks.deregistered.contains(id) else { return }
-
-        let (address, addressWarning) = address(of: port, seen)
-        let number = Int(isInternal ? port.inner : port.binding.port) ?? 0
+        let tags = Self.tags(variables.take("tags")) + Self.tags(container.commonTags) + (isDatagram ? ["udp"] : [])
         let isOutOfService = container.isPaused || container.health == "unhealthy"
-        let checkIntervals = [container.healthCheckInterval, words.checkInterval].compactMap { $0 }
-        let item = CatalogItem(
-            service: service, id: id, endpointType: isDatagram ? "udp" : "tcp",
-            endpoint: HostPort.text(address, number), tags: tags, status: isOutOfService ? "OUT_OF_SERVICE" : "UP",
-            metadata: words.json, dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min))
-        reading.items.append(seen.checks.byInstance[id].map { item.withHealth(InstanceHealth(results: [$0])) } ?? item)
-        let portWarnings = [
-            addressWarning, container.tagProblem.map { "skipped the common tags because the template \($0)" },
-            words.program.map { "\($0) is ignored because regdns does not run commands; use a HEALTHCHECK" },
+        let checkIntervals = [container.healthCheckInterval, variables.checkInterval].compactMap { $0 }
+
+        for (instanceID, address) in zip([id, id + Self.ipv6Suffix], endpoint.addresses) {
+            let checkedID = variables.hasTTLCheck ? id : instanceID
+            guard !seen.checks.deregistered.contains(checkedID) else { continue }
+            let item = CatalogItem(
+                service: service, id: instanceID, endpointType: isDatagram ? "udp" : "tcp",
+                endpoint: HostPort.text(address, Int(endpoint.port) ?? 0), tags: tags,
+                status: isOutOfService ? "OUT_OF_SERVICE" : "UP", metadata: variables.json,
+                dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min))
+            let result = seen.checks.byInstance[checkedID]
+            reading.items.append(result.map { item.withHealth(InstanceHealth(results: [$0])) } ?? item)
+        }
+        guard !seen.checks.deregistered.contains(id) else { return }
+        let warnings = [
+            endpoint.warning, container.tagProblem.map { "skipped the common tags because the template \($0)" },
+            variables.program.map { "\($0) is ignored because regdns does not run commands; use a HEALTHCHECK" },
         ]
-        reading.warnings += portWarnings.compactMap { $0 }.map { "\(id): \($0)" }
+        reading.warnings += warnings.compactMap { $0 }.map { "\(id): \($0)" }
     }
 
     /// The last part of an image's name, without its tag and digest.
@@ -170,35 +173,5 @@ package struct ContainerRules: Hashable, Sendable {
         guard parts.count == 2, parts[0].utf8.count > 1, !parts[1].isEmpty, parts[1].utf8.allSatisfy({ 48...57 ~= $0 })
         else { return nil }
         return String(parts[0])
-    }
-
-    // MARK: Addresses
-
-    /// Whether the rules may need the host's address.
-    var needsHostAddress: Bool { address == nil && !isInternal }
-
-    /// Returns the address to register for a port, and a warning if it may be wrong.
-    private func address(of port: Port, _ seen: Observation) -> (address: String, addressWarning: String?) {
-        let container = seen.container
-        if let owner = seen.networkOwner { return (owner.ownAddress, nil) }
-        if let label = addressLabel.flatMap({ container.labels[$0] }), !label.isEmpty {
-            return (label.lastIndex(of: "/").map { String(label[..<$0]) } ?? label, nil)
-        }
-        if isInternal { return (container.ownAddress, nil) }
-        if let address { return (address, nil) }
-        guard ["default", "bridge", "host"].contains(container.networkMode) else {
-            let isRemapped = port.inner != port.binding.port
-            let addressWarning =
-                "registered the container's address with host port \(port.binding.port), as Registrator does"
-            return (
-                container.networkAddresses[container.networkMode] ?? "",
-                isRemapped ? addressWarning + "; set \(flagPrefix)ip or \(flagPrefix)internal" : nil
-            )
-        }
-        guard ["", "0.0.0.0"].contains(port.binding.address) else { return (port.binding.address, nil) }
-        guard let hostAddress = seen.hostAddress else {
-            return ("0.0.0.0", "host name \(hostName) does not resolve; set \(flagPrefix)ip")
-        }
-        return (hostAddress, nil)
     }
 }

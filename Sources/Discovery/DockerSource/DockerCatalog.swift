@@ -1,3 +1,4 @@
+import Basics
 package import Catalogs
 import HTTPClient
 import NIOCore
@@ -6,7 +7,7 @@ package import RegistryStore
 import Settings
 import Synchronization
 
-/// A source that registers the containers of a Docker engine.
+/// A source that registers the containers of a Docker or Podman engine.
 package final class DockerCatalog: CatalogSource {
     package enum SourceObject: Sendable {
         case container(ContainerRules.Observation, warnings: [String] = [])
@@ -37,9 +38,15 @@ package final class DockerCatalog: CatalogSource {
     private let known = Mutex<[String: TrackedObject]>([:])
     private let hostAddress: Mutex<String?>
     private let hasListed = Atomic<Bool>(false)
+    /// Serializes listings, events and retries, so that an older inspect response cannot overwrite a newer one.
+    private let updates = AsyncSemaphore(1)
 
     /// The maximum number of concurrent inspect requests.
     private static let maxConcurrentRequests = 8
+    /// The first and the longest delay before a failed inspection is retried.
+    private static let retryDelays = Duration.milliseconds(250)...Duration.seconds(5)
+    /// The longest chain of containers that share each other's network stack.
+    private static let maxNetworkOwners = 8
 
     /// - Parameter checks: Runs the containers' health checks, or nil if an external registry runs them.
     package init(_ configuration: DockerSourceConfiguration, clock: RegistryClock, checks: ContainerChecks? = nil) {
@@ -59,21 +66,19 @@ package final class DockerCatalog: CatalogSource {
             try await withThrowingTaskGroup { group in
                 // Start one second in the past, because the engine responds shortly before it subscribes to events.
                 let start = clock.unixMilliseconds() / 1000 - 1
+                let (updated, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
                 group.addTask {
                     try await self.engine.events(since: start) {
-                        try await self.list()
-                        self.known.withLock { known in
-                            emit(
-                                .all(
-                                    Dictionary(
-                                        uniqueKeysWithValues: known.compactMap { id, one in
-                                            self.sourceObject(id, one).map { (id, $0) }
-                                        })))
-                        }
+                        try await self.updates.take { try await self.list() }
+                        self.emitAll(emit)
+                        signal.yield()
                     } each: { id in
-                        try await self.inspect(at: id)
-                        self.emit(id, emit)
+                        try await self.refresh(id, emit)
+                        signal.yield()
                     }
+                }
+                group.addTask {
+                    for await _ in updated { try await self.retryFailedInspections(emit) }
                 }
                 if configuration.retainsFailed, configuration.failedRetention != nil {
                     group.addTask { await self.expireFailedContainers(emit) }
@@ -86,6 +91,43 @@ package final class DockerCatalog: CatalogSource {
             }
         } catch {
             throw error as? CatalogError ?? CatalogError("request to \(configuration.origin) failed: \(error)")
+        }
+    }
+
+    /// Inspects and reports a container, and the containers that share its network stack.
+    private func refresh(_ id: String, _ emit: Reporter) async throws(CatalogError) {
+        try await updates.take { () async throws(CatalogError) in
+            let before = known.withLock { $0[id]?.seen?.container.network }
+            try await inspect(at: id)
+            self.emit(id, emit)
+            let dependents = known.withLock { known in
+                known[id]?.seen?.container.network == before
+                    ? [] : known.filter { $0.value.seen?.networkOwner?.id == id }.map(\.key)
+            }
+            for dependent in dependents {
+                try await inspect(at: dependent)
+                self.emit(dependent, emit)
+            }
+        }
+    }
+
+    /// Retries with backoff until every container could be inspected. No further event may follow a failure: Podman,
+    /// for example, responds with status 500 while it removes a container.
+    private func retryFailedInspections(_ emit: Reporter) async throws {
+        var delay = Self.retryDelays.lowerBound
+        while !unreadableIDs.isEmpty {
+            try await Task.sleep(for: delay)
+            for id in unreadableIDs { try await refresh(id, emit) }
+            delay = min(delay * 2, Self.retryDelays.upperBound)
+        }
+    }
+
+    private var unreadableIDs: [String] { known.withLock { $0.filter { $0.value.inspectError != nil }.map(\.key) } }
+
+    private func emitAll(_ emit: Reporter) {
+        known.withLock { known in
+            let objects = known.compactMap { id, tracked in sourceObject(id, tracked).map { (id, $0) } }
+            emit(.all(Dictionary(uniqueKeysWithValues: objects)))
         }
     }
 
@@ -102,10 +144,8 @@ package final class DockerCatalog: CatalogSource {
 
     /// Lists and inspects all containers.
     private func list() async throws {
-        if configuration.hostAddress == nil, configuration.containers.needsHostAddress {
-            let address = await Self.resolve(configuration.containers.hostName)
-            hostAddress.withLock { $0 = address }
-        }
+        // With `-internal`, most hosts never need their own address, so it is first resolved on demand.
+        if !configuration.containers.isInternal || hostAddress.withLock({ $0 != nil }) { await resolveHostAddress() }
         // Exited containers are needed too if failed ones stay registered.
         let listed = try await engine.running() + (configuration.retainsFailed ? try await engine.ended() : [])
         var ids = Array(Set(listed).union(known.withLock { $0.keys })).sorted()[...]
@@ -124,21 +164,43 @@ package final class DockerCatalog: CatalogSource {
     private func inspect(at id: String) async throws(CatalogError) {
         switch try await engine.container(id, tags: configuration.tags) {
         case .absent: forget(id)
-        case .unreadable(let why): known.withLock { $0[id, default: TrackedObject()].inspectError = why }
+        case .unreadable(let why): markUnreadable(id, why)
         case .found(let container):
             var owner: Container?
-            if container.isRunning, let id = container.networkOwner,
-                case .found(let found) = try await engine.container(id, tags: configuration.tags)
+            switch container.isRunning ? try await networkOwner(of: container) : .absent {
+            case .found(let found): owner = found
+            case .unreadable(let why): return markUnreadable(id, "its network belongs to another container: \(why)")
+            case .absent: break
+            }
+            if configuration.containers.isInternal, container.isRunning, (owner ?? container).network.addresses.isEmpty,
+                hostAddress.withLock({ $0 == nil })
             {
-                owner = found
+                await resolveHostAddress()
             }
             let seen = ContainerRules.Observation(
                 container, hostAddress: hostAddress.withLock { $0 }, networkOwner: owner)
             guard container.isRunning else { return note(ended: seen, id) }
             let predatesStartup = !hasListed.load(ordering: .relaxed)
-            checks?.setChecks(from: configuration.containers.read(seen).items, of: id, predatesStartup: predatesStartup)
+            checks?.setChecks(
+                from: configuration.containers.checkedItems(seen), of: id, predatesStartup: predatesStartup)
             known.withLock { $0[id] = TrackedObject(seen: seen) }
         }
+    }
+
+    /// Inspects the container that owns the network stack of `container`. It is absent if the stack is not shared.
+    private func networkOwner(of container: Container) async throws(CatalogError) -> DockerClient.Inspection {
+        var (result, next) = (DockerClient.Inspection.absent, container.network.owner)
+        for _ in 0..<Self.maxNetworkOwners {
+            guard let id = next else { break }
+            result = try await engine.container(id, tags: .none)
+            guard case .found(let owner) = result else { break }
+            next = owner.network.owner
+        }
+        return result
+    }
+
+    private func markUnreadable(_ id: String, _ why: String) {
+        known.withLock { $0[id, default: TrackedObject()].inspectError = why }
     }
 
     private func forget(_ id: String) {
@@ -171,12 +233,14 @@ package final class DockerCatalog: CatalogSource {
         }
     }
 
-    /// Resolves the host's name to an IP address, or returns nil if it does not resolve.
-    private static func resolve(_ name: String) async -> String? {
+    /// Resolves the host's name, unless the settings provide its address. `hostAddress` is nil if that fails.
+    private func resolveHostAddress() async {
+        guard configuration.hostAddress == nil, configuration.containers.address == nil else { return }
         // The thread pool also throws during shutdown, when the address is no longer needed.
-        try? await NIOThreadPool.singleton.runIfActive {
+        let address = try? await NIOThreadPool.singleton.runIfActive { [name = configuration.containers.hostName] in
             try SocketAddress.makeAddressResolvingHost(name, port: 0).ipAddress
         }
+        hostAddress.withLock { $0 = address }
     }
 
     // MARK: Converting containers to instances

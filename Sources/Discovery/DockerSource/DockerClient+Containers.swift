@@ -17,48 +17,73 @@ extension DockerClient {
         case unreadable(String)
     }
 
-    /// The events that cause a container to be inspected again.
+    /// The events that cause a container to be inspected again. `remove` is Podman's name for `destroy`.
     private static let events = [
-        "start", "die", "pause", "unpause", "rename", "health_status", "destroy", "connect", "disconnect",
+        "start", "die", "pause", "unpause", "rename", "health_status", "destroy", "remove", "connect", "disconnect",
     ]
     /// The maximum length of one line of the event stream.
     private static let maxEventBytes = 1 << 20
 
     // MARK: Containers
 
+    /// The response to a request for a list of containers.
+    private struct Listing {
+        let containers: [(id: String, status: String)]
+        let isFromPodman: Bool
+    }
+
     /// Returns the IDs of all running containers, including paused ones.
-    func running() async throws(CatalogError) -> [String] { try await list("").map(\.id) }
+    func running() async throws(CatalogError) -> [String] {
+        let listing = try await list(states: [])
+        // Unlike Docker, Podman omits paused containers by default.
+        let paused = listing.isFromPodman ? try await list(states: ["paused"]).containers : []
+        return (listing.containers + paused).map(\.id)
+    }
 
     /// Returns the IDs of exited and dead containers, except those that exited with status 0.
     func ended() async throws(CatalogError) -> [String] {
-        let filters = PercentEncoding.part(#"{"status":["exited","dead"]}"#)
-        return try await list("?filters=\(filters)").filter { !$0.status.hasPrefix("Exited (0)") }.map(\.id)
+        let listing: Listing
+        do {
+            listing = try await list(states: ["exited", "dead"])
+        } catch {
+            // Podman has no state `dead`, and rejects the request.
+            listing = try await list(states: ["exited"])
+        }
+        return listing.containers.filter { !$0.status.hasPrefix("Exited (0)") }.map(\.id)
     }
 
-    private func list(_ query: String) async throws(CatalogError) -> [(id: String, status: String)] {
-        let (status, json) = try await get("/containers/json" + query)
-        guard status == 200, let list = json?.arrayValue else { throw requestError(status, json, "list containers") }
-        return list.compactMap { container in
-            container.member("Id")?.stringValue.map { ($0, container.member("Status")?.stringValue ?? "") }
+    /// Lists the containers in the given states, or the running ones if `states` is empty.
+    private func list(states: [String]) async throws(CatalogError) -> Listing {
+        let query = states.isEmpty ? "" : "?filters=" + PercentEncoding.part("{\"status\":\(Self.jsonArray(states))}")
+        let (reply, json) = try await get("/containers/json" + query)
+        guard reply.status == 200, let list = json?.arrayValue else {
+            throw requestError(reply.status, json, "list containers")
         }
+        return Listing(
+            containers: list.compactMap { json in json.member("Id")?.stringValue.map { ($0, json.text("Status")) } },
+            isFromPodman: reply.headers.contains(name: "Libpod-Api-Version"))
+    }
+
+    private static func jsonArray(_ strings: [String]) -> String {
+        String(decoding: JSONValue.array(strings.map(JSONValue.string)).serialized(), as: UTF8.self)
     }
 
     /// Inspects a container. `tags` is the template that produces its tags.
     func container(_ id: String, tags: TagTemplate) async throws(CatalogError) -> Inspection {
-        let (status, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
-        switch status {
+        let (reply, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
+        switch reply.status {
         case 200:
             let container = json.flatMap { Container($0, tags: tags) }
             return container.map(Inspection.found) ?? .unreadable("the inspect response is incomplete")
         case 404: return .absent
-        default: return .unreadable(requestError(status, json, "inspect the container").reason)
+        default: return .unreadable(requestError(reply.status, json, "inspect the container").reason)
         }
     }
 
-    private func get(_ target: String) async throws(CatalogError) -> (status: Int, JSONValue?) {
+    private func get(_ target: String) async throws(CatalogError) -> (HTTPReply, JSONValue?) {
         do throws(HTTPRequestError) {
             let reply = try await agent.send(HTTPRequest(.GET, target))
-            return (reply.status, try? JSONValue.parse(reply.body))
+            return (reply, try? JSONValue.parse(reply.body))
         } catch {
             throw connectionError(error)
         }
@@ -87,8 +112,8 @@ extension DockerClient {
     func events(
         since: Int64, begin: () async throws -> Void, each: (String) async throws -> Void
     ) async throws {
-        let names = Self.events.map { "\"\($0)\"" }.joined(separator: ",")
-        let filters = PercentEncoding.part("{\"event\":[\(names)],\"type\":[\"container\",\"network\"]}")
+        let names = Self.jsonArray(Self.events)
+        let filters = PercentEncoding.part("{\"event\":\(names),\"type\":[\"container\",\"network\"]}")
         var request = HTTPRequest(.GET, "/events?since=\(since)&filters=\(filters)")
         request.timeouts.read = nil
         do {
@@ -111,6 +136,8 @@ extension DockerClient {
     private static func container(of line: [UInt8]) -> String? {
         guard let event = try? JSONValue.parse(line), let actor = event.member("Actor") else { return nil }
         guard event.member("Type")?.stringValue == "network" else { return actor.member("ID")?.stringValue }
-        return actor.member("Attributes")?.member("container")?.stringValue
+        // Docker's actor is the network, and Podman's is the container. Podman also reports removed networks.
+        guard event.text("Action") != "remove", event.text("Action") != "destroy" else { return nil }
+        return (actor.member("Attributes")?.member("container") ?? actor.member("ID"))?.stringValue
     }
 }

@@ -3,7 +3,7 @@ package import HTTPClient
 package import Settings
 package import TLS
 
-/// A client for the Docker Engine API that does not need the Docker CLI. It uses the engine's default API version.
+/// A client for the Docker Engine API, which Podman serves too. It uses the engine's default API version.
 package struct DockerClient: Sendable {
     /// The environment variable that selects the engine.
     static let hostVariable = "DOCKER_HOST"
@@ -38,6 +38,10 @@ package struct DockerClient: Sendable {
     ///
     /// - Parameter isSecure: Whether `tcp` implies TLS.
     package static func origin(_ host: String, isSecure: Bool = false) -> HTTPOrigin? {
+        // Podman also accepts `unix:/path`.
+        if host.hasPrefix("unix:/"), !host.hasPrefix("unix://") {
+            return HTTPOrigin(socket: String(host.dropFirst("unix:".count)))
+        }
         guard let delimiter = host.firstRange(of: "://") else { return nil }
         let rest = host[delimiter.upperBound...]
         switch host[..<delimiter.lowerBound] {

@@ -4,7 +4,7 @@ import Metrics
 import RegistryStore
 package import Settings
 
-/// Discovers the containers of the Docker engine in `--catalog-docker`.
+/// Discovers the containers of the Docker or Podman engine in `--catalog-docker`.
 package struct DockerDiscovery: DiscoverySource {
     package static let settings = DockerSettings.settings
 

@@ -12,7 +12,7 @@ package enum DockerSettings: SettingSection {
     package static let engine = Setting(
         "catalog-docker", "URL", .url,
         canBeOff: true,
-        help: "Register the containers of this Docker engine: unix:///var/run/docker.sock or tcp://HOST:PORT.")
+        help: "Register the containers of this Docker or Podman engine: unix:///PATH, tcp://HOST:PORT or auto.")
     package static let authority = Setting(
         "catalog-docker-ca", "FILE", .path, help: "CA bundle for verifying the Docker engine (PEM).")
     package static let certificate = Setting(
@@ -85,13 +85,13 @@ package struct DockerSourceConfiguration: Sendable {
 
     /// Returns nil if no engine is configured.
     package init?(_ values: SettingValues, hostName: String) throws(UserError) {
-        guard let text = CatalogSettings.text(DockerSettings.engine, values) else { return nil }
+        guard let (text, location) = try Self.engineURL(values) else { return nil }
         let files = try CertificateFiles(
             values, authorities: DockerSettings.authority, certificate: DockerSettings.certificate,
             key: DockerSettings.key)
         guard let origin = DockerClient.origin(text, isSecure: files.first != nil) else {
             throw UserError(
-                what: values.location(of: DockerSettings.engine.spec.name),
+                what: location,
                 why: "\(PlainText.quoted(text)) is not a valid Docker engine address",
                 remedy: "use unix:///var/run/docker.sock or tcp://HOST:PORT")
         }
@@ -137,6 +137,16 @@ package struct DockerSourceConfiguration: Sendable {
         retainsFailed = values.value(DockerSettings.deregister) == "on-success"
         let isLeaseSet = values.entry(DockerSettings.lease.spec.name)?.origin != .byDefault
         failedRetention = isLeaseSet ? lease : nil
+    }
+
+    /// Returns the engine's URL and the setting or variable that it came from, or nil if no engine is configured.
+    private static func engineURL(_ values: SettingValues) throws(UserError) -> (url: String, location: String)? {
+        guard let text = CatalogSettings.text(DockerSettings.engine, values) else { return nil }
+        let location = values.location(of: DockerSettings.engine.spec.name)
+        guard text == "auto" else { return (text, location) }
+        let locator = EngineLocator()
+        guard let engine = locator.find() else { throw locator.notFoundError(at: location) }
+        return (engine.url, engine.variable ?? location)
     }
 
     private static func address(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> String? {

@@ -43,6 +43,11 @@ struct ServiceVariables {
     /// The name of the variable that requests a script check, if any.
     var program: String? { ServiceCheck.program(values) }
 
+    /// Whether the port has a check that expects heartbeats.
+    var hasTTLCheck: Bool {
+        if case .heartbeat? = ServiceCheck(words: values, at: "")?.probe { true } else { false }
+    }
+
     /// The interval of the `SERVICE_CHECK_*` check, or how long its heartbeats are valid; nil without such a check.
     var checkInterval: Duration? {
         guard let check = ServiceCheck(words: values, at: "") else { return nil }
