@@ -199,8 +199,8 @@ let apis: [Target] = [
     module(
         "APIs/ConsulAPI",
         [
-            "APISupport", "Basics", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegistryStore",
-            "ServerRuntime", "Settings", "Logging", "NIOCore", "ServiceLifecycle",
+            "APISupport", "Basics", "Files", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics",
+            "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "ServiceLifecycle",
         ]),
     module(
         "APIs/EtcdAPI",

@@ -15,7 +15,8 @@ extension ConsulAPI {
             var record = ServiceRecord(consul: entry)
         else { return entry.instance?.extra }
         // The importing cluster may not have this agent, and must not mistake that for its failure.
-        record.isOfAgent = false
+        // Nor may it have the definition files, without which it would remove what they defined.
+        (record.isOfAgent, record.isFromFile) = (false, false)
         record.checks = exported(record.checks, of: record.checkSubject, in: entry.namespace)
         return record.extra.serialized()
     }
@@ -30,6 +31,7 @@ extension ConsulAPI {
     private func exported(_ checks: [Check], of subject: CheckSubject, in namespace: Namespace) -> [Check] {
         checks.map { stored in
             var check = stored
+            check.isFromFile = false
             check.registrant = changes.registrants.exportedMark(of: stored, subject, in: namespace)
             return check
         }

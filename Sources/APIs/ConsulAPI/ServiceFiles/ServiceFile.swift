@@ -1,0 +1,131 @@
+import Basics
+import HTTPServer
+import JSON
+import Settings
+
+/// The definitions in one JSON configuration file of a Consul agent.
+struct ServiceFile: Sendable {
+    struct Service: Sendable {
+        /// The file, line and key of the definition.
+        let location: String
+        var record: ServiceRecord
+    }
+
+    /// A check that is defined outside of a service.
+    struct StandaloneCheck: Sendable {
+        let location: String
+        let check: Check
+        /// Nil for a check of the node.
+        let serviceID: String?
+    }
+
+    /// A top-level value, or one element of it if it is an array.
+    private struct Item {
+        let key: String
+        let position: Int?
+        let range: Range<Int>
+    }
+
+    let path: String
+    private(set) var services: [Service] = []
+    private(set) var checks: [StandaloneCheck] = []
+    private(set) var nodeMeta: [String: String] = [:]
+    /// The top-level keys that configure other parts of a Consul agent.
+    private(set) var unusedKeys: [String] = []
+
+    private static let usedKeys = ["service", "services", "check", "checks", "node_meta"]
+
+    /// - Parameter node: The node of this agent.
+    init(path: String, text: [UInt8], on node: NodeRecord) throws(UserError) {
+        self.path = path
+        var (line, counted) = (1, 0)
+        func position(_ offset: Int) -> String {
+            let offset = min(offset, text.count)
+            line += text[counted..<offset].count { $0 == UInt8(ascii: "\n") }
+            counted = offset
+            return "\(path):\(line)"
+        }
+        let items: [Item]
+        do throws(JSONError) {
+            (items, unusedKeys) = try Self.split(text)
+        } catch {
+            throw Self.error(at: position(error.offset), "invalid JSON: expected \(error.expected)")
+        }
+        for item in items {
+            let location = "\(position(item.range.lowerBound)): \(item.key)" + (item.position.map { "[\($0)]" } ?? "")
+            do throws(APIError) {
+                try read(Array(text[item.range]), key: item.key, at: location, on: node)
+            } catch {
+                throw Self.error(at: location, error.summary)
+            }
+        }
+    }
+
+    static func error(at location: String, _ reason: String) -> UserError {
+        UserError(what: location, why: PlainText.oneLine(reason), remedy: "fix the file")
+    }
+
+    /// Finds the definitions. As in Consul, each key takes one object or an array of them.
+    private static func split(_ text: [UInt8]) throws(JSONError) -> (items: [Item], unusedKeys: [String]) {
+        var (items, unusedKeys): ([Item], [String]) = ([], [])
+        var reader = JSONReader(text)
+        try reader.readObject { (name, reader) throws(JSONError) in
+            let key = name.lowercased()
+            guard usedKeys.contains(key) else {
+                unusedKeys.append(name)
+                return try reader.skipValue()
+            }
+            func readItem(_ position: Int?, from reader: inout JSONReader) throws(JSONError) {
+                let first = reader.peek()
+                let start = reader.offset
+                if first != UInt8(ascii: "{"), first != UInt8(ascii: "n") {
+                    throw JSONError(offset: start, expected: "an object in \"\(name)\"")
+                }
+                guard try reader.readValue() != .null else { return }
+                items.append(Item(key: key, position: position, range: start..<reader.offset))
+            }
+            guard reader.peek() == UInt8(ascii: "[") else { return try readItem(nil, from: &reader) }
+            var position = 0
+            try reader.readArray { (reader) throws(JSONError) in
+                try readItem(position, from: &reader)
+                position += 1
+            }
+        }
+        try reader.finish()
+        return (items, unusedKeys)
+    }
+
+    private mutating func read(_ text: [UInt8], key: String, at location: String, on node: NodeRecord) throws(APIError)
+    {
+        let body = try ServiceRecord.members(of: text)
+        switch key {
+        case "service", "services":
+            services.append(Service(location: location, record: try ServiceRecord(body, from: .file, on: node)))
+        case "check", "checks":
+            var check = try Check(agent: body, id: nil, name: try body.nonEmptyString("ID"))
+            check.isFromFile = true
+            let serviceID = try body.nonEmptyString("ServiceID")
+            checks.append(StandaloneCheck(location: location, check: check, serviceID: serviceID))
+        default: try readNodeMeta(body)
+        }
+    }
+
+    private mutating func readNodeMeta(_ body: JSONMembers) throws(APIError) {
+        for (key, value) in body.fields(otherThan: []) {
+            guard let text = value.stringValue else { throw body.mismatch(key, value, expected: "a string") }
+            nodeMeta[key] = text
+        }
+        if let problem = MetaRules.problem(in: nodeMeta.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }) {
+            throw APIError(.badRequest, "Invalid node metadata", detail: problem)
+        }
+    }
+}
+
+extension APIError {
+    /// The message and the detail, for a definition that did not come from a request.
+    var summary: String {
+        let message = message.replacing("Request decode failed: json: ", with: "")
+        if message == "Request decode failed" { return detail }
+        return detail.isEmpty ? message : "\(message): \(detail)"
+    }
+}
