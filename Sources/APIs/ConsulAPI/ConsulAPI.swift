@@ -16,6 +16,7 @@ package struct ConsulAPI: Sendable {
     let inventory: AgentInventory
     let checks: AgentChecks
     let recovery: AgentRecovery
+    let reloader = AgentReloader()
     let membership: NodeMembership
     let memberMonitor: MemberMonitor
     let targetPolicy: TargetPolicy

@@ -12,7 +12,13 @@ package final class ConsulMembers: Sendable {
         var observers: [@Sendable () -> Void] = []
     }
 
+    private struct MetaSources {
+        var setting: [String: String] = [:]
+        var files: [String: String] = [:]
+    }
+
     private let state: Mutex<State>
+    private let metaSources = Mutex(MetaSources())
     private let isUsed = Atomic(false)
 
     init(local: ConsulMember) {
@@ -47,8 +53,20 @@ package final class ConsulMembers: Sendable {
 
     package func markInUse() { isUsed.store(true, ordering: .relaxed) }
 
-    /// Replaces this node's metadata.
-    package func setLocalMeta(_ meta: [String: String]) { change { local, _ in local.meta = meta } }
+    /// Replaces this node's metadata from `--consul-node-meta`, which overrides that of the definition files.
+    package func setLocalMeta(_ meta: [String: String]) { changeMeta { $0.setting = meta } }
+
+    /// Replaces this node's metadata from the `node_meta` of service definition files.
+    func setFileMeta(_ meta: [String: String]) { changeMeta { $0.files = meta } }
+
+    private func changeMeta(_ body: (inout MetaSources) -> Void) {
+        change { local, _ in
+            local.meta = metaSources.withLock { sources in
+                body(&sources)
+                return sources.files.merging(sources.setting) { _, setting in setting }
+            }
+        }
+    }
 
     /// Replaces the other members, and this node's gossip endpoint.
     func update(others: [ConsulMember], gossip: ConsulMember.GossipEndpoint? = nil) {

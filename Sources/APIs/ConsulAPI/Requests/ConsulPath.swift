@@ -48,7 +48,9 @@ enum ConsulPath {
         let fallback = Operation("ConsulNotFound", access: .open, dialect: dialect) { invocation in
             let call = invocation.call
             if let target = cleanedTarget(of: call) { return .now(.success(redirect(call, to: target))) }
-            guard subtrees.contains(call.path) else { return .now(.failure(error)) }
+            guard subtrees.contains(call.path) else {
+                return .now(.failure(UnsupportedFeature.error(forPath: invocation.parameters[0]) ?? error))
+            }
             return .now(.success(redirect(call, to: target("\(call.path)/", queryOf: call))))
         }
         routes.add(nil, "/v1/{path...}", fallback)
