@@ -57,7 +57,7 @@ struct ReloadTests {
             "lease-min": "5s", "lease-max": "1h", "namespace-capacity": "5", "namespace-rate": "100",
             "namespace-clients": "[team=127.0.0.0/8, team=10.0.0.0/8]", "log-level": "debug", "log-format": "json",
             "query-log": "all", "query-log-file": "\(folder)/queries", "lame-duck": "10ms", "cluster-size": "1",
-            "consul-node-meta": "rack:r1",
+            "consul-node-meta": "rack:r1", "consul-config-dir": "\(folder)",
             "rate-limit": "1000", "rate-limit-slip": "1", "rate-limit-exempt": "10.0.0.0/8", "amplification-limit": "9",
             "cookie-secret": "e5e973e5a6b2a43f48e7dc849e37bfcf", "nsid": "ns1",
             "dns-tls-cert": "\(folder)/cert", "dns-tls-key": "\(folder)/key", "http-dns-query": "false",

@@ -61,7 +61,7 @@ struct SettingValuesTests {
             catalog-eureka catalog-eureka-ca catalog-eureka-cert catalog-eureka-key catalog-eureka-interval
             catalog-consul catalog-consul-ca catalog-consul-cert catalog-consul-key catalog-consul-token-file
             catalog-ssdp-urns catalog-ssdp-search sync gossip-profile gossip-dialect consul-domain consul-datacenter
-            consul-node-meta
+            consul-config-dir consul-node-meta
             trusted-proxies insecure log-level log-format lame-duck cluster-name min-peers allow-skew preservation
             gossip-epoch etcd-advertise etcd-compare join-timeout cluster-size udp-size udp-size-local
             query-log query-log-file zone metrics dnstap check-targets check-concurrency

@@ -3,12 +3,14 @@ import Basics
 import CLI
 import Catalogs
 import ClusterNode
+import ConsulAPI
 import DNSForwarder
 import DNSHosts
 import DNSSEC
 import DNSTransfer
 import DNSUpdate
 import DNSZones
+import HealthChecks
 import ServerRuntime
 import Settings
 import TSIG
@@ -83,6 +85,8 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
         try settings.transfers.checkKeys()
         warnings += try settings.hosts.checkFiles()
         warnings += try settings.discovery.check()
+        warnings += try settings.consulFiles.checkFiles(
+            agent: settings.consulAgent, policy: settings.health.targetPolicy)
         warnings += try settings.forwarding.checkFiles()
         return warnings + settings.telemetry.checkFiles(values)
     }

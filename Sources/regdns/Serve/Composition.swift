@@ -178,6 +178,7 @@ struct Composition: Sendable {
         // Stops before the external store and the cluster, which its writes need.
         parts.add(health)
         parts.add(discovery)
+        parts.add(try ServiceFilePart(settings.consulFiles, api: consul.api, context: context))
         parts.add(etcd)
         parts.add(metrics)
         parts.add(announcement)

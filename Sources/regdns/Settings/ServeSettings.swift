@@ -52,6 +52,7 @@ struct ServeSettings: Sendable {
     let traces: TraceConfiguration?
     let runtime: RuntimeConfiguration
     let consulNodeMeta: [String: String]
+    let consulFiles: ServiceFileConfiguration
 
     /// Warnings for the log and `regdns status`: settings without effect, unknown variables and unauthenticated
     /// listeners.
@@ -92,6 +93,7 @@ struct ServeSettings: Sendable {
         try AccessConfiguration.refuseOpenListener(http.endpoints, values)
         runtime = try RuntimeConfiguration(values, hostName: hostName)
         consulNodeMeta = try MemberSettings.nodeMeta(values)
+        consulFiles = ServiceFileConfiguration(values)
 
         warnings += values.notes + values.ineffectiveSettingWarnings
         warnings += TelemetryConfiguration.warnings(values)

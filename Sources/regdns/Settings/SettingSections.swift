@@ -57,7 +57,7 @@ enum ForwardingSection: SettingSection {
 enum RegistrySection: SettingSection {
     static let title = "Leases and namespaces"
     static let settings: [SettingSpec] =
-        RegistrySettings.all + [AccessSettings.namespaceRate.spec] + DNSSettings.namespaces
+        RegistrySettings.all + [AccessSettings.namespaceRate.spec] + DNSSettings.namespaces + ServiceFileSettings.all
 }
 
 enum HealthSection: SettingSection {
