@@ -93,7 +93,7 @@ struct TypedHealthTests {
         try await fixture.register(Self.service)
         try await fixture.put("/v1/agent/service/maintenance/web?enable=false")
         #expect(fixture.entry()?.status == "OUT_OF_SERVICE" && fixture.entry()?.instance?.ownerStatus == "UP")
-        #expect(try await fixture.json("/v1/health/checks/web").at("1 Notes")?.stringValue == "upgrade")
+        #expect(try await fixture.json("/v1/health/checks/web").at("0 Notes")?.stringValue == "upgrade")
         #expect(await fixture.send(.get, "/v1/agent/health/service/id/web?format=text").text == "maintenance")
     }
 
@@ -106,7 +106,7 @@ struct TypedHealthTests {
         try drain("n1:a")
         let checks = try await fixture.json("/v1/health/checks/api?index=\(index)")
         let ids = checks.arrayValue?.map { $0.member("CheckID")?.stringValue }
-        #expect(ids == ["service:n1:a:tcp", "_service_maintenance:n1:a"])
+        #expect(ids == ["_service_maintenance:n1:a", "service:n1:a:tcp"])
         let before = fixture.entry("n1:a")
         #expect(await fixture.send(.put, "/v1/agent/service/maintenance/a?enable=true").status == .badRequest)
         #expect(fixture.entry("n1:a") === before)
