@@ -10,7 +10,7 @@ struct ConsulInstance: Hashable, Sendable {
     /// The node name and service ID, which are unique together.
     let id: String
     /// Nil for an instance that the remote Consul itself mirrors from another registry. Importing it could create a
-    /// loop in which it could never be removed.
+    /// loop in which it could never be removed. Also nil for the `consul` service of a remote regdns.
     let item: CatalogItem?
 
     /// Parses one element of the response to `/v1/health/service/NAME`. Returns nil if it is malformed.
@@ -24,7 +24,9 @@ struct ConsulInstance: Hashable, Sendable {
         id = "\(String(decoding: encodedNode, as: UTF8.self)):\(serviceID)"
         var metadata: [(String, JSONValue)] = []
         if case .object(let fields)? = body.member("Meta") { metadata = fields }
-        guard !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {
+        // A regdns node lists itself under this ID. Unlike Consul it stores no such entry, so the index is always 1.
+        let isRegdnsNode = service == "consul" && serviceID == "consul" && body.member("ModifyIndex")?.int64Value == 1
+        guard !isRegdnsNode, !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {
             item = nil
             return
         }
