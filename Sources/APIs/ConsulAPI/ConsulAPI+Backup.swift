@@ -28,7 +28,9 @@ extension ConsulAPI {
     ) -> [Intent]? {
         guard let name = KeyValues.name(ofKey: key) else { return [] }
         var attributes = keys.attributes(of: name, tenant)
-        guard attributes.session == nil, !isDeleting || attributes.lockIndex == 0 else { return nil }
+        guard attributes.session == nil, !isDeleting || attributes.lockIndex == 0 && !attributes.wasLocked else {
+            return nil
+        }
         let saved = KeyAttributes(stored: saved)
         attributes.flags = saved.flags
         // Clients use the lock index as a fencing token, so it never goes back while the key exists.

@@ -135,8 +135,8 @@ extension ConsulAPI {
             var attributes = keys.attributes(of: name, tenant)
             attributes.flags = exported.flags
             attributes.lockIndex = max(attributes.lockIndex, exported.lockIndex)
-            if attributes.session == nil, let id = exported.session, keys.session(id, tenant) != nil {
-                attributes.session = id
+            if attributes.session == nil, let id = exported.session {
+                attributes.setHolder(keys.session(id, tenant))
             }
             let put = Intent.put(namespace: keys.namespace(of: tenant), key: key, value: .bytes(value), lease: lease)
             return [put] + attributes.intents(KeyValues.attributesKey(of: name), in: tenant)

@@ -12,6 +12,7 @@ package struct ConsulAPI: Sendable {
     let changes: ConsulChanges
     let catalog: ConsulCatalog
     let keys: KeyValues
+    let sessions: SessionMonitor
     let index: ChangeIndex
     let inventory: AgentInventory
     let checks: AgentChecks
@@ -52,11 +53,13 @@ package struct ConsulAPI: Sendable {
             registry: registry, writer: writer, agent: agent,
             registrants: CheckRegistrants(node: agent.node, sign: checkSigner), clock: clock)
         catalog = ConsulCatalog(registry: registry, agent: agent)
-        keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
+        keys = KeyValues(
+            registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites, clock: clock)
         index = ChangeIndex(registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites)
         self.membership = membership ?? .standalone(agent.node)
         memberMonitor = MemberMonitor(changes: changes, membership: self.membership, cluster: agent.environment.cluster)
         agent.members.onChange { [weak index] in index?.membersChanged() }
+        sessions = SessionMonitor(keys: keys, agent: agent, membership: self.membership)
         targetPolicy = scheduler.policy
         inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
         checks = AgentChecks(changes: changes, inventory: inventory, scheduler: scheduler)

@@ -77,7 +77,7 @@ final class ChangeIndex: Sendable {
         var nextWaiter: UInt64 = 0
         /// The number of blocking queries rejected because of the limit.
         var refused = 0
-        /// Deleted or expired heartbeat entries and sessions, for `takeEnded`.
+        /// Deleted or expired heartbeat entries, for `takeEnded`.
         var ended: [Entry] = []
         var needsFullScan = false
         /// The services and nodes that have changed, for `takeChangedRecords`. Nil if they are unknown.
@@ -227,7 +227,7 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// Removes and returns the heartbeat entries and sessions that were deleted or expired up to `position`. If
+    /// Removes and returns the heartbeat entries that were deleted or expired up to `position`. If
     /// `needsFullScan` is true, the list may be incomplete and the caller must scan the store.
     func takeEnded() -> (entries: [Entry], needsFullScan: Bool, position: Int64) {
         state.withLock { state in
@@ -286,13 +286,11 @@ extension ChangeIndex.State {
         if batch.restarts { restart(at: batch.revision) }
         for change in batch.changes {
             if change.current == nil, let previous = change.previous,
-                CheckHeartbeat.isHeartbeat(previous) || Session.isSession(previous)
+                CheckHeartbeat.isHeartbeat(previous)
             {
                 end(previous)
             }
             guard !change.isRenewal else { continue }
-            // A node of an earlier version created this session; the full scan extends its lease.
-            if change.current.flatMap({ Session($0) })?.hasShortLease == true { needsFullScan = true }
             if let key = change.current.flatMap(RecordKey.init) { changedRecords?.insert(key) }
             if let key = change.previous.flatMap(RecordKey.init) { changedRecords?.insert(key) }
         }

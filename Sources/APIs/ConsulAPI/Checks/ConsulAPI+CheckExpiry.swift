@@ -13,6 +13,12 @@ extension ConsulAPI {
     ///
     /// - Parameter report: Called with the error each time writes start to fail.
     package func follow(report: @Sendable (APIError) -> Void) async {
+        async let sessionWork: Void = sessions.run(report: report)
+        await followChecks(report: report)
+        await sessionWork
+    }
+
+    private func followChecks(report: @Sendable (APIError) -> Void) async {
         var pending: [Entry] = []
         var needsFullScan = true
         while !Task.isCancelled {
@@ -24,9 +30,7 @@ extension ConsulAPI {
             needsFullScan = needsFullScan || ended.needsFullScan
             if needsFullScan {
                 do throws(APIError) {
-                    try await keys.extendShortSessions()
                     try await restoreMissingHeartbeats()
-                    try await keys.releaseOrphanedLocks()
                     needsFullScan = false
                 } catch {
                     failure = error
@@ -67,9 +71,6 @@ extension ConsulAPI {
     }
 
     private func handleEnded(_ entry: Entry) async throws(APIError) {
-        if let session = Session(entry) {
-            return try await keys.releaseLocks(of: session, entry.namespace.with(.registrations))
-        }
         guard let heartbeat = CheckHeartbeat(entry) else { return }
         do throws(APIError) {
             try await changes.edit(

@@ -71,6 +71,13 @@ package struct ConsulPart: Service, ServerPart {
                 help: "Probes that were not sent because their target is not allowed, for checks of any API.",
                 value: scheduler.blockedCount),
             MetricFamily(
+                "regdns_consul_sessions", .gauge, help: "Consul sessions of all nodes.",
+                value: api.sessions.counts.sessions),
+            MetricFamily(
+                "regdns_consul_sessions_invalidated_total", .counter,
+                help: "Consul sessions that this node ended because a check or a node failed.",
+                value: api.sessions.counts.invalidated),
+            MetricFamily(
                 "regdns_consul_waiting", .gauge, help: "Consul blocking queries currently waiting.",
                 value: counts.waiting),
             MetricFamily(

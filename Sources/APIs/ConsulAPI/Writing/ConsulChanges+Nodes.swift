@@ -75,6 +75,7 @@ extension ConsulChanges {
 
     /// Deregisters a node and all of its services.
     func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
+        try await endSessions(ofNode: name, in: namespace)
         let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
         let heartbeats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))
         var intents = entries.map { Intent.delete(namespace: namespace, key: $0.key) }

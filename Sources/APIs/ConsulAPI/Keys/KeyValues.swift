@@ -1,4 +1,3 @@
-import Basics
 import HTTPServer
 import JSON
 import RegistryStore
@@ -14,6 +13,7 @@ struct KeyValues: Sendable {
 
     /// Whether writes are serialized, so that conditional writes are safe. False in a gossip cluster.
     let supportsConditionalWrites: Bool
+    let clock: RegistryClock
 
     private static let start = Array("/consul/kv/".utf8)
     private static let attributesStart = Array("kv/".utf8)
@@ -42,7 +42,7 @@ struct KeyValues: Sendable {
         return [.keys(request.namespace, Self.isListing(request) ? ChangeIndex.folder(ofPrefix: name) : name)]
     }
 
-    private static func isListing(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
+    static func isListing(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
 
     func respond(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard Self.isListing(request) else { return try one(request) }
@@ -50,8 +50,12 @@ struct KeyValues: Sendable {
         let found = registry.range(
             namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
         ).entries
-        guard !found.isEmpty else { return HTTPResponse(status: .notFound) }
-        if request.has("keys") { return try .consul(list: names(found, request), request) }
+        // Consul lists the keys of an empty store, but not those of an empty prefix.
+        guard !found.isEmpty || request.has("keys") && request.name.isEmpty else {
+            return HTTPResponse(status: .notFound)
+        }
+        let index = ConsulIndex.of(found.lazy.map(\.modRevision).max() ?? 0)
+        if request.has("keys") { return try .consul(list: names(found, request), request).withIndex(index) }
         let attributes = KeyRange(prefix: Self.attributesKey(of: request.name.utf8))
         let others = registry.range(
             namespace: request.namespace.with(.consul), lower: attributes.lower, upper: attributes.upper
@@ -61,37 +65,46 @@ struct KeyValues: Sendable {
         let values = found.lazy.map { [known] entry in
             rendered(entry, known[Self.name(ofKey: entry.key) ?? []] ?? KeyAttributes())
         }
-        return try .consul(list: values, request)
+        return try .consul(list: values, request).withIndex(index)
     }
 
     /// Responds to a request for a single key.
     private func one(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard !request.name.isEmpty else { throw Self.missingName }
         guard let entry = entry(request) else { return HTTPResponse(status: .notFound) }
-        if request.has("raw") {
-            return HTTPResponse(
-                status: .ok, headers: [.contentType: "text/plain; charset=utf-8"],
-                body: .bytes(registry.value(of: entry)))
+        let index = ConsulIndex.of(entry.modRevision)
+        guard request.has("raw") else {
+            let attributes = attributes(of: request.name.utf8, request.namespace)
+            return try .consul(.array([rendered(entry, attributes)]), request).withIndex(index)
         }
-        return try .consul(.array([rendered(entry, attributes(request))]), request)
+        let value = registry.value(of: entry)
+        // The type is never guessed from the value, so that a browser cannot be made to run it.
+        let headers: HTTPFields = value.isEmpty ? [:] : [.contentType: "text/plain; charset=utf-8"]
+        return HTTPResponse(status: .ok, headers: headers, body: .bytes(value)).withIndex(index)
     }
 
     static let missingName = APIError(.badRequest, "Missing key name", detail: "")
 
-    func entry(_ request: ConsulRequest) -> Entry? {
+    private func entry(_ request: ConsulRequest) -> Entry? {
         registry.entry(namespace: namespace(of: request.namespace), key: Self.key(of: request.name.utf8))
     }
-
-    func attributes(_ request: ConsulRequest) -> KeyAttributes { attributes(of: request.name.utf8, request.namespace) }
 
     func attributes(of name: some Sequence<UInt8>, _ tenant: Namespace) -> KeyAttributes {
         registry.entry(namespace: tenant.with(.consul), key: Self.attributesKey(of: name)).map { KeyAttributes($0) }
             ?? KeyAttributes()
     }
 
+    /// Returns the attributes entries of the locked keys with a prefix.
+    func locks(prefix: some Sequence<UInt8>, _ tenant: Namespace) -> [Entry] {
+        let range = KeyRange(prefix: Self.attributesKey(of: prefix))
+        return registry.range(namespace: tenant.with(.consul), lower: range.lower, upper: range.upper).entries
+            .filter { KeyAttributes($0).session != nil }
+    }
+
     /// Returns the key names, each truncated after the first separator that follows the prefix.
     private func names(_ entries: [Entry], _ request: ConsulRequest) -> some Sequence<JSONValue> {
-        let separator = Array((request.value("separator") ?? "").utf8)
+        // Consul also accepts the misspelling of its first releases.
+        let separator = Array((request.value("separator") ?? request.value("seperator") ?? "").utf8)
         let prefixLength = request.name.utf8.count
         var names: [ArraySlice<UInt8>] = []
         for entry in entries {
@@ -105,13 +118,6 @@ struct KeyValues: Sendable {
     }
 
     private func rendered(_ entry: Entry, _ attributes: KeyAttributes) -> JSONValue {
-        let value = registry.value(of: entry)
-        return .object(
-            [
-                ("LockIndex", .number("\(attributes.lockIndex)")),
-                ("Key", .string(String(decoding: Self.name(ofKey: entry.key) ?? [], as: UTF8.self))),
-                ("Flags", .number("\(attributes.flags)")),
-                ("Value", value.isEmpty ? .null : .string(Base64Text.encode(value))),
-            ] + (attributes.session.map { [("Session", .string($0))] } ?? []) + NodeRecord.indexes(of: entry))
+        KeyRecord(name: Array(Self.name(ofKey: entry.key) ?? []), entry, attributes, in: registry).rendered()
     }
 }
