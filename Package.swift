@@ -404,6 +404,8 @@ let testTargets: [Target] = [
         "DNSUpdateTests",
         ["Cryptography", "DNSServer", "DNSUpdate", "DNSWire", "Persistence", "RegistryStore", "TSIG", "Logging"]),
     tests("TSIGTests", ["Basics", "Cryptography", "DNSServer", "DNSWire", "TSIG", "Logging"]),
+    tests(
+        "KubernetesDNSTests", ["DNSServer", "DNSWire", "JSON", "KubernetesDNS", "KubernetesSource", "RegistryStore"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),

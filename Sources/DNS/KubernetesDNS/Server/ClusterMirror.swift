@@ -99,6 +99,8 @@ final class ClusterMirror: Sendable {
             return !state.failures.values.contains(reason)
         }
         if isNew { logger.warning("cannot watch the Kubernetes API server: \(reason)") }
+        // Services resolve without the namespaces, so these must not delay readiness.
+        if resource == .namespaces { markListed(resource) }
     }
 
     /// Continues without the list of namespaces, which the credentials may not read.

@@ -1,0 +1,113 @@
+import DNSWire
+import RegistryStore
+import Synchronization
+import Testing
+
+@testable import DNSServer
+
+/// Resolution and caching of a domain whose records come from a `RecordProvider`.
+struct ProvidedDomainTests {
+    /// Serves the names directly below `cluster.local`. Each is its own scope.
+    private final class Provider: RecordProvider {
+        let names = Mutex<[String: ProvidedAnswer.Content]>([:])
+
+        func find(_ labels: [String], type: RRType) -> ProvidedAnswer {
+            let top = labels.last ?? ""
+            guard let content = names.withLock({ $0[top] }) else {
+                return ProvidedAnswer(.missing(labelCount: 1), scope: ChangeScope(top))
+            }
+            return ProvidedAnswer(content, scope: ChangeScope(top))
+        }
+
+        func pointers(to address: ServiceHost) -> (targets: [OwnerName], scope: ChangeScope)? {
+            let name = names.withLock { $0.first { $0.value == .records([.address(address)]) }?.key }
+            return name.map { ([try? OwnerName("\($0).cluster.local")].compactMap(\.self), ChangeScope($0)) }
+        }
+
+        func explain(_ labels: [String]) -> String { "" }
+    }
+
+    private let provider = Provider()
+    private let domain: ProvidedDomain
+    private let server: ViewHarness
+
+    init() throws {
+        let domain = ProvidedDomain(
+            try OwnerName("cluster.local"), summary: "tests", source: .kubernetes, ttl: 5, provider: provider)
+        self.domain = domain
+        server = try ViewHarness(responseBytes: 30_000) { $0.serve(domain) }
+        set("web", .records([.address(.ipv4(1))]))
+    }
+
+    private func set(_ name: String, _ content: ProvidedAnswer.Content?) {
+        provider.names.withLock { $0[name] = content }
+        domain.invalidate([ChangeScope(name)])
+    }
+
+    /// Returns the RCODE, the data of the answers, and whether the response came from the cache.
+    private func resolve(_ name: String, _ type: RRType = .a) throws -> String {
+        let before = server.engine.value.counters.composed
+        let answer = try server.ask(name.hasSuffix(".") ? name : "\(name).cluster.local", type)
+        let data = answer.answers.map { RecordText.format(type: $0.type, rdata: $0.rdata) }
+        let origin = server.engine.value.counters.composed == before ? "cached" : "composed"
+        return (["\(answer.rcode)"] + data + [origin]).joined(separator: " ")
+    }
+
+    @Test("A response is cached until its own scope changes")
+    func caching() throws {
+        #expect(try resolve("web") == "NOERROR 0.0.0.1 composed")
+        #expect(try resolve("1.0.0.0.in-addr.arpa.", .ptr) == "NOERROR web.cluster.local. composed")
+        try server.register("other", "i1", host: .ipv4(1))
+        domain.invalidate((0..<3).map(ChangeScope.init).filter { $0 != ChangeScope("web") })
+        #expect(try resolve("WEB") == "NOERROR 0.0.0.1 cached")
+        #expect(try resolve("1.0.0.0.in-addr.arpa.", .ptr) == "NOERROR web.cluster.local. cached")
+        set("web", .records([.address(.ipv4(2))]))
+        #expect(try resolve("web") == "NOERROR 0.0.0.2 composed")
+        #expect(try resolve("1.0.0.0.in-addr.arpa.", .ptr) == "NOERROR i1.other.skydns.local. composed")
+        domain.setTTL(30, in: server.view)
+        #expect(try server.ask("web.cluster.local", .a).answers.map(\.ttl) == [30])
+        #expect(try server.ask("none.cluster.local", .a).authorities.map(\.ttl) == [30])
+    }
+
+    @Test("One denial covers all names and types below the missing name, except in other zones")
+    func denials() throws {
+        #expect(try resolve("example.com") == "NXDOMAIN composed")
+        #expect(try resolve("www.other.com", .aaaa) == "NXDOMAIN cached")
+        set("com", .records([]))
+        #expect(try resolve("example.com") == "NOERROR composed")
+        #expect(try resolve("a.org") == "NXDOMAIN composed")
+        try server.serveZone("zone.org.cluster.local", "* A 192.0.2.1")
+        #expect(try resolve("a.org") == "NXDOMAIN composed")
+        #expect(try resolve("a.zone.org") == "NOERROR 192.0.2.1 composed")
+    }
+
+    @Test("Aliases are followed in both directions, and never serve an outdated target")
+    func aliases() throws {
+        set("alias", .alias(try OwnerName("web.cluster.local")))
+        try server.register("native", "i1", host: .name("web.cluster.local"))
+        for number: UInt32 in 1...2 {
+            set("web", .records([.address(.ipv4(number))]))
+            for name in ["alias", "native.skydns.local."] {
+                #expect(try resolve(name) == "NOERROR web.cluster.local. 0.0.0.\(number) composed")
+            }
+        }
+    }
+
+    @Test("Names get SERVFAIL until the provider is loaded, whatever the state of the registry is")
+    func loading() throws {
+        set("late", .notLoaded)
+        server.view.setHasContent(false)
+        server.view.setAwaitsSource(true)
+        let codes = try ["late", "late", "web", "none"].map { try server.ask("\($0).cluster.local", .a).rcode }
+        #expect(codes == [.servFail, .servFail, .noError, .nxDomain])
+    }
+
+    @Test("A full cache evicts names and stays within its limit")
+    func eviction() throws {
+        for number in 0..<300 { #expect(try resolve("n\(number).web") == "NOERROR 0.0.0.1 composed") }
+        #expect(try resolve("n299.web") == "NOERROR 0.0.0.1 cached")
+        let usage = server.view.providedCacheUsage
+        #expect(usage.bytes <= 10_000 && usage.evictions > 200)
+        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+    }
+}
