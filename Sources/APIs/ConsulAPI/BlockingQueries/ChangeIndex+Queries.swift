@@ -166,8 +166,9 @@ extension ChangeIndex {
         if case .keys(let tenant, let folder)? = topics.first, request.has("recurse") || request.has("keys"),
             modifyIndex != nil || response.status == .notFound
         {
-            // The list shows its own last write. Deletions are known only for the whole folder.
-            changedAt = max(modifyIndex ?? 0, self.state(of: [.deletedKeys(tenant, folder)]).index)
+            // The list shows its own last write. Deletions are known only for the whole folder, and it may lack those
+            // that came after `state`.
+            changedAt = max(modifyIndex ?? 0, min(self.state(of: [.deletedKeys(tenant, folder)]).index, state.index))
             isExact = false
         }
         let catalogTopics = topics.filter { if case .catalog = $0 { true } else { false } }
