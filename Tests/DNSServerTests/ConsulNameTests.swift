@@ -15,7 +15,7 @@ import Testing
         instances: [
             "alone": .init(addressNode: "far.away"), "on-dual": .init(addressNode: "dual"),
             "on-hosted": .init(addressNode: "hosted"), "tagged": .init(addressNode: nil, taggedHosts: [.ipv6(0, 7)]),
-        ], servers: [("dual", 8300)])
+        ], weights: ["on-hosted": 0], servers: [("dual", 8300)])
 
     private static func server() throws -> ViewHarness {
         let name = try OwnerName("consul")
@@ -67,7 +67,7 @@ import Testing
             ("away.node.consul", .a, ""), ("way.node.consul", .a, "NXDOMAIN"), ("_tcp.node.consul", .a, "NXDOMAIN"),
             ("consul.service.consul", .a, "A 10.0.9.8"), ("red.consul.service.consul", .a, "NXDOMAIN"),
             ("consul.service.consul", .srv, "SRV 1 1 8300 dual.node.dc1.consul."),
-            ("sql.service.consul", .srv, "SRV 1 1 5432 i2.web.skydns.local."),
+            ("sql.service.consul", .srv, "SRV 1 0 5432 i2.web.skydns.local."),
             ("circle.node.consul", .a, "CNAME circle.node.consul."),
             ("8.9.0.10.in-addr.arpa", .ptr, "PTR dual.node.dc1.consul."),
         ])

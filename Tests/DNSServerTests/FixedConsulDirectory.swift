@@ -9,6 +9,8 @@ struct FixedConsulDirectory: ConsulDirectory {
     var nodes: [String: ConsulDomain.Node] = [:]
     /// By instance ID.
     var instances: [String: ConsulDomain.InstanceDetails] = [:]
+    /// By instance ID.
+    var weights: [String: Int] = [:]
     var servers: [(node: String, port: Int)] = []
 
     func node(named name: String) -> ConsulDomain.Node? { nodes[name] }
@@ -18,4 +20,6 @@ struct FixedConsulDirectory: ConsulDirectory {
     func nodeName(at address: ServiceHost) -> String? { nodes.first { $0.value.host == address }?.key }
 
     func details(of entry: Entry) -> ConsulDomain.InstanceDetails? { entry.identity.flatMap { instances[$0.id] } }
+
+    func healthDependentWeight(of entry: Entry) -> Int? { entry.identity.flatMap { weights[$0.id] } }
 }

@@ -19,4 +19,6 @@ struct ConsulNodeDirectory: ConsulDirectory {
     func details(of entry: Entry) -> ConsulDomain.InstanceDetails? {
         nodes.details(of: entry).map { .init(addressNode: $0.addressNode, taggedHosts: $0.taggedHosts) }
     }
+
+    func healthDependentWeight(of entry: Entry) -> Int? { nodes.healthDependentWeight(of: entry) }
 }

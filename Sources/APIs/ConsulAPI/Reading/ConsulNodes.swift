@@ -57,6 +57,16 @@ package struct ConsulNodes: Sendable {
         )
     }
 
+    /// Returns the weight that the checks of an instance and its node imply. Nil unless its two weights differ.
+    package func healthDependentWeight(of entry: Entry) -> Int? {
+        guard entry.instance?.extra?.contains(text: #""Weights":{"Passing":1,"Warning":1}"#) == false,
+            let record = ServiceRecord(consul: entry), record.weights.passing != record.weights.warning
+        else { return nil }
+        let isWarning =
+            record.checks.status == .warning || record.health?.results.contains { $0.state == .warning } == true
+        return isWarning ? record.weights.warning : record.weights.passing
+    }
+
     /// Returns the tagged addresses that the DNS serves. Those of a node are strings, and those of a service objects.
     private static func hosts(tagged addresses: JSONValue?) -> [ServiceHost] {
         ["lan_ipv4", "lan_ipv6"].compactMap { tag in

@@ -16,6 +16,10 @@ package protocol ConsulDirectory: Sendable {
 
     /// Returns nil for an instance that was not registered through the Consul API.
     func details(of entry: Entry) -> ConsulDomain.InstanceDetails?
+
+    /// Returns an instance's current SRV weight, if that depends on the checks of the instance and its node. Unlike the
+    /// weight of a registration, it can be 0.
+    func healthDependentWeight(of entry: Entry) -> Int?
 }
 
 extension ConsulDomain {

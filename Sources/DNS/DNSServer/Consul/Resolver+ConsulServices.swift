@@ -106,8 +106,10 @@ extension Resolver {
                 node = data.map { (name, $0) }
             }
             guard let (target, addresses) = target(of: registration.host, on: node, in: domain) else { continue }
-            // Only Consul can set a weight of 0. For other instances, 0 means that there is none.
-            let weight = UInt16(clamping: max(details == nil ? 1 : 0, registration.weight))
+            let current = domain.directory.healthDependentWeight(of: member.entry)
+            // A change of health alone does not invalidate cached responses.
+            if current != nil { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
+            let weight = UInt16(clamping: current ?? max(1, registration.weight))
             let data = PlainRecord.Data.srv(1, weight, UInt16(truncatingIfNeeded: registration.port), target)
             let record = PlainRecord(owner: lookup.question, type: .srv, ttl: 0, data: data)
             sections.answers.append(record.weighted(like: member))
