@@ -1,6 +1,8 @@
 /// Parses a regular expression in RE2 syntax, with the error messages of Go's `regexp` package. Only the existence of a
 /// match matters, so captures and non-greedy operators are the same as plain groups and operators.
 struct PatternParser {
+    /// The maximum length of a pattern. Parsing some malformed classes takes quadratic time.
+    static let maxBytes = 4_096
     /// The maximum nesting depth of groups.
     static let maxDepth = 32
     /// The maximum count in `{n,m}`, as in RE2.
@@ -15,6 +17,9 @@ struct PatternParser {
     private var flags: Set<Unicode.Scalar> = []
 
     static func parse(_ text: String) throws(FilterError) -> Pattern.Syntax {
+        guard text.utf8.count <= maxBytes else {
+            throw FilterError("the pattern has \(text.utf8.count) bytes; the limit is \(maxBytes)")
+        }
         var parser = PatternParser(scalars: Array(text.unicodeScalars))
         let syntax = try parser.alternatives()
         guard parser.next == nil else { throw parser.errorInRest("unexpected )", from: 0) }
