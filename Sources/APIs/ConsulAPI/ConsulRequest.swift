@@ -1,6 +1,5 @@
 import APISupport
 import HTTPServer
-import JSON
 import RegistryStore
 
 /// A Consul API request with its parsed query parameters.
@@ -75,12 +74,6 @@ struct ConsulRequest: Sendable {
     func value(_ name: String) -> String? { items.first { $0.name == name }?.value }
 
     func values(_ name: String) -> [String] { items.filter { $0.name == name }.map(\.value) }
-
-    /// The predicate of `?filter=`; without one, it accepts every value.
-    func filter() throws(APIError) -> (JSONValue) -> Bool {
-        guard let text = value("filter"), !text.isEmpty else { return { _ in true } }
-        return try FilterReader.read(text).matches
-    }
 
     /// Parses a boolean parameter as Go does. A parameter without a value is true.
     func boolean(_ name: String) throws(APIError) -> Bool? {
