@@ -163,7 +163,7 @@ struct KeyTransaction {
     /// Adds a write of something other than a KV key.
     mutating func add(_ intent: Intent) { otherWrites.append(intent) }
 
-    /// Drops the writes. The requirements remain, because the failure that the client is told about depends on them.
+    /// Drops the writes. The requirements remain, because the reported failure depends on them.
     mutating func rollBack() {
         for (name, slot) in slots { reads.formUnion(requirements(of: name, slot)) }
         (slots, order, deletedPrefixes, otherWrites) = ([:], [], [], [])

@@ -135,7 +135,7 @@ extension KeyValues {
 }
 
 extension ConsulChanges {
-    /// Ends the sessions of a node that is being deregistered. The node may have no entry whose removal would show that.
+    /// Ends the sessions of a node that is being deregistered. It may have no entry whose removal would show that.
     func endSessions(ofNode name: String, in tenant: Namespace) async throws(APIError) {
         let name = name.lowercased()
         for session in Session.all(in: registry, of: tenant) where session.node.lowercased() == name {
