@@ -62,9 +62,8 @@ package struct ConsulNodes: Sendable {
         guard entry.instance?.extra?.contains(text: #""Weights":{"Passing":1,"Warning":1}"#) == false,
             let record = ServiceRecord(consul: entry), record.weights.passing != record.weights.warning
         else { return nil }
-        let isWarning =
-            record.checks.status == .warning || record.health?.results.contains { $0.state == .warning } == true
-        return isWarning ? record.weights.warning : record.weights.passing
+        let nodeChecks = lookup.node(named: record.node, in: .default)?.checks ?? []
+        return (record.checks + nodeChecks).status == .warning ? record.weights.warning : record.weights.passing
     }
 
     /// Returns the tagged addresses that the DNS serves. Those of a node are strings, and those of a service objects.
