@@ -64,7 +64,8 @@ final class KubernetesCatalog: SharedCatalogSource {
                 for resource in state.withLock({ $0.resources }) {
                     group.addTask { try await self.follow(resource, client, emit) }
                 }
-                try await group.waitForAll()
+                // Unlike `waitForAll`, this throws the first error immediately, which cancels the other watches.
+                while try await group.next() != nil {}
             }
         } catch {
             // The follower, which runs this source and stores its instances, cancels this task to get a fresh list.
