@@ -2,7 +2,6 @@ import ClusterNode
 import ConsulAPI
 import DNSServer
 import DNSWire
-import Glibc
 import Settings
 
 extension Composition {
@@ -10,8 +9,6 @@ extension Composition {
     func connectConsulAgent(to gossip: GossipService?) -> ConsulAgent {
         var environment = AgentEnvironment()
         environment.cluster = gossip.map(GossipConsulCluster.init)
-        // Reloads must not overlap, and the signal handler serializes them.
-        environment.reload = { kill(getpid(), SIGHUP) }
         if let domain = settings.dns.consulDomain {
             environment.dnsDomain = domain.textWithoutFinalDot + "."
             environment.dnsAddresses = settings.dns.listen.map { ($0.host, Int($0.port)) }

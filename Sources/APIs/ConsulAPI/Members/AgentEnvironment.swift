@@ -4,8 +4,6 @@ package import HTTPServer
 package struct AgentEnvironment: Sendable {
     /// Nil unless the node is in a gossip cluster.
     package var cluster: (any ConsulCluster)?
-    /// Starts a reload of the settings and files, as SIGHUP does.
-    package var reload: (@Sendable () -> Void)?
     /// The domain of Consul's DNS names, with a final dot; nil if they are not served.
     package var dnsDomain: String?
     /// The listen addresses that serve `dnsDomain`.

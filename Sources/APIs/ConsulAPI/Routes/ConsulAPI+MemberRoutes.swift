@@ -43,12 +43,6 @@ extension ConsulAPI {
         write("/v1/agent/force-leave/{node...}", "AgentForceLeave") { request throws(APIError) in
             try await forceLeave(request)
         }
-        write("/v1/agent/reload", "AgentReload") { _ throws(APIError) in
-            guard let reload = agent.environment.reload else {
-                throw APIError(.notImplemented, "Reloading is not available", detail: "send SIGHUP instead")
-            }
-            reload()
-        }
         for (method, pattern, operation) in control.routes { routes.add(method, pattern, operation.forOperators) }
     }
 
