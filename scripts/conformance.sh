@@ -261,7 +261,10 @@ run_consul() {
 run_docker() { suite docker 600 "$python" -B "$cases/docker/run_cases.py" --regdns "$REGDNS"; }
 
 # Services of Kubernetes. Its API server is a part of the runner, which begins with the answers of a real one.
-run_kubernetes() { suite kubernetes 600 "$python" -B "$cases/kubernetes/run_cases.py" --regdns "$REGDNS"; }
+run_kubernetes() {
+    suite kubernetes 600 "$python" -B "$cases/kubernetes/run_cases.py" --regdns "$REGDNS"
+    suite kubernetes-dns 120 "$python" -B "$cases/run_unittests.py" kubernetes test_cluster_dns
+}
 
 # Containers beside a real engine.
 run_engine() {

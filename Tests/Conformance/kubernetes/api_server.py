@@ -16,7 +16,7 @@ random.seed(os.environ.get("REGDNS_SEED", "1"))
 here = os.path.dirname(os.path.abspath(__file__))
 KINDS = {
     "endpoints": ("v1", "Endpoints"), "services": ("v1", "Service"), "pods": ("v1", "Pod"),
-    "endpointslices": (None, "EndpointSlice")}
+    "endpointslices": (None, "EndpointSlice"), "namespaces": ("v1", "Namespace")}
 
 
 def recorded(name):
@@ -188,7 +188,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         parts = path.strip("/").split("/")
         group = "/".join(parts[1:3]) if parts[0] == "apis" else parts[1]
         rest = parts[3:] if parts[0] == "apis" else parts[2:]
-        namespace = rest[1] if rest[0] == "namespaces" else None
+        namespace = rest[1] if rest[0] == "namespaces" and len(rest) > 1 else None
         kind = rest[-1]
         groups = [f"discovery.k8s.io/{one}" for one in self.server.api.slices] if kind == "endpointslices" else ["v1"]
         if kind not in KINDS or group not in groups or len(rest) != (1 if namespace is None else 3):
