@@ -22,6 +22,7 @@ from harness.context import Context  # noqa: E402
 from harness.dnssec import dnssec  # noqa: E402
 from harness.encrypted import encrypted  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
+from harness.eureka import eureka  # noqa: E402
 from harness.forward import forward  # noqa: E402
 from harness.fresh import fresh  # noqa: E402
 from harness.gossip import gossip  # noqa: E402
@@ -46,7 +47,7 @@ from harness.zones import zones  # noqa: E402
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
     alternatives, names, service, policy, missing, tcp, forward, cachemiss, encrypted, hosts, dnssec, transfer, churn,
-    heartbeats, etcd, writes, memory, restart, fresh, zones, checks, growth, gossip, xdp)}
+    heartbeats, etcd, writes, eureka, memory, restart, fresh, zones, checks, growth, gossip, xdp)}
 # Without them a run ends within half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp"}
 
