@@ -333,7 +333,7 @@ let testTargets: [Target] = [
         "ConsulAPITests",
         [
             "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "RegdnsTestKit",
-            "RegistryStore", "Logging",
+            "RegistryStore", "Settings", "Logging",
         ]),
     tests("CryptographyTests", ["Cryptography", "RegdnsTestKit"]),
     tests(

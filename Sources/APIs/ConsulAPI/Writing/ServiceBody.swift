@@ -82,7 +82,8 @@ extension ServiceRecord {
                     if Self.family(of: address) == family { addresses[tag] = (address, Int64(port)) }
                     continue
                 }
-                guard Self.family(of: tagged) == family else {
+                // Consul does not validate `wan_ipv6`.
+                guard Self.family(of: tagged) == family || tag == "wan_ipv6" else {
                     throw APIError(
                         .internalServerError, "Service tagged address \"\(tag)\" must be a valid \(family) address",
                         detail: "got \(PlainText.quoted(tagged))")
