@@ -10,8 +10,15 @@ struct ConsulInstance: Hashable, Sendable {
     /// The node name and service ID, which are unique together.
     let id: String
     /// Nil for an instance that the remote Consul itself mirrors from another registry. Importing it could create a
-    /// loop in which it could never be removed. Also nil for the `consul` service of a remote regdns.
+    /// loop in which it could never be removed.
     let item: CatalogItem?
+
+    /// Whether an element of the health API is a remote regdns node itself, which is not mirrored. Unlike Consul, regdns
+    /// does not store its `consul` service, so the index is always 1.
+    static func isRegdnsNode(_ value: JSONValue) -> Bool {
+        let service = value.member("Service")
+        return service?.member("ID")?.stringValue == "consul" && service?.member("ModifyIndex")?.int64Value == 1
+    }
 
     /// Parses one element of the response to `/v1/health/service/NAME`. Returns nil if it is malformed.
     init?(_ value: JSONValue, service: String) {
@@ -24,9 +31,7 @@ struct ConsulInstance: Hashable, Sendable {
         id = "\(String(decoding: encodedNode, as: UTF8.self)):\(serviceID)"
         var metadata: [(String, JSONValue)] = []
         if case .object(let fields)? = body.member("Meta") { metadata = fields }
-        // A regdns node lists itself under this ID. Unlike Consul it stores no such entry, so the index is always 1.
-        let isRegdnsNode = service == "consul" && serviceID == "consul" && body.member("ModifyIndex")?.int64Value == 1
-        guard !isRegdnsNode, !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {
+        guard !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {
             item = nil
             return
         }

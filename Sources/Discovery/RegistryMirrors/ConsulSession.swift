@@ -173,7 +173,8 @@ final class ConsulSession {
             guard let list = json.arrayValue else {
                 throw server.sourceError("sent an invalid Consul instance list")
             }
-            return .service(name, list.compactMap { ConsulInstance($0, service: name) }, next)
+            let instances = list.filter { !ConsulInstance.isRegdnsNode($0) }
+            return .service(name, instances.compactMap { ConsulInstance($0, service: name) }, next)
         }
     }
 
