@@ -50,10 +50,7 @@ struct KeyValues: Sendable {
         let found = registry.range(
             namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
         ).entries
-        // Consul lists the keys of an empty store, but not those of an empty prefix.
-        guard !found.isEmpty || request.has("keys") && request.name.isEmpty else {
-            return HTTPResponse(status: .notFound)
-        }
+        guard !found.isEmpty else { return HTTPResponse(status: .notFound) }
         let index = ConsulIndex.of(found.lazy.map(\.modRevision).max() ?? 0)
         if request.has("keys") { return try .consul(list: names(found, request), request).withIndex(index) }
         let attributes = KeyRange(prefix: Self.attributesKey(of: request.name.utf8))

@@ -65,7 +65,10 @@ struct SessionTable {
                 recordSession(change, now: now)
             } else if !byNode.isEmpty {
                 if let previous = change.previous, let node = watchedNode(of: previous) {
-                    if change.current == nil, previous.namespace.kind == .consul { invalidate(on: node) { _ in true } }
+                    // An agent's node exists without its entry, which a restore may prune.
+                    if change.current == nil, NodeRecord(previous)?.isOfAgent == false {
+                        invalidate(on: node) { !$0.watchesAgent }
+                    }
                     failed[node, default: []].formUnion(SessionChecks.checks(in: previous).map { $0.id.lowercased() })
                 }
                 guard let current = change.current, let node = watchedNode(of: current) else { continue }
