@@ -152,7 +152,7 @@ def keys(client):
 
 @check
 def locks(client):
-    first, second = client.session.create("first", ttl=10), client.session.create("second")
+    first, second = (client.session.create(name, ttl=10, lock_delay=0) for name in ("first", "second"))
     assert client.kv.put("lock", "1", acquire=first)
     assert not client.kv.put("lock", "2", acquire=second)
     equal(client.kv.get("lock")[1]["Session"], first)
