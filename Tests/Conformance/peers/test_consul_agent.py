@@ -439,7 +439,8 @@ class DefinitionFileTest(AgentTest):
 
     def test_same_registrations(self):
         self.read("/v1/agent/services")
-        self.checks()
+        # Consul 1.7 shows no type for a check that a file defines outside of a service.
+        self.checks(differs=(DEFINITION, "body.disk.Type", "body.extra.Type"))
         nodes = self.get("/v1/catalog/nodes?node-meta=rack:r1", differs="body.0.TaggedAddresses.*", settle=10)
         self.assertEqual(len(nodes.regdns), 1)
         self.write("/v1/agent/service/deregister/web")

@@ -26,7 +26,9 @@ extension ConsulChanges {
             if record.checks.count > oldChecks.count { try Check.checkCount(record.checks.count) }
             if known?.isOfAgent == true { record.isOfAgent = true }
             exists = true
-            if let known, known.address != record.address { newAddress = record.address }
+            // The services of an agent resolve to the address that the agent itself reports.
+            let isAgent = record.isOfAgent || agent.members.server(named: name) != nil
+            if let known, known.address != record.address, !isAgent { newAddress = record.address }
             affectsServices =
                 oldChecks.statuses != record.checks.statuses
                 || oldChecks.intervalSeconds != record.checks.intervalSeconds
