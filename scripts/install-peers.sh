@@ -16,3 +16,12 @@ if ! cmp --silent "$packages" "$peers/packages.txt"; then
     "$installer" "$action" --yes --quiet --prefix "$peers" --override-channels --channel conda-forge --file "$packages"
     cp "$packages" "$peers/packages.txt"
 fi
+
+# Patroni runs as the user nobody, who must be able to read its environment and the system's Python.
+scripts/install-packages.sh postgresql python3-venv
+if ! cmp --silent scripts/peers-patroni.txt "$peers/patroni/packages.txt"; then
+    echo "== installing Patroni into $peers/patroni"
+    /usr/bin/python3 -m venv "$peers/patroni"
+    "$peers/patroni/bin/pip" install --quiet --requirement scripts/peers-patroni.txt
+    cp scripts/peers-patroni.txt "$peers/patroni/packages.txt"
+fi

@@ -199,6 +199,9 @@ class DifferentialTest(unittest.TestCase):
             for status, headers, body in responses
         ]
         patterns = [*declared, *KNOWN_DIFFERENCES]
+        if all(document["body"] == "" for document in documents):
+            # regdns also names a type for an empty body.
+            patterns.append("header.Content-Type")
         return [
             f"  {location[1:]}: Consul {consul!r}, regdns {regdns!r}"
             for location, consul, regdns in differences(*documents, "")
