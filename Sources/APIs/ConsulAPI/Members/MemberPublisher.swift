@@ -16,6 +16,8 @@ struct MemberPublisher {
     private let membership: NodeMembership
     /// The last write that was attempted, with its monotonic time. A nil record stands for a deletion.
     private var attempt: (record: MemberRecord?, time: Int64)?
+    /// Whether the store denied the last write, as it does for a user that was set up for an earlier version.
+    private var isDenied = false
 
     init(changes: ConsulChanges, membership: NodeMembership) {
         self.changes = changes
@@ -31,15 +33,18 @@ struct MemberPublisher {
         if changes.registry.isMirror { membership.setNeedsPresence(wanted != nil, for: "members", isOptional: true) }
         guard wanted != nil || stored != nil else { return }
         let now = changes.clock.monotonicMilliseconds()
-        if let attempt, attempt.record == wanted {
-            guard now - attempt.time >= (stored == wanted ? Self.renewalMilliseconds : Self.retryMilliseconds) else {
-                return
-            }
-        }
+        let pause = stored == wanted || isDenied ? Self.renewalMilliseconds : Self.retryMilliseconds
+        if let attempt, attempt.record == wanted, now - attempt.time < pause { return }
         // An external store that is still loading would reject the write.
         guard (try? changes.writer.checkContent(failing: "")) != nil else { return }
-        attempt = (wanted, now)
-        try await changes.apply([wanted?.intent ?? .delete(namespace: MemberRecord.namespace, key: key)])
+        (attempt, isDenied) = ((wanted, now), false)
+        do {
+            try await changes.apply([wanted?.intent ?? .delete(namespace: MemberRecord.namespace, key: key)])
+        } catch {
+            isDenied = error.detail.contains("denied the write")
+            // The permission is optional, unless the operator has set metadata for the other nodes to see.
+            if !isDenied || !local.meta.isEmpty { throw error }
+        }
     }
 
     private func needsRecord(_ local: ConsulMember) -> Bool {

@@ -168,7 +168,14 @@ struct ConsulCatalog: Sendable {
         let entries = registry.instances(namespace: request.namespace)
         if meta.isEmpty, !request.hasFilter {
             add(ConsulMember.serviceName, [])
-            for entry in entries { if let identity = entry.identity { add(identity.service, identity.tags) } }
+            var last: (service: String, tags: [String])?
+            for entry in entries {
+                guard let identity = entry.identity else { continue }
+                // Instances are ordered by service, and most repeat the tags of the previous one.
+                if let last, last.service.isExactly(identity.service), last.tags == identity.tags { continue }
+                add(identity.service, identity.tags)
+                last = (identity.service, identity.tags)
+            }
         } else {
             for instance in instances(entries, servers: agent.members.servers, request.namespace)
             where instance.node.has(meta) && (!request.hasFilter || matches(instance.listed(agent.datacenter))) {
