@@ -212,6 +212,23 @@ def play_trouble():
     end(server, api)
 
 
+def play_one_failed_watch():
+    api = ApiServer().start()
+    server = serve(api.url)
+    until(lambda: len(api.watches), 3)
+    with api.lock:
+        api.busy = (503, 0)
+        watch = next(one for one in api.watches if one.kind == "endpoints")
+        api.watches.remove(watch)
+    watch.queue.put("cut")
+    state = until(lambda: server_source(server)["state"], "lost")
+    check("one failed watch is reported while the others are open", state == "lost", state)
+    api.busy = None
+    api.put("endpoints", service("a", "10.2.0.1"))
+    check("and it is resumed", until(lambda: "10.2.0.1-80" in ids(server), True), ids(server))
+    end(server, api)
+
+
 def server_source(server):
     found = next(one for one in server.get("/api/v1/sources")["sources"] if one["source"] == "kubernetes")
     return {"problem": "", **found}
@@ -368,8 +385,8 @@ def play_many():
 
 
 try:
-    for play in [play_recorded, play_slices, play_amalgam8, play_pages, play_trouble, play_rights, play_unread,
-                 play_unready, play_tls, play_many]:
+    for play in [play_recorded, play_slices, play_amalgam8, play_pages, play_trouble, play_one_failed_watch,
+                 play_rights, play_unread, play_unready, play_tls, play_many]:
         print(f"-- {play.__name__}")
         play()
 finally:
