@@ -21,7 +21,7 @@ struct CatalogTests {
         let service = try await fixture.json("/v1/agent/service/a:1")
         #expect(service.at("Meta a_b")?.stringValue == "c")
         #expect(service.at("TaggedAddresses lan Port")?.int64Value == 81)
-        #expect(service.at("Weights") == .object([("Passing", .number("7")), ("Warning", .number("1"))]))
+        #expect(service.at("Weights") == .object([("Passing", .number("7")), ("Warning", .number("0"))]))
         #expect(service.at("EnableTagOverride") == .bool(true))
         let entry = try #require(fixture.registry.instances(namespace: .default).first)
         #expect(entry.registration?.host == .ipv6(0x2001_0db8_0000_0000, 1))
@@ -41,6 +41,7 @@ struct CatalogTests {
         let listed = try await fixture.json("/v1/catalog/service/db")
         #expect(listed.at("0 Node")?.stringValue == "10.2.0.1")
         #expect(listed.at("0 ServicePort")?.int64Value == 5432)
+        #expect(listed.at("0 ServiceAddress")?.stringValue == "10.2.0.1")
         #expect(try await fixture.json("/v1/health/service/db").at("0 Checks 0 Status")?.stringValue == "critical")
         #expect(try await fixture.json("/v1/health/service/db?passing").count == 0)
         #expect(try await fixture.json("/v1/agent/services") == .object([]))
@@ -58,14 +59,14 @@ struct CatalogTests {
             #expect(try await fixture.json("/v1/health/service/\(name)").count == 3)
             #expect(try await fixture.json("/v1/catalog/service/\(name)").count == 3)
         }
-        #expect(
-            try await fixture.json("/v1/catalog/services") == .object(["WEB", "Web", "web"].map { ($0, .array([])) }))
+        let names = ["WEB", "Web", "consul", "web"]
+        #expect(try await fixture.json("/v1/catalog/services") == .object(names.map { ($0, .array([])) }))
         #expect(try await fixture.json("/v1/catalog/node/FAR").at("Services WEB Service")?.stringValue == "WEB")
         #expect(try await fixture.json("/v1/catalog/node/N1").at("Services 1 Service")?.stringValue == "Web")
         let list = try await fixture.json("/v1/catalog/node-services/far")
         #expect(list.at("Node Address")?.stringValue == "10.1.0.1" && list.at("Services 0 Service") == .string("WEB"))
         let none = await fixture.send(.get, "/v1/catalog/node-services/none")
-        #expect(none.text == #"{"Node":null,"Services":[]}"#)
+        #expect(none.text == #"{"Node":null,"Services":null}"#)
         let exact = await fixture.send(.get, "/api/v1/services/wEB")
         #expect(exact.status == .notFound, "other doors tell names apart")
     }
@@ -73,7 +74,8 @@ struct CatalogTests {
     @Test("Every node has a distinct ID")
     func nodeIDs() async throws {
         let fixture = try ConsulFixture()
-        for (node, id) in [("a", ""), ("b", ""), ("c", "own")] {
+        let own = "11111111-2222-3333-4444-555555555555"
+        for (node, id) in [("a", ""), ("b", ""), ("c", own)] {
             try await fixture.put(
                 "/v1/catalog/register",
                 #"{"Node":"\#(node)","Address":"10.1.0.1","ID":"\#(id)","Service":{"Service":"web"}}"#)
@@ -81,7 +83,7 @@ struct CatalogTests {
         let listed = try await fixture.json("/v1/catalog/service/web")
         let health = try await fixture.json("/v1/health/service/web")
         let ids = (0..<3).compactMap { listed.at("\($0) ID")?.stringValue }
-        #expect(Set(ids).count == 3 && ids.last == "own" && ids.first?.count == 36)
+        #expect(Set(ids).count == 3 && ids.last == own && ids.first?.count == 36)
         #expect(ids == (0..<3).compactMap { health.at("\($0) Node ID")?.stringValue })
     }
 
@@ -148,19 +150,19 @@ struct CatalogTests {
         #expect(!isAnswered())
         try await fixture.register(#"{"Name":"late"}"#)
         #expect(try await fixture.json("/v1/health/service/late?passing").count == 0)
-        #expect(try await fixture.json("/v1/agent/checks").at("_node_maintenance Output")?.stringValue == "disk")
+        #expect(try await fixture.json("/v1/agent/checks").at("_node_maintenance Notes")?.stringValue == "disk")
         try await fixture.put("/v1/agent/maintenance?enable=false")
         #expect(isAnswered())
         #expect(try await fixture.json("/v1/health/service/late?passing").count == 1)
     }
 
     @Test(
-        "Filter expressions select instances, and invalid ones return 400",
+        "Filter expressions select instances, and invalid ones return 500 as in Consul",
         arguments: [
             (#"Service.Meta.v == "2""#, 1), (#"Service.Meta["v"] == 1"#, 1), (#""a" in Service.Tags"#, 1),
             (#"a not in Service.Tags and Service.Port != 3"#, 1),
             (#"Service.Tags contains "b" or Service.Port == 1"#, 2),
-            ("not (Service.Meta is empty)", 2), ("Service.Tags is not empty", 2), ("Service.None == x", 0),
+            ("not (Service.Meta is empty)", 2), ("Service.Tags is not empty", 2), ("Service.None == x", nil),
             ("Service.Port", nil), ("(Service.Port == 1", nil), (#"Service.Port == "1"#, nil), ("==", nil),
             (String(repeating: "(", count: 9999), nil),
         ] as [(String, Int?)])
@@ -170,7 +172,7 @@ struct CatalogTests {
         try await fixture.register(#"{"ID":"2","Name":"web","Port":2,"Tags":["b"],"Meta":{"v":"2"}}"#)
         let query = URLText.encodePathSegment(filter)
         let response = await fixture.send(.get, "/v1/health/service/web?filter=\(query)")
-        #expect(response.status == (count == nil ? .badRequest : .ok), "\(response.text)")
+        #expect(response.status == (count == nil ? .internalServerError : .ok), "\(response.text)")
         if let count { #expect(try JSONValue.parse(response.bytes).count == count) }
     }
 

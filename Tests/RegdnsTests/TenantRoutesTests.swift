@@ -126,12 +126,17 @@ struct TenantRoutesTests {
             "GET /v1/kv/{key...}": [RouteRequest(path: "/v1/kv/?recurse"), RouteRequest(path: "/v1/kv/a")],
             "PUT /v1/kv/{key...}": [RouteRequest(path: "/v1/kv/a", body: "1")],
             "DELETE /v1/kv/{key...}": [RouteRequest(path: "/v1/kv/?recurse"), RouteRequest(path: "/v1/kv/a")],
+            "PUT /v1/txn": [#"{"Verb":"get","Key":"a"}"#, #"{"Verb":"delete-tree"}"#].map {
+                RouteRequest(path: "/v1/txn", body: #"[{"KV":\#($0)}]"#)
+            },
             // Use a rejected TTL, because a created session would have a random ID and the responses would differ.
             "PUT /v1/session/create": [RouteRequest(path: "/v1/session/create", body: #"{"TTL":"1s"}"#)],
         ]
         let plain = [
             "GET /v1/agent/services", "GET /v1/agent/checks", "GET /v1/agent/self", "GET /v1/agent/members",
             "GET /v1/status/leader", "GET /v1/status/peers", "GET /v1/catalog/services", "GET /v1/catalog/nodes",
+            "GET /v1/operator/raft/configuration", "GET /v1/coordinate/nodes", "GET /v1/coordinate/datacenters",
+            "PUT /v1/coordinate/update", "PUT /v1/agent/reload",
             "GET /v1/catalog/datacenters", "GET /v1/session/list",
         ]
         let named = [
@@ -143,7 +148,7 @@ struct TenantRoutesTests {
             "GET /v1/catalog/node-services/{name...}", "GET /v1/health/service/{name...}",
             "GET /v1/health/checks/{name...}", "GET /v1/health/node/{name...}", "GET /v1/health/state/{name...}",
             "PUT /v1/session/renew/{id...}", "PUT /v1/session/destroy/{id...}", "GET /v1/session/info/{id...}",
-            "GET /v1/session/node/{node...}",
+            "GET /v1/session/node/{node...}", "GET /v1/coordinate/node/{node...}",
         ]
         for route in plain { requests[route] = [RouteRequest(path: String(route.dropFirst(4)))] }
         for route in named {
@@ -323,7 +328,8 @@ struct TenantRoutesTests {
             let answer = await TenantFixture.ask(world.router, method ?? .get, path, "{}", token: "mine")
             #expect(answer.status == .forbidden, "\(path)")
             let missing = await world.router.respond(to: HTTPCall(method: method ?? .get, target: path))
-            #expect(missing.status == .unauthorized, "\(path)")
+            // Consul responds to a missing token with 403.
+            #expect(missing.status == (path.hasPrefix("/v1/") ? .forbidden : .unauthorized), "\(path)")
         }
         // etcd tools send the operator token as the password of `root`. It is not valid for other users.
         for (pair, status) in [("cm9vdDpvcGVyYXRvcg==", HTTPStatus.ok), ("dXNlcjpvcGVyYXRvcg==", .forbidden)] {

@@ -90,9 +90,10 @@ class ClusterTest(HealthTest):
         self.assertTrue(self.peer.addresses("ipp"))
         self.peer.call("PUT", "/v1/catalog/deregister", {"Node": "n2", "ServiceID": "retired"})
         self.agent.start("--node", "n2")
+        passing = {"serfHealth": "passing", "service:web": "passing"}
         for node in (self.peer, self.agent):
             wait_for(lambda node=node: node.addresses("web") and node.addresses("plain"), "the services are back")
-            self.assertEqual(checks(node, "web"), {"service:web": "passing"})
+            wait_for(lambda node=node: checks(node, "web") == passing, "the agent is listed as alive")
             wait_for(lambda node=node: checks(node, "retired") is None, "the deregistration has arrived")
 
     def test_failed_agent(self):

@@ -44,7 +44,8 @@ def listings(server: kit.Server) -> Snapshot:
     fields = "service_name,endpoint,status,tags,ttl,source"
     instances = get(server.http, f"/api/v1/instances?status=ALL&fields={fields}")["instances"]
     eureka = get(server.http, "/eureka/apps/EUREKA")["application"]["instance"]
-    consul = get(server.http, "/v1/health/service/consul")
+    # Earlier releases list neither the nodes as instances of this service nor a passing serfHealth check.
+    consul = [row for row in get(server.http, "/v1/health/service/consul") if row["Service"]["ID"] != "consul"]
     etcd = get(server.etcd, "/v2/keys/skydns/local/skydns/etcd")["node"]["nodes"]
     return {
         "all instances": {row["id"]: row for row in instances},
@@ -55,7 +56,7 @@ def listings(server: kit.Server) -> Snapshot:
                 row["Node"]["Node"],
                 row["Service"]["Address"],
                 row["Service"]["Port"],
-                sorted((check["CheckID"], check["Status"]) for check in row["Checks"]),
+                sorted((check["CheckID"], check["Status"]) for check in row["Checks"] if check["ServiceID"]),
             ]
             for row in consul
         },
