@@ -69,7 +69,7 @@ import Testing
             ("consul.service.consul", .srv, "SRV 1 1 8300 dual.node.dc1.consul."),
             ("sql.service.consul", .srv, "SRV 1 0 5432 i2.web.skydns.local."),
             ("circle.node.consul", .a, "CNAME circle.node.consul."),
-            ("8.9.0.10.in-addr.arpa", .ptr, "PTR dual.node.dc1.consul."),
+            ("8.9.0.10.in-addr.arpa", .ptr, "PTR dual.node.dc1.consul.|PTR on-dual.both.skydns.local."),
         ])
     func names(name: String, type: RRType, expected: String) throws {
         let answer = try Self.server().ask(name, type)
