@@ -29,6 +29,7 @@ from harness.gossip import gossip  # noqa: E402
 from harness.growth import growth  # noqa: E402
 from harness.heartbeats import heartbeats  # noqa: E402
 from harness.hosts import hosts  # noqa: E402
+from harness.kubernetes import kubernetes  # noqa: E402
 from harness.load import Tools  # noqa: E402
 from harness.million import memory, restart  # noqa: E402
 from harness.missing import missing  # noqa: E402
@@ -47,15 +48,15 @@ from harness.zones import zones  # noqa: E402
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
     alternatives, names, service, policy, missing, tcp, forward, cachemiss, encrypted, hosts, dnssec, transfer, churn,
-    heartbeats, etcd, writes, eureka, memory, restart, fresh, zones, checks, growth, gossip, xdp)}
+    heartbeats, etcd, writes, eureka, memory, restart, fresh, zones, checks, growth, gossip, xdp, kubernetes)}
 # Without them a run ends within half an hour, and needs no root.
-ON_DEMAND = {"growth", "gossip", "xdp"}
+ON_DEMAND = {"growth", "gossip", "xdp", "kubernetes"}
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bench", description=__doc__)
     parser.add_argument("section", nargs="*", metavar="SECTION",
-                        help=f"any of {', '.join(SECTIONS)}; by default all but {' and '.join(sorted(ON_DEMAND))}")
+                        help=f"any of {', '.join(SECTIONS)}; by default all but {', '.join(sorted(ON_DEMAND))}")
     parser.add_argument("--quick", action="store_true", help="one small round, to see that the harness works")
     parser.add_argument("--rounds", type=int, default=5, help="interleaved rounds (default 5)")
     parser.add_argument("--size", type=int, choices=SIZES, help="section names: only with so many (default all)")
@@ -132,7 +133,9 @@ def run(options: argparse.Namespace, report: Report, directory: Path, cpus) -> N
         starter=Starter(directory, options.regdns, options.regdns_option, cpus[0]), tools=Tools(binaries, cpus[1]),
         report=report, directory=directory, rounds=1 if options.quick else options.rounds,
         seconds=min(options.seconds, 0.3) if options.quick else options.seconds, quick=options.quick, size=options.size)
-    for name in options.section or [name for name in SECTIONS if name not in ON_DEMAND]:
+    chosen = options.section or [name for name in SECTIONS if name not in ON_DEMAND]
+    # The section kubernetes moves this process into a private network namespace, so it runs last.
+    for name in sorted(chosen, key=lambda name: name == "kubernetes"):
         began = time.monotonic()
         try:
             SECTIONS[name](context)
