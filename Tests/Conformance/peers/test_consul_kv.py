@@ -263,7 +263,8 @@ class SessionTest(KeyValueTest):
             self.get(f"/v1/session/node/{node}")
 
     def test_ttls(self):
-        self.create(*({"TTL": ttl} for ttl in ("10s", "11.0s", "1h30m", "24h", "0s", "", "5s", "25h", "-5s", "x", "10")))
+        self.create(*({"TTL": ttl} for ttl in ("10s", "11.0s", "1h30m", "24h", "0s", "")))
+        self.create(*({"TTL": ttl} for ttl in ("5s", "25h", "-5s", "x", "10")))
 
     def test_lock_delays(self):
         self.create(*({"LockDelay": delay} for delay in (0, 5, 1.5, 1000, 2_000_000_000, "0s", "1ms", "0.5s", "2m")))

@@ -100,7 +100,10 @@ struct Session: Sendable {
         ttl = value.member("TTL")?.int64Value
         ttlText = value.member("TTLText")?.stringValue
         (checks, serviceChecks) = (ids("Checks"), ids("ServiceChecks"))
-        if value.member("NodeChecks") != nil { nodeChecks = ids("NodeChecks") }
+        // A stored null is reported as null, and a missing field as an empty list.
+        if case .object(let fields) = value, fields.contains(where: { $0.0 == "NodeChecks" }) {
+            nodeChecks = ids("NodeChecks")
+        }
         watchesAgent = value.member("WatchesAgent")?.boolValue ?? false
     }
 
