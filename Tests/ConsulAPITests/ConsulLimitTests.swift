@@ -12,7 +12,8 @@ struct ConsulLimitTests {
     func checkCount(route: String) async throws {
         let fixture = try ConsulFixture()
         let checks = Array(repeating: "{}", count: Check.countLimit + 1).joined(separator: ",")
-        let body = #"{"Name":"web","Node":"far","Address":"10.1.0.1","Checks":[\#(checks)]}"#
+        let name = route == "catalog" ? "Node" : "Name"
+        let body = #"{"\#(name)":"web","Address":"10.1.0.1","Checks":[\#(checks)]}"#
         let response = await fixture.send(.put, "/v1/\(route)/register", body)
         #expect(response.status == .badRequest && response.text.hasPrefix("Too many checks"), "\(response.text)")
     }

@@ -416,19 +416,22 @@ class CatalogWriteTest(AgentTest):
         self.rejected("/v1/acl/bootstrap")
 
 
-class DefinitionFileTest(AgentTest):
-    """Consul reads these definitions from its own configuration file, and regdns from a copy."""
+DEFINITIONS = {
+    "service": {"name": "web", "port": 80, "check": {"id": "alive", "ttl": "1h", "status": "passing"}},
+    "services": [
+        {"id": "db1", "name": "db", "address": "10.1.0.1", "tags": ["a"], "weights": {"passing": 3}},
+        {"name": "two", "enable_tag_override": True, "meta": {"k": "v"}, "checks": [{"ttl": "1h"}, {"ttl": "2h"}]},
+    ],
+    "check": {"name": "disk", "ttl": "1h", "notes": "of the node", "status": "passing"},
+    "checks": [{"id": "extra", "name": "more", "service_id": "db1", "ttl": "1h"}],
+    "node_meta": {"rack": "r1"},
+}
 
-    consul_settings = {
-        "service": {"name": "web", "port": 80, "check": {"id": "alive", "ttl": "1h", "status": "passing"}},
-        "services": [
-            {"id": "db1", "name": "db", "address": "10.1.0.1", "tags": ["a"], "weights": {"passing": 3}},
-            {"name": "two", "enable_tag_override": True, "meta": {"k": "v"}, "checks": [{"ttl": "1h"}, {"ttl": "2h"}]},
-        ],
-        "check": {"name": "disk", "ttl": "1h", "notes": "of the node", "status": "passing"},
-        "checks": [{"id": "extra", "name": "more", "service_id": "db1", "ttl": "1h"}],
-        "node_meta": {"rack": "r1"},
-    }
+
+class DefinitionFileTest(AgentTest):
+    """Consul reads the definitions from its own configuration file, and regdns from a copy."""
+
+    consul_settings = DEFINITIONS
 
     @classmethod
     def setUpClass(cls):
