@@ -17,6 +17,9 @@ if ! cmp --silent "$packages" "$peers/packages.txt"; then
     cp "$packages" "$peers/packages.txt"
 fi
 
+# Podman's helper programs, and the content of its test image.
+scripts/install-packages.sh busybox-static catatonit nftables passt
+
 # Patroni runs as the user nobody, who must be able to read its environment and the system's Python.
 scripts/install-packages.sh postgresql python3-venv
 if ! cmp --silent scripts/peers-patroni.txt "$peers/patroni/packages.txt"; then
