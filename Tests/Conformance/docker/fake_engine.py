@@ -9,9 +9,9 @@ import urllib.parse
 
 
 class FakeEngine:
-    def __init__(self, place, tls=None):
+    def __init__(self, place, tls=None, is_podman=False):
         """`place`: the path of a unix socket, or a port on 127.0.0.1; `tls`: an ssl.SSLContext."""
-        self.place, self.tls = place, tls
+        self.place, self.tls, self.is_podman = place, tls, is_podman
         self.containers = {}
         self.answers = {}  # Other answers: by path a status and a body.
         self.violations = []
@@ -60,10 +60,19 @@ class FakeEngine:
 
     def say(self, action, container_id):
         event = {"Type": "container", "Action": action, "Actor": {"ID": container_id, "Attributes": {}}}
+        if action in ("connect", "disconnect"):
+            event["Type"] = "network"
+            if not self.is_podman:
+                event["Actor"] = {"ID": "network-id", "Attributes": {"container": container_id}}
         with self.lock:
             for listener, names in [(one, one.names) for one in self.listeners]:
                 if action.split(":")[0] in names:
                     listener.put(event)
+
+
+def state_of(container):
+    state = container["State"]
+    return "exited" if not state["Running"] else "paused" if state["Paused"] else "running"
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -86,22 +95,28 @@ class Handler(http.server.BaseHTTPRequestHandler):
         with engine.lock:
             containers = dict(engine.containers)
             hears = bool(engine.listeners)
-        if parts == ["containers", "json"] and query == {"filters": ['{"status":["exited","dead"]}']}:
-            ended = [one for one in containers.values() if not one["State"]["Running"]]
-            return self.answer(200, [
-                {"Id": one["Id"], "Status": f"Exited ({one['State']['ExitCode']}) 1 second ago"} for one in ended])
+        if parts == ["containers", "json"] and set(query) == {"filters"}:
+            return self.list_by_state(containers.values(), json.loads(query["filters"][0])["status"])
         if query:
             return self.refuse(400, f"parameters that nobody needs: {url.query}")
         if parts == ["containers", "json"]:
             if not hears:
                 return self.refuse(400, "containers are listed before somebody listens for changes")
-            running = [one for one in containers.values() if one["State"]["Running"]]
+            states = ["running"] if engine.is_podman else ["running", "paused"]
+            running = [one for one in containers.values() if state_of(one) in states]
             return self.answer(200, [{"Id": one["Id"], "Names": [one["Name"]]} for one in running])
         if len(parts) == 3 and parts[0] == "containers" and parts[2] == "json":
             if parts[1] not in containers:
                 return self.answer(404, {"message": f"No such container: {parts[1]}"})
             return self.answer(200, containers[parts[1]])
         return self.refuse(404, "page not found")
+
+    def list_by_state(self, containers, states):
+        if self.server.engine.is_podman and "dead" in states:
+            return self.answer(500, {"message": "unknown container state: dead: invalid argument"})
+        return self.answer(200, [
+            {"Id": one["Id"], "Status": "Up" if one["State"]["Running"] else f"Exited ({one['State']['ExitCode']})"}
+            for one in containers if state_of(one) in states])
 
     def refuse(self, status, why):
         self.server.engine.violations.append(f"{self.command} {self.path}: {why}")
@@ -112,6 +127,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(octets)))
+        if self.server.engine.is_podman:
+            self.send_header("Libpod-Api-Version", "5.8.2")
         self.end_headers()
         self.wfile.write(octets)
 

@@ -87,3 +87,8 @@ def mark(engine):
 
 def described(item):
     return line(item["ID"], item["Name"], f"{item['IP']}:{item['Port']}", item["Tags"], item["Attrs"])
+
+
+def consul_registration(service):
+    """Converts a service as Consul lists it to the body that registers it."""
+    return {"Name" if field == "Service" else field: value for field, value in service.items()}

@@ -194,7 +194,7 @@ def play_cases(options, folder, check, places):
             # They are there when it starts, and so are the containers: what it removes it does at once.
             playing.put(now.engine, group[0])
             for one in group[0]["existing_agent_services"]:
-                places[0][1].put("/v1/agent/service/register", {**one, "Name": one["Service"]})
+                places[0][1].put("/v1/agent/service/register", playing.consul_registration(one))
             left = {key: one for key, one in consul(places[0][1]).items()
                     if key not in group[0].get("expect_deregistered", [])}
         now.processes = now.begin()

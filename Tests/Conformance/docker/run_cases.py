@@ -12,6 +12,7 @@ import shutil
 import sys
 import tempfile
 
+import network_cases
 import playing
 import registrator_cases
 from fake_engine import FakeEngine, context
@@ -57,7 +58,7 @@ def mark(engine, server):
 def play(case, engine, server):
     left = case.get("existing_agent_services", [])
     for service in left:
-        server.put("/v1/agent/service/register", {**service, "Name": service["Service"]})
+        server.put("/v1/agent/service/register", playing.consul_registration(service))
     wanted = {
         one["ID"]: line(one["ID"], one["Service"], f"{one['Address']}:{one['Port']}", one["Tags"], {}) for one in left}
     for what, item in case.get("expect_sequence", []):
@@ -253,6 +254,7 @@ try:
         play_restart()
         play_trouble()
         play_tls()
+        network_cases.run(options.regdns, work, check)
 finally:
     if failed:
         with open(f"{work}/regdns.log", encoding="utf-8") as last:
