@@ -75,6 +75,23 @@ import Testing
         #expect(pattern.occurs(in: matching) && !pattern.occurs(in: other))
     }
 
+    @Test(
+        "Evaluation stops when its budget is exhausted",
+        arguments: [
+            "any Tags as a { any Tags as b { b == x } }", "any Tags as a { x in Tags }", "Service matches `.{0,999}x`",
+            "a in Service",
+        ])
+    func budget(text: String) throws {
+        let service = JSONValue.object([
+            ("Tags", .array(Array(repeating: .string("a"), count: 500))),
+            ("Service", .string(String(repeating: "a", count: 1_000_000))),
+        ])
+        let budget = FilterBudget(limit: 10_000)
+        _ = try FilterCompiler.compile(text, for: .nodeService)
+            .matches(service, budget: budget)
+        #expect(throws: APIError.self) { try budget.check() }
+    }
+
     @Test("Every sequence of tokens is accepted or rejected without a trap")
     func shortInputs() {
         let tokens = ["(", ")", "[", "]", "{", "1,", "}", "\\", "?", "*", "^", "-", ":", "x", "p", "\"", "ö", " in "]

@@ -38,40 +38,50 @@ indirect enum Filter {
         case matches(Pattern)
     }
 
-    func matches(_ value: JSONValue) -> Bool { matches(value, variables: []) }
+    func matches(_ value: JSONValue, budget: FilterBudget = FilterBudget()) -> Bool {
+        matches(value, variables: [], budget)
+    }
 
-    private func matches(_ root: JSONValue, variables: [JSONValue]) -> Bool {
+    private func matches(_ root: JSONValue, variables: [JSONValue], _ budget: FilterBudget) -> Bool {
         func start(_ path: Path) -> JSONValue { path.variable.map { variables[$0] } ?? root }
+        budget.spend(1)
+        guard !budget.isExhausted else { return false }
         switch self {
-        case .and(let operands): return operands.allSatisfy { $0.matches(root, variables: variables) }
-        case .or(let operands): return operands.contains { $0.matches(root, variables: variables) }
-        case .not(let operand): return !operand.matches(root, variables: variables)
+        case .and(let operands): return operands.allSatisfy { $0.matches(root, variables: variables, budget) }
+        case .or(let operands): return operands.contains { $0.matches(root, variables: variables, budget) }
+        case .not(let operand): return !operand.matches(root, variables: variables, budget)
         case .comparison(let path, let test, let isNegated):
-            return Self.someValue(at: path.steps[...], in: start(path)) { value in
-                value.map { test.holds(for: $0) != isNegated } ?? test.resultForMissingKey(isNegated: isNegated)
+            return Self.someValue(at: path.steps[...], in: start(path), budget) { value in
+                value.map { test.holds(for: $0, budget) != isNegated } ?? test.resultForMissingKey(isNegated: isNegated)
             }
         case .exists(let path, let body):
-            return Self.someValue(at: path.steps[...], in: start(path)) { collection in
-                Self.entries(of: collection ?? .null).contains { body.matches(root, variables: variables + $0) }
+            return Self.someValue(at: path.steps[...], in: start(path), budget) { collection in
+                let entries = Self.entries(of: collection ?? .null)
+                budget.spend(entries.count * FilterBudget.stepsPerValue)
+                return entries.contains { body.matches(root, variables: variables + $0, budget) }
             }
         }
     }
 
     /// Returns whether `predicate` holds for a value at the end of the steps. It gets nil for a missing key or index.
     private static func someValue(
-        at steps: ArraySlice<Step>, in value: JSONValue, satisfies predicate: (JSONValue?) -> Bool
+        at steps: ArraySlice<Step>, in value: JSONValue, _ budget: FilterBudget,
+        satisfies predicate: (JSONValue?) -> Bool
     ) -> Bool {
+        budget.spend(FilterBudget.stepsPerValue)
         let next: JSONValue?
         switch steps.first {
         case nil: return predicate(value)
         case .eachElement?:
-            return (value.arrayValue ?? []).contains { someValue(at: steps.dropFirst(), in: $0, satisfies: predicate) }
+            return (value.arrayValue ?? []).contains {
+                someValue(at: steps.dropFirst(), in: $0, budget, satisfies: predicate)
+            }
         case .field(let name)?: next = value.field(exactly: name) ?? .null
         case .key(let name)?: next = value.field(exactly: name)
         case .index(let index)?: next = value.arrayValue?.dropFirst(index).first
         }
         guard let next else { return predicate(nil) }
-        return someValue(at: steps.dropFirst(), in: next, satisfies: predicate)
+        return someValue(at: steps.dropFirst(), in: next, budget, satisfies: predicate)
     }
 
     /// Returns the key or index, and the value, of each entry.
@@ -85,16 +95,21 @@ indirect enum Filter {
 }
 
 extension Filter.Test {
-    fileprivate func holds(for value: JSONValue) -> Bool {
+    fileprivate func holds(for value: JSONValue, _ budget: FilterBudget) -> Bool {
         switch self {
         case .equalsString(let wanted): return (value.stringValue ?? "").utf8.elementsEqual(wanted.utf8)
         case .equalsInteger(let wanted): return (value.int64Value ?? 0) == wanted
         case .equalsBoolean(let wanted): return (value.boolValue ?? false) == wanted
         case .hasSubstring(let wanted):
-            return wanted.isEmpty || (value.stringValue ?? "").utf8.firstRange(of: wanted.utf8) != nil
-        case .hasElement(let wanted): return (value.arrayValue ?? []).contains(.string(wanted))
+            let text = (value.stringValue ?? "").utf8
+            budget.spend(text.count + wanted.utf8.count)
+            return wanted.isEmpty || text.firstRange(of: wanted.utf8) != nil
+        case .hasElement(let wanted):
+            let elements = value.arrayValue ?? []
+            budget.spend(elements.count)
+            return elements.contains(.string(wanted))
         case .hasKey(let wanted): return value.field(exactly: wanted) != nil
-        case .matches(let pattern): return pattern.occurs(in: value.stringValue ?? "")
+        case .matches(let pattern): return pattern.occurs(in: value.stringValue ?? "", budget: budget)
         case .isEmpty:
             if case .object(let fields) = value { return fields.isEmpty }
             return value.arrayValue?.isEmpty ?? true

@@ -33,7 +33,7 @@ struct Pattern {
 
     /// The first two continue with the next instruction. Reaching the end of the program is a match.
     private enum Instruction {
-        case character(CharacterClass)
+        case character(CharacterClass, cost: Int)
         case assertion(Assertion)
         /// Continues both with the next instruction and at the target.
         case fork(Int)
@@ -47,8 +47,9 @@ struct Pattern {
         try emit(try PatternParser.parse(text), budget: &budget)
     }
 
-    /// Returns whether the pattern matches any part of the text.
-    func occurs(in text: String) -> Bool {
+    /// Returns whether the pattern matches any part of the text. It gives up when the budget is exhausted.
+    func occurs(in text: String, budget: FilterBudget = FilterBudget()) -> Bool {
+        budget.spend(FilterBudget.stepsPerValue + program.count / 8)
         var scalars = text.unicodeScalars.makeIterator()
         var previous: Unicode.Scalar?
         // The last position at which each instruction ran.
@@ -56,13 +57,18 @@ struct Pattern {
         var (current, following, position) = ([Int](), [Int](), 0)
         while true {
             let next = scalars.next()
+            var steps = 0
+            defer { budget.spend(steps) }
             current.append(0)
             while let index = current.popLast() {
                 guard index < program.count else { return true }
                 guard visited[index] != position else { continue }
                 visited[index] = position
+                steps += 1
                 switch program[index] {
-                case .character(let set): if let next, set.contains(next) { following.append(index + 1) }
+                case .character(let set, let cost):
+                    steps += cost - 1
+                    if let next, set.contains(next) { following.append(index + 1) }
                 case .assertion(let assertion):
                     if assertion.holds(between: previous, and: next) { current.append(index + 1) }
                 case .fork(let target):
@@ -71,7 +77,7 @@ struct Pattern {
                 case .jump(let target): current.append(target)
                 }
             }
-            guard next != nil else { return false }
+            guard next != nil, !budget.isExhausted else { return false }
             swap(&current, &following)
             (previous, position) = (next, position + 1)
         }
@@ -81,7 +87,7 @@ struct Pattern {
 
     private mutating func emit(_ syntax: Syntax, budget: inout Int) throws(FilterError) {
         switch syntax {
-        case .character(let set): try append(.character(set), budget: &budget)
+        case .character(let set): try append(.character(set, cost: set.cost), budget: &budget)
         case .assertion(let assertion): try append(.assertion(assertion), budget: &budget)
         case .sequence(let parts):
             // An empty sequence takes an instruction too, so that the budget limits its repetitions.
@@ -114,7 +120,7 @@ struct Pattern {
     @discardableResult
     private mutating func append(_ instruction: Instruction, budget: inout Int) throws(FilterError) -> Int {
         // A class costs as much as it takes to search it.
-        if case .character(let set) = instruction { budget -= set.cost } else { budget -= 1 }
+        if case .character(_, let cost) = instruction { budget -= cost } else { budget -= 1 }
         guard budget >= 0 else {
             throw FilterError("the patterns of one filter can have at most \(Self.maxInstructions) instructions")
         }

@@ -31,24 +31,27 @@ struct ConsulCatalog: Sendable {
 
     /// Responds with one node and its services, or `null` if it does not exist.
     func node(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let matches = try request.filter(.nodeService)
-        guard let (node, instances) = find(nodeOrID: request.name, request.namespace) else {
-            return try .consul(.null, request)
-        }
-        return try respond(node.rendered(agent.datacenter), request) { (json) throws(APIError) in
-            try json.write(fields: instances.lazy.map { ($0.record.id, $0.service) }.filter { matches($0.1) })
+        try request.withFilter(.nodeService) { matches throws(APIError) in
+            guard let (node, instances) = find(nodeOrID: request.name, request.namespace) else {
+                return try .consul(.null, request)
+            }
+            return try respond(node.rendered(agent.datacenter), request) { (json) throws(APIError) in
+                try json.write(fields: instances.lazy.map { ($0.record.id, $0.service) }.filter { matches($0.1) })
+            }
         }
     }
 
     /// Responds with one node and its services as a list, which is `null` if the node has none.
     func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let matches = try request.filter(.nodeService)
-        let found = find(nodeOrID: request.name, request.namespace)
-        return try respond(found?.node.rendered(agent.datacenter) ?? .null, request) { (json) throws(APIError) in
-            guard let instances = found?.instances, request.hasFilter || instances.contains(where: { _ in true }) else {
-                return json.raw(JSONValue.null.serialized())
+        try request.withFilter(.nodeService) { matches throws(APIError) in
+            let found = find(nodeOrID: request.name, request.namespace)
+            return try respond(found?.node.rendered(agent.datacenter) ?? .null, request) { (json) throws(APIError) in
+                guard let instances = found?.instances, request.hasFilter || instances.contains(where: { _ in true })
+                else {
+                    return json.raw(JSONValue.null.serialized())
+                }
+                try json.write(list: instances.lazy.map(\.service).filter(matches))
             }
-            try json.write(list: instances.lazy.map(\.service).filter(matches))
         }
     }
 
@@ -164,7 +167,7 @@ struct ConsulCatalog: Sendable {
             for tag in tags where service.known.insert(tag).inserted { service.tags.append(tag) }
             services[key] = service
         }
-        let (meta, matches) = (request.nodeMeta, try request.filter(.catalogService))
+        let meta = request.nodeMeta
         let entries = registry.instances(namespace: request.namespace)
         if meta.isEmpty, !request.hasFilter {
             add(ConsulMember.serviceName, [])
@@ -177,9 +180,11 @@ struct ConsulCatalog: Sendable {
                 last = (identity.service, identity.tags)
             }
         } else {
-            for instance in instances(entries, servers: agent.members.servers, request.namespace)
-            where instance.node.has(meta) && (!request.hasFilter || matches(instance.listed(agent.datacenter))) {
-                add(instance.record.name, instance.record.tags)
+            try request.withFilter(.catalogService) { matches throws(APIError) in
+                for instance in instances(entries, servers: agent.members.servers, request.namespace)
+                where instance.node.has(meta) && (!request.hasFilter || matches(instance.listed(agent.datacenter))) {
+                    add(instance.record.name, instance.record.tags)
+                }
             }
         }
         let fields = services.sorted { $0.key.lexicographicallyPrecedes($1.key) }.lazy.map { name, service in
@@ -242,7 +247,9 @@ struct ConsulCatalog: Sendable {
     private func respond(_ list: some Sequence<JSONValue>, _ schema: Schema, _ request: ConsulRequest) throws(APIError)
         -> HTTPResponse
     {
-        try .consul(list: list.lazy.filter(try request.filter(schema)), request)
+        try request.withFilter(schema) { matches throws(APIError) in
+            try .consul(list: list.lazy.filter(matches), request)
+        }
     }
 }
 
