@@ -82,6 +82,27 @@ struct MemberTests {
         #expect(statuses([Self.member("a", .failed)], .pruned, hour: 105) == [])
     }
 
+    @Test("A member that failed days ago is listed as having left after force-leave")
+    func lateRemoval() {
+        var history = MemberHistory()
+        _ = history.update([Self.member("a", .failed)], records: [:], now: 0)
+        let records = ["a": MemberRecord(Self.member("a"), removal: .left)]
+        #expect(history.update([], records: records, now: 48 * 3_600_000).map(\.status) == [.left])
+    }
+
+    @Test("force-leave removes an agent that failed before this node started, but not a node of the catalog API")
+    func unlistedAgent() async throws {
+        let failed = try ConsulFixture(node: "n2")
+        try await failed.register(#"{"Name":"web"}"#)
+        let fixture = try ConsulFixture(
+            membership: NodeMembership(MembershipView(localNode: "n1")), clock: failed.clock, registry: failed.registry)
+        try await fixture.put(
+            "/v1/catalog/register", #"{"Node":"far","Address":"10.9.0.1","Service":{"Service":"db"}}"#)
+        #expect(await fixture.send(.put, "/v1/agent/force-leave/far").status == .internalServerError)
+        try await fixture.put("/v1/agent/force-leave/n2")
+        #expect(try await list(fixture, "catalog/nodes", "Node") == ["far", "n1"])
+    }
+
     @Test("The list is limited, and retains the live members")
     func limit() {
         var history = MemberHistory()

@@ -136,7 +136,7 @@ struct TenantRoutesTests {
             "GET /v1/agent/services", "GET /v1/agent/checks", "GET /v1/agent/self", "GET /v1/agent/members",
             "GET /v1/status/leader", "GET /v1/status/peers", "GET /v1/catalog/services", "GET /v1/catalog/nodes",
             "GET /v1/operator/raft/configuration", "GET /v1/coordinate/nodes", "GET /v1/coordinate/datacenters",
-            "PUT /v1/coordinate/update", "PUT /v1/agent/reload",
+            "PUT /v1/coordinate/update",
             "GET /v1/catalog/datacenters", "GET /v1/session/list",
         ]
         let named = [
@@ -366,6 +366,7 @@ struct TenantRoutesTests {
         #expect(
             Set(exempt.filter { !$0.hasPrefix("/api/v1/cluster/") }) == [
                 "/api/v1/status", "/api/v1/sources", "/api/v1/lookup", "/api/v1/cache", "/ui/cluster", "/ui/sources",
+                "/v1/agent/members", "/v1/agent/join/{address...}", "/v1/agent/leave",
                 // The etcd handler makes the check itself.
                 "/v2", "/v2/{path...}", "/version", "/health",
             ])

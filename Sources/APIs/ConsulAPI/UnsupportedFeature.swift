@@ -35,9 +35,6 @@ struct UnsupportedFeature: Sendable {
 
 /// The errors for routes that regdns does not serve.
 extension UnsupportedFeature {
-    private static let membership = Self(
-        name: "changing the membership through the Consul API", advice: "use --join and `regdns force-leave`")
-
     /// The path prefixes below `/v1/`.
     private static let routes: [(prefixes: [String], feature: UnsupportedFeature)] = [
         (
@@ -54,7 +51,6 @@ extension UnsupportedFeature {
         (["namespace", "namespaces"], namespaces),
         (["partition", "partitions"], partitions),
         (["peering", "peerings"], peering),
-        (["agent/join", "agent/leave", "agent/force-leave"], membership),
         (["agent/metrics"], Self(name: "Consul's telemetry", advice: "use /metrics")),
         (["agent/monitor"], Self(name: "log streaming")),
         (["agent/host"], Self(name: "host information")),

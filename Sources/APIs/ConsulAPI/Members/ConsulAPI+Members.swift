@@ -1,4 +1,5 @@
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
@@ -14,10 +15,11 @@ extension ConsulAPI {
             throw APIError(
                 .internalServerError, "Network segments are not supported in this version of Consul", detail: "")
         }
-        let matches = try request.filter(.member)
         await memberMonitor.updateForClient()
         let members = agent.members.all.map { agent.rendered($0, hasACLs: dialect.requiresTokens, isWAN: isWAN) }
-        return try .consul(list: members.filter(matches), request)
+        return try request.withFilter(.member) { matches throws(APIError) in
+            try .consul(list: members.filter(matches), request)
+        }
     }
 
     func join(_ request: ConsulRequest) async throws(APIError) {
@@ -36,17 +38,19 @@ extension ConsulAPI {
     func forceLeave(_ request: ConsulRequest) async throws(APIError) {
         try rejectWAN(request)
         await memberMonitor.updateForClient()
-        guard let member = agent.members.all.first(where: { $0.name == request.name }) else {
-            throw APIError(.internalServerError, "agent: No node found with name '\(request.name)'", detail: "")
-        }
-        guard member.status != .alive else {
-            throw APIError(
-                .conflict, "Node \"\(member.name)\" is alive", detail: "only a failed node can be forced to leave")
-        }
-        try await agent.environment.cluster?.forget(member.name)
-        try await changes.apply([MemberRecord(member, removal: request.has("prune") ? .pruned : .left).intent])
+        let name = request.name
         inventory.refresh()
-        let keys = Array(inventory.records(ofNode: member.name))
+        if let member = agent.members.all.first(where: { $0.name == name }) {
+            guard member.status != .alive else {
+                throw APIError(
+                    .conflict, "Node \"\(name)\" is alive", detail: "only a failed node can be forced to leave")
+            }
+            try await agent.environment.cluster?.forget(name)
+            try await changes.apply([MemberRecord(member, removal: request.has("prune") ? .pruned : .left).intent])
+        } else if !isUnlistedFailedAgent(name) {
+            throw APIError(.internalServerError, "agent: No node found with name '\(name)'", detail: "")
+        }
+        let keys = Array(inventory.records(ofNode: name))
         for start in stride(from: 0, to: keys.count, by: Self.removalsPerWrite) {
             // Unlike a deletion, an expiry lets the agent restore its services if it returns.
             try await changes.applyWithRetry {
@@ -56,6 +60,16 @@ extension ConsulAPI {
             }
         }
         await memberMonitor.update()
+    }
+
+    /// Whether an agent is gone and is known only from its services and checks. It failed before this node started, or
+    /// it ran an earlier version on an external store.
+    private func isUnlistedFailedAgent(_ name: String) -> Bool {
+        let isAgent = inventory.records(ofNode: name).contains { key in
+            guard let entry = key.entry(in: changes.registry) else { return false }
+            return key.isNode ? NodeRecord(entry)?.isOfAgent == true : ServiceRecord.isOfAgent(entry)
+        }
+        return isAgent && membership.state(of: name).isGone
     }
 
     private func rejectWAN(_ request: ConsulRequest) throws(APIError) {

@@ -6,7 +6,7 @@ struct MemberHistory {
     /// How long a member that has left stays in the list, in milliseconds, as in Consul.
     static let leftMilliseconds: Int64 = 24 * 3_600_000
 
-    /// The members by name, with the time since which each has been gone.
+    /// The members by name, with the time at which each failed or left.
     private var known: [String: (member: ConsulMember, goneSince: Int64?)] = [:]
 
     func status(of name: String) -> ConsulMember.Status? { known[name]?.member.status }
@@ -34,7 +34,8 @@ struct MemberHistory {
             }
             let removal = records[name]?.removal
             if removal != nil { member.status = .left }
-            let since = previous[name]?.goneSince ?? now
+            // A failed member that is forced to leave is listed for the full time of one that has left.
+            let since = previous[name].flatMap { $0.member.status == member.status ? $0.goneSince : nil } ?? now
             let retention = member.status == .left ? Self.leftMilliseconds : AgentFailures.reapMilliseconds
             if removal != .pruned, now - since < retention { known[name] = (member, since) }
         }

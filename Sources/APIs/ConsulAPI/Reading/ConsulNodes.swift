@@ -40,8 +40,11 @@ package struct ConsulNodes: Sendable {
 
     /// The members that have no critical check, with the port of their `consul` service.
     package var servers: [(node: String, port: Int)] {
-        lookup.members.servers
-            .filter { lookup.node(named: $0.name, in: .default)?.shownChecks.status != .critical }
+        // Failed members stay listed for days, and need no lookup.
+        lookup.members.all
+            .filter {
+                $0.status == .alive && lookup.node(named: $0.name, in: .default)?.shownChecks.status != .critical
+            }
             .map { ($0.name, $0.serverPort) }
     }
 

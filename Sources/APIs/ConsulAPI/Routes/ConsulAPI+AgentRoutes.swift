@@ -43,7 +43,6 @@ extension ConsulAPI {
         add(.put, "/v1/agent/check/update/{id...}", "AgentCheck") { request throws(APIError) in
             try await updateCheck(request)
         }
-        add(.put, "/v1/agent/reload", "AgentReload") { request throws(APIError) in try await reloader.reload(request) }
         add(.get, "/v1/agent/health/service/id/{id...}", "AgentHealth") { request throws(APIError) in
             try healthByID(request)
         }

@@ -11,7 +11,6 @@ extension ConsulAPI {
         read("/v1/agent/self", "AgentSelf") { request throws(APIError) in
             try .consul(describeAgent(in: request.namespace), request)
         }
-        read("/v1/agent/members", "AgentMembers") { request throws(APIError) in try await listMembers(request) }
         read("/v1/status/leader", "Leader") { request throws(APIError) in
             try .consul(.string(agent.members.leader.serverAddress), request)
         }
@@ -27,23 +26,32 @@ extension ConsulAPI {
         addCoordinateRoutes(to: &routes)
     }
 
-    /// These routes affect all tenants, so a multi-tenant server restricts them to operators.
+    /// The routes that write affect all tenants, so a multi-tenant server restricts them to operators. A node that waits
+    /// for its cluster's data can list its members, join and leave, as it can through the HTTP API.
     private func addControlRoutes(to routes: inout RouteTable<Operation>) {
-        var control = RouteTable<Operation>()
-        func write(
-            _ pattern: String, _ name: String, _ run: @escaping @Sendable (ConsulRequest) async throws(APIError) -> Void
-        ) {
-            add(.put, pattern, name, to: &control) { request throws(APIError) in
-                try await run(request)
-                return HTTPResponse(status: .ok)
-            }
+        var (withoutState, withState) = (RouteTable<Operation>(), RouteTable<Operation>())
+        add(.get, "/v1/agent/members", "AgentMembers", to: &withoutState) { request throws(APIError) in
+            try await listMembers(request)
         }
-        write("/v1/agent/join/{address...}", "AgentJoin") { request throws(APIError) in try await join(request) }
-        write("/v1/agent/leave", "AgentLeave") { _ throws(APIError) in try await leave() }
-        write("/v1/agent/force-leave/{node...}", "AgentForceLeave") { request throws(APIError) in
+        add(.put, "/v1/agent/join/{address...}", "AgentJoin", to: &withoutState) { request throws(APIError) in
+            try await join(request)
+            return HTTPResponse(status: .ok)
+        }
+        add(.put, "/v1/agent/leave", "AgentLeave", to: &withoutState) { _ throws(APIError) in
+            try await leave()
+            return HTTPResponse(status: .ok)
+        }
+        add(.put, "/v1/agent/force-leave/{node...}", "AgentForceLeave", to: &withState) { request throws(APIError) in
             try await forceLeave(request)
+            return HTTPResponse(status: .ok)
         }
-        for (method, pattern, operation) in control.routes { routes.add(method, pattern, operation.forOperators) }
+        add(.put, "/v1/agent/reload", "AgentReload", to: &withState) { request throws(APIError) in
+            try await reloader.reload(request)
+        }
+        let operational = withoutState.routes.map { ($0.method, $0.pattern, $0.target.operational) }
+        for (method, pattern, operation) in operational + withState.routes.map({ ($0.method, $0.pattern, $0.target) }) {
+            routes.add(method, pattern, method == .get ? operation : operation.forOperators)
+        }
     }
 
     /// regdns has no network coordinates, so these respond as Consul does before it has computed any.

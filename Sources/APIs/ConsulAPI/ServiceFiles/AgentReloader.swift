@@ -1,5 +1,4 @@
 import HTTPServer
-import RegistryStore
 import Synchronization
 
 /// Passes `PUT /v1/agent/reload`, which `consul reload` sends, to the part that reads the service definition files.
@@ -12,9 +11,6 @@ final class AgentReloader: Sendable {
     func setHandler(_ new: Handler?) { handler.withLock { $0 = new } }
 
     func reload(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
-        guard request.namespace == .default else {
-            throw APIError(.forbidden, "Permission denied", detail: "only the default namespace has definition files")
-        }
         guard let error = await handler.withLock({ $0 })?().first else { return HTTPResponse(status: .ok) }
         // An error names local paths and may quote a file.
         throw APIError(
