@@ -22,15 +22,4 @@ extension ConsulRequest {
         try budget.check()
         return result
     }
-
-    /// Returns the predicate of `?filter=` for values of type `schema`. Without a filter, it accepts every value.
-    func filter(_ schema: Schema) throws(APIError) -> (JSONValue) -> Bool {
-        guard let text = value("filter"), !text.isEmpty else { return { _ in true } }
-        do {
-            let filter = try FilterCompiler.compile(text, for: schema)
-            return { filter.matches($0) }
-        } catch {
-            throw error.apiError
-        }
-    }
 }

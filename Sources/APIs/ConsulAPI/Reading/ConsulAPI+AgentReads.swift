@@ -6,9 +6,10 @@ import RegistryStore
 /// The agent endpoints that list its own services and checks.
 extension ConsulAPI {
     func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let matches = try request.filter(.agentService)
         let services = localServices(in: request.namespace).lazy.map { ($0.id, $0.renderedAtAgent(datacenterField)) }
-        return try .consul(fields: services.filter { matches($0.1) }, request)
+        return try request.withFilter(.agentService) { matches throws(APIError) in
+            try .consul(fields: services.filter { matches($0.1) }, request)
+        }
     }
 
     /// Responds with one service. With `?hash=`, it blocks until the service's definition changes.
@@ -29,14 +30,15 @@ extension ConsulAPI {
     }
 
     func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let matches = try request.filter(.agentCheck)
         let nodeChecks = changes.node(agent.node, in: request.namespace)?.checks ?? []
         let ofNode = nodeChecks.map { ($0.id, $0.renderedAtAgent(agent.node, service: nil)) }
         let ofServices = localServices(in: request.namespace).lazy.flatMap { [agent] record in
             record.shownChecks.map { ($0.id, $0.renderedAtAgent(agent.node, service: record)) }
         }
         let checks = [AnySequence(ofNode), AnySequence(ofServices)].joined()
-        return try .consul(fields: checks.lazy.filter { matches($0.1) }, request)
+        return try request.withFilter(.agentCheck) { matches throws(APIError) in
+            try .consul(fields: checks.lazy.filter { matches($0.1) }, request)
+        }
     }
 
     /// Returns the entries that are services of this agent. They are parsed lazily.
