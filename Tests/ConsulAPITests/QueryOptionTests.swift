@@ -33,6 +33,23 @@ struct QueryOptionTests {
         #expect(await fixture.send(.get, "/v1/kv/?keys").status == .notFound)
     }
 
+    @Test("An existing key is not redirected", arguments: ["/a", "x//a", "./a", "x/../a", "a//"])
+    func uncleanKey(name: String) async throws {
+        let fixture = try ConsulFixture()
+        let path = "/v1/kv/\(name)"
+        for delete in [path, "\(path)?recurse"] {
+            try await fixture.put("/v1/txn", #"[{"KV":{"Verb":"set","Key":"\#(name)"}}]"#)
+            try await fixture.put(path, "1")
+            #expect(await fixture.send(.get, "\(path)?raw").text == "1")
+            #expect(await fixture.send(.get, "\(path)?keys").text == "[\"\(name)\"]")
+            #expect(await fixture.send(.delete, delete).text == "true")
+            for method in [RequestMethod.get, .put, .delete] {
+                #expect(await fixture.send(method, path).status == .movedPermanently)
+            }
+            #expect(await fixture.send(.get, "/v1/kv/?keys").status == .notFound)
+        }
+    }
+
     @Test("OPTIONS and 405 list the allowed methods")
     func methods() async throws {
         let fixture = try ConsulFixture()

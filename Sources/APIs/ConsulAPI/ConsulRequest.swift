@@ -12,6 +12,8 @@ struct ConsulRequest: Sendable {
     let waitTime: Duration
     /// Whether the client sent `?cached` to an endpoint that supports it.
     let isCached: Bool
+    /// Whether the KV key in the path has empty or dot segments. See `KeyValues.checkPath`.
+    let hasUncleanKey: Bool
     /// The distance of each node by lowercase name; nil unless the client sent `?near=`.
     var distances: [String: Int64]?
 
@@ -30,7 +32,8 @@ struct ConsulRequest: Sendable {
         let call = invocation.call
         let options = QueryOptions(items: items, headers: call.headers)
         let endpoint = EndpointTraits(call)
-        if endpoint.cleansPath, ConsulPath.cleanedTarget(of: call) != nil { throw ConsulPath.notClean }
+        hasUncleanKey = endpoint.cleansPath && ConsulPath.cleanedTarget(of: call) != nil
+        if hasUncleanKey, !endpoint.hasKey { throw ConsulPath.notClean }
         if endpoint.hasNamespaces { try options.checkEnterpriseOptions() }
         if endpoint.hasConsistency { try options.checkConsistency() }
         waitTime = endpoint.hasWait ? try options.waitTime() : .zero

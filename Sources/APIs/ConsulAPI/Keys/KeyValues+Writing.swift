@@ -9,6 +9,7 @@ extension KeyValues {
     private static let maxAttempts = 32
 
     func put(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        try checkPath(request, isPrefix: false)
         guard !request.name.isEmpty else { throw Self.missingName }
         try Self.rejectConflict(among: ["acquire", "cas", "release"], request)
         var verb = KeyOperation.Verb.set
@@ -23,6 +24,7 @@ extension KeyValues {
     }
 
     func delete(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        try checkPath(request, isPrefix: request.has("recurse"))
         try Self.rejectConflict(among: ["cas", "recurse"], request)
         let verb: KeyOperation.Verb = request.has("recurse") ? .deleteTree : request.has("cas") ? .deleteCAS : .delete
         guard !request.name.isEmpty || verb == .deleteTree else { throw Self.missingName }
@@ -32,7 +34,12 @@ extension KeyValues {
 
     private func run(_ operation: KeyOperation, _ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         if operation.verb?.isCondition == true { try requireConditionalWrites() }
-        let failure: KeyOperation.Failure? = try await transact(request.namespace) { transaction in
+        let failure: KeyOperation.Failure? = try await transact(request.namespace) {
+            (transaction) throws(APIError) in
+            // If the key was deleted after `checkPath`, other clients are already being redirected to a different lock.
+            if request.hasUncleanKey, operation.verb != .deleteTree, transaction.get(Array(operation.key.utf8)) == nil {
+                throw ConsulPath.notClean
+            }
             do throws(KeyOperation.Failure) {
                 try operation.validate(in: &transaction)
                 _ = try operation.run(in: &transaction)

@@ -44,6 +44,20 @@ struct KeyValues: Sendable {
 
     static func isListing(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
 
+    /// Redirects a path with empty or dot segments, as Consul does, unless a key has exactly that name. Earlier versions
+    /// stored such keys, and transactions still can.
+    ///
+    /// - Parameter isPrefix: Whether the request is for all keys that start with the name.
+    func checkPath(_ request: ConsulRequest, isPrefix: Bool) throws(APIError) {
+        guard request.hasUncleanKey else { return }
+        let key = Self.key(of: request.name.utf8)
+        let range = isPrefix ? KeyRange(prefix: key) : KeyRange(key: key, end: [])
+        let values = namespace(of: request.namespace)
+        guard registry.range(namespace: values, lower: range.lower, upper: range.upper, limit: 1).totalCount > 0 else {
+            throw ConsulPath.notClean
+        }
+    }
+
     func respond(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard Self.isListing(request) else { return try one(request) }
         let range = KeyRange(prefix: Self.key(of: request.name.utf8))

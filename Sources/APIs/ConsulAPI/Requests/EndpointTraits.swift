@@ -20,6 +20,9 @@ struct EndpointTraits {
     /// Whether it redirects a path with empty or dot segments. The agent does not, so that IDs can contain URLs.
     var cleansPath: Bool { !isAgent }
 
+    /// Whether the rest of its path is a KV key.
+    var hasKey: Bool { starts(with: "kv/") }
+
     /// Whether it reads `?dc=`.
     var hasDatacenter: Bool { !isAgent && !isDatacenterList }
 
