@@ -85,6 +85,44 @@ struct SessionTests {
         #expect(try await fixture.json("/v1/session/list").arrayValue?.map { $0.member("ID") } == [.string(free)])
     }
 
+    @Test("The end of a session causes work only for the locks that it still holds")
+    func trackedLocks() async throws {
+        let fixture = try ConsulFixture()
+        let (holder, other, idle) = (
+            try await fixture.session(), try await fixture.session(), try await fixture.session()
+        )
+        try await fixture.put("/v1/kv/loaded?acquire=\(holder)")
+        var table = SessionTable()
+        var position = fixture.registry.revision
+        table.load(fixture.registry.snapshot(), now: 0)
+        func end(_ id: String) async throws {
+            try await fixture.api.keys.endSessions([id], in: .default)
+            let feed = try fixture.registry.changesAndRevision(after: position, limit: 100)
+            for batch in feed.batches { table.record(batch, now: 0, isOrdered: true) }
+            position = feed.through
+        }
+        for query in [
+            "held?acquire=\(holder)", "moved?acquire=\(holder)", "moved?release=\(holder)", "moved?acquire=\(other)",
+        ] {
+            try await fixture.put("/v1/kv/\(query)")
+        }
+        try await end(idle)
+        #expect(!table.hasWork)
+        try await end(holder)
+        let names = table.orphanedLocks[.default]?.keys.map { String(decoding: $0, as: UTF8.self) }
+        #expect(names?.sorted() == ["held", "loaded"])
+    }
+
+    @Test("A lock that is stored after its session has ended is released")
+    func lateLock() async throws {
+        let fixture = try ConsulFixture()
+        try await fixture.put("/v1/kv/lock", "1")
+        var attributes = KeyAttributes()
+        attributes.setHolder(Session(id: "ended", node: "n1"))
+        _ = try fixture.registry.apply(attributes.intents(KeyValues.attributesKey(of: "lock".utf8), in: .default))
+        #expect(try await fixture.json("/v1/kv/lock").at("0 Session") == nil)
+    }
+
     @Test("A lock is not acquired by a session that ends during the request")
     func acquireRace() async throws {
         let fixture = try ConsulFixture(writer: { registry in

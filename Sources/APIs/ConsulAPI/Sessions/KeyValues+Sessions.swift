@@ -51,6 +51,11 @@ extension KeyValues {
         try checkID(request)
         let tenant = request.namespace
         var found = session(request.name, tenant)
+        if found?.ttl == nil {
+            // A lagging mirror may lack a new session, or still have one that has ended.
+            found = try await transact(tenant, failing: "The session was not renewed") { $0.session(request.name) }
+                .result
+        }
         if let session = found, session.ttl != nil {
             do throws(RegistryError) {
                 try await writer.apply([.renew(namespace: tenant.with(.consul), key: Session.key(of: session.id))])
@@ -59,9 +64,6 @@ extension KeyValues {
             } catch {
                 throw APIError(ofConsul: error, failing: "The session was not renewed")
             }
-        } else {
-            found = try await transact(tenant, failing: "The session was not renewed") { $0.session(request.name) }
-                .result
         }
         guard let found else { throw APIError(.notFound, "Session id '\(request.name)' not found", detail: "") }
         return try .consul(.array([found.rendered]), request)
@@ -88,13 +90,11 @@ extension KeyValues {
 
     /// Releases or deletes the keys whose session no longer exists, and starts their lock delays in the same write.
     ///
-    /// - Parameter ended: The terms of ended sessions, for locks that an earlier version stored without them.
-    func releaseOrphanedLocks(in tenant: Namespace, ended: [String: Session.LockTerms]) async throws(APIError) {
-        let names = locks(prefix: [], tenant).compactMap { entry -> [UInt8]? in
-            let key = Session.key(of: KeyAttributes(entry).session ?? "")
-            guard registry.entry(namespace: entry.namespace, key: key) == nil else { return nil }
-            return Self.name(ofAttributes: entry.key).map(Array.init)
-        }
+    /// - Parameter locks: The keys, each with the terms that apply if an earlier version stored its lock without any.
+    func releaseOrphanedLocks(_ locks: [[UInt8]: Session.LockTerms], in tenant: Namespace) async throws(APIError) {
+        // Skip the keys that another node or an earlier attempt has released.
+        let names = locks.keys.filter { attributes(of: $0, tenant).session != nil }
+            .sorted { $0.lexicographicallyPrecedes($1) }
         // A release writes the value again, so a batch holds at most one large value.
         var batches: [[[UInt8]]] = []
         var size = 0
@@ -110,18 +110,18 @@ extension KeyValues {
         }
         for batch in batches {
             try await transact(tenant, failing: "The lock was not released") { transaction in
-                for name in batch { Self.release(name, ended: ended, in: &transaction) }
+                for name in batch { Self.release(name, defaultTerms: locks[name], in: &transaction) }
             }
         }
     }
 
     private static func release(
-        _ name: [UInt8], ended: [String: Session.LockTerms], in transaction: inout KeyTransaction
+        _ name: [UInt8], defaultTerms: Session.LockTerms?, in transaction: inout KeyTransaction
     ) {
         let record = transaction.get(name)
         var attributes = transaction.attributes(of: name)
         guard let id = attributes.session, transaction.session(id) == nil else { return }
-        let terms = attributes.terms ?? ended[id] ?? Session.LockTerms()
+        let terms = attributes.terms ?? defaultTerms ?? Session.LockTerms()
         if let record, terms.behavior == .release {
             attributes.setHolder(nil)
             transaction.set(name, value: record.value, attributes: attributes)

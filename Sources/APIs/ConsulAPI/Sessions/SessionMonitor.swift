@@ -100,7 +100,9 @@ final class SessionMonitor: Sendable {
                     state.position = nil
                     break
                 }
-                for batch in feed.batches { state.table.record(batch, now: now) }
+                for batch in feed.batches {
+                    state.table.record(batch, now: now, isOrdered: keys.supportsConditionalWrites)
+                }
                 state.position = feed.through
                 if feed.batches.isEmpty || feed.through == position { break }
             }
@@ -168,17 +170,17 @@ final class SessionMonitor: Sendable {
 
     private func releaseLocks() async -> APIError? {
         follow()
-        let ended = state.withLock { state in
-            defer { state.table.ended = [:] }
-            return state.table.ended
+        let orphaned = state.withLock { state in
+            defer { state.table.orphanedLocks = [:] }
+            return state.table.orphanedLocks
         }
         var failure: APIError?
-        for (tenant, terms) in ended {
+        for (tenant, locks) in orphaned {
             do throws(APIError) {
-                try await keys.releaseOrphanedLocks(in: tenant, ended: terms)
+                try await keys.releaseOrphanedLocks(locks, in: tenant)
             } catch {
                 failure = error
-                state.withLock { $0.table.ended[tenant, default: [:]].merge(terms) { new, _ in new } }
+                state.withLock { $0.table.orphanedLocks[tenant, default: [:]].merge(locks) { new, _ in new } }
             }
         }
         return failure
