@@ -48,6 +48,18 @@ struct IndexTests {
         #expect(try await fixture.index("/v1/kv/a/?recurse&index=\(folder)") > folder)
     }
 
+    @Test("The deletion of a key that a client saw on another node is reported", arguments: ["a/b?", "a/?recurse&"])
+    func seenElsewhere(path: String) async throws {
+        let fixture = try ConsulFixture()
+        let other = try ConsulFixture(registry: fixture.registry)
+        try await other.put("/v1/kv/a/first", "1")
+        _ = try await fixture.index("/v1/kv/\(path)")
+        try await other.put("/v1/kv/a/b", "1")
+        let seen = try await other.index("/v1/kv/\(path)")
+        _ = await other.send(.delete, "/v1/kv/a/b")
+        #expect(try await fixture.index("/v1/kv/\(path)index=\(seen)") > seen)
+    }
+
     @Test("A query with an index from the future waits, and returns for a change")
     func future() async throws {
         let fixture = try ConsulFixture()

@@ -172,8 +172,11 @@ extension ChangeIndex {
             isExact = false
         }
         let catalogTopics = topics.filter { if case .catalog = $0 { true } else { false } }
-        let catalogIndex = catalogTopics.isEmpty ? 0 : self.state(of: catalogTopics).index
-        let digest = hash([Array("\(response.status.code) \(modifyIndex ?? 0) \(catalogIndex)".utf8), response.bytes])
+        // The response counts as changed whenever this index moves, even if its body is the same.
+        var dataIndex = catalogTopics.isEmpty ? 0 : self.state(of: catalogTopics).index
+        // A client may have seen a key on another node that was created and deleted between two queries on this one.
+        if case .keys(_, let name)? = topics.first, name.elementsEqual(request.name.utf8) { dataIndex = changedAt }
+        let digest = hash([Array("\(response.status.code) \(modifyIndex ?? 0) \(dataIndex)".utf8), response.bytes])
         return IndexedResponse(
             response: response, state: state, changedAt: changedAt, isExact: isExact,
             version: ResponseVersion(digest: digest, number: max(1, changedAt), since: .now))
