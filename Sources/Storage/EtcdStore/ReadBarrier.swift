@@ -35,7 +35,7 @@ struct ReadBarrier: Sendable {
             if revision >= summary.revision { return }
             // After the last write, keys can only have been deleted.
             if revision >= summary.lastWrite,
-                registry.range(namespace: namespace, lower: range.lower, upper: range.upper).entries.count
+                registry.range(namespace: namespace, lower: range.lower, upper: range.upper, limit: 1).totalCount
                     == summary.count
             {
                 return
