@@ -68,6 +68,18 @@ class EtcdTest(LockTest):
         with ThreadPoolExecutor(4) as pool:
             self.assertEqual(sorted(pool.map(take_ticket, range(12))), list(range(1, 13)))
 
+    def test_the_largest_fenced_transactions(self):
+        (node,) = self.etcd_nodes(1)
+        session = self.session(node)
+        self.assertTrue(self.acquire(node, "lock", session))
+
+        def fenced(count, value):
+            writes = [operation("set", f"{count}/{number}", Value=value) for number in range(count)]
+            return node.request("PUT", "/v1/txn", [operation("check-session", "lock", Session=session), *writes])
+
+        self.assertEqual([fenced(1, "eHh4" * 131_000)[0], fenced(125, "eHh4" * 960)[0]], [200, 200])
+        self.assertEqual([fenced(1, "eHh4" * 131_072)[0], fenced(126, "")[0]], [413, 413])
+
     def test_sessions_end_with_their_node(self):
         first, second = self.etcd_nodes(2)
         tied, free, other = self.session(first, LockDelay="5s"), self.session(first, Checks=[]), self.session(second)
