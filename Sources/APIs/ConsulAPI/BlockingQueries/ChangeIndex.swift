@@ -183,7 +183,7 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// Gives a response its final index. Returns false, and does nothing, if its topics have changed since it was built.
+    /// Gives a response its final index. Returns false and does nothing if its topics have changed since it was built.
     ///
     /// - Parameter isShared: Whether to cache the response for other clients with the same query.
     func publish(_ value: inout IndexedResponse, to query: UInt64, dependingOn topics: [Topic], isShared: Bool) -> Bool

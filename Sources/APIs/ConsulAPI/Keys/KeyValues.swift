@@ -44,8 +44,8 @@ struct KeyValues: Sendable {
 
     static func isListing(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
 
-    /// Redirects a path with empty or dot segments, as Consul does, unless a key has exactly that name. Earlier versions
-    /// stored such keys, and transactions still can.
+    /// Redirects a path with empty or dot segments, as Consul does, unless a key has exactly that name. Earlier
+    /// versions stored such keys, and transactions still can.
     ///
     /// - Parameter isPrefix: Whether the request is for all keys that start with the name.
     func checkPath(_ request: ConsulRequest, isPrefix: Bool) throws(APIError) {
