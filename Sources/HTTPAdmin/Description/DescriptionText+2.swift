@@ -387,70 +387,70 @@ extension DescriptionText {
         ype":"string","description":"The queried name, with a trailing dot"},"type":{"type":"string"},"rcode":{"type":\#
         "string","description":"NOERROR, NXDOMAIN, REFUSED, SERVFAIL, \u2026"},"authoritative":{"type":"boolean"},"tru\#
         ncated":{"type":"boolean","description":"Whether some records were omitted"},"source":{"enum":["registry","zon\#
-        e","hosts","forward","cache","local","none"],"description":"Origin of the response: registered instances (regi\#
-        stry), a zone file (zone), a hosts file (hosts), an upstream server (forward), the forwarding cache (cache), a\#
-         built-in name (local), or none if the query was refused or failed"},"answers":{"type":"array","items":{"$ref"\#
-        :"#/components/schemas/Record"}},"authority":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"\#
-        additional":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"why":{"type":"array","items":{"$r\#
-        ef":"#/components/schemas/Reason"}}},"example":{"name":"web.skydns.local.","type":"A","rcode":"NOERROR","autho\#
-        ritative":true,"truncated":false,"source":"registry","answers":[{"name":"web.skydns.local.","type":"A","ttl":6\#
-        0,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[{"what":"domain","text":"web.skydns.local is in th\#
-        e domain skydns.local, which is served from the registry."},{"what":"instance","text":"web/i1 matches as an in\#
-        stance of the service; its TTL of 60 s is the time left on its lease.","key":"/skydns/local/skydns/web/i1","id\#
-        ":"i1","service":"web"}]}},"Reason":{"type":"object","description":"One step of the explanation","additionalPr\#
-        operties":false,"required":["what","text"],"properties":{"what":{"enum":["domain","name","instance","left_out"\#
-        ,"health","policy","record","alias","part","ttl","forward","access","nothing"],"description":"The topic: the d\#
-        omain or zone (domain), the meaning of the name (name), an included instance (instance), an omitted instance (\#
-        left_out), an instance's health, checks or drain (health), the routing policy (policy), zone file or dynamic r\#
-        ecords (record), a CNAME (alias), a subset of a large result (part), the TTL (ttl), upstream servers (forward)\#
-        , access rules (access), or why there are no records (nothing)"},"text":{"type":"string","description":"A huma\#
-        n-readable explanation"},"key":{"type":"string","description":"Key of the instance concerned"},"id":{"type":"s\#
-        tring"},"service":{"type":"string"}}},"Uptime":{"type":"object","additionalProperties":false,"required":["UPTI\#
-        ME"],"properties":{"UPTIME":{"type":"object","additionalProperties":false,"required":["healthy","properties"],\#
-        "properties":{"healthy":{"type":"boolean"},"properties":{"type":"object","additionalProperties":false,"require\#
-        d":["uptime","load_1m","load_5m","load_15m","build_version","build_revision","build_date","build_goversion"],"\#
-        properties":{"uptime":{"type":"string","description":"A duration such as 1h2m3s"},"load_1m":{"type":"number"},\#
-        "load_5m":{"type":"number"},"load_15m":{"type":"number"},"build_version":{"type":"string"},"build_revision":{"\#
-        type":"string"},"build_date":{"type":"string"},"build_goversion":{"type":"string","description":"The Swift com\#
-        piler version"}}}}}}},"Readiness":{"type":"object","additionalProperties":false,"required":["ready","reasons"]\#
-        ,"properties":{"ready":{"type":"boolean"},"reasons":{"type":"array","items":{"type":"string"},"description":"W\#
-        hy the server is not ready"},"degraded":{"type":"array","items":{"type":"string"},"description":"Problems that\#
-         do not affect readiness"}}},"Status":{"type":"object","additionalProperties":false,"required":["node","versio\#
-        n","ready","not_ready","uptime_seconds","revision","facts","counts","figures","degraded","warnings","upstreams\#
-        "],"properties":{"node":{"type":"string"},"version":{"type":"string"},"ready":{"type":"boolean"},"not_ready":{\#
-        "type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"integer"},"revision":{"type":"integer"},"f\#
-        acts":{"type":"object","additionalProperties":{"type":"string"}},"counts":{"type":"object","additionalProperti\#
-        es":{"type":"integer"},"description":"Numbers of services, instances, leases and other entries"},"figures":{"t\#
-        ype":"object","additionalProperties":{"type":["number","null"]},"description":"Other metrics, such as queries \#
-        per second and the number of members"},"degraded":{"type":"array","items":{"type":"object","additionalProperti\#
-        es":false,"required":["what","why"],"properties":{"what":{"type":"string"},"why":{"type":"string"}}}},"warning\#
-        s":{"type":"array","items":{"type":"string"},"description":"Settings that are risky or have no effect"},"upstr\#
-        eams":{"type":"array","items":{"$ref":"#/components/schemas/Upstream"}}}},"Upstream":{"type":"object","descrip\#
-        tion":"A DNS server that this node forwards queries to","additionalProperties":false,"required":["address","zo\#
-        nes","state","queries","errors"],"properties":{"address":{"type":"string"},"zones":{"type":"array","items":{"t\#
-        ype":"string"},"description":"The domains that are forwarded to it; . stands for all other external names"},"s\#
-        tate":{"enum":["healthy","unresponsive","refusing","looping"],"description":"looping if it forwards queries ba\#
-        ck to this node"},"latency_ms":{"type":"number","description":"Smoothed response time; absent before the first\#
-         response"},"queries":{"type":"integer"},"errors":{"type":"object","additionalProperties":{"type":"integer"},"\#
-        description":"Failed queries by kind"},"last_error":{"type":"string"}}},"Source":{"type":"object","description\#
-        ":"A source that regdns discovers services from","additionalProperties":false,"required":["source","place","st\#
-        ate","writer","things","registrations","entries","complaints","counts"],"properties":{"source":{"type":"string\#
-        "},"place":{"type":"string"},"state":{"enum":["connecting","connected","lost"]},"problem":{"type":"string"},"w\#
-        riter":{"type":"boolean","description":"Whether this node writes the instances of this source to the registry"\#
-        },"last_list":{"type":"string"},"things":{"type":"integer","description":"Number of objects in the source, suc\#
-        h as files or containers"},"registrations":{"type":"integer"},"entries":{"type":"integer"},"complaints":{"type\#
-        ":"array","items":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"}}}},"U\#
-        RNs":{"type":"object","description":"The URNs of the SSDP devices to register, in the format of RackHD's regis\#
-        try.json","required":["ssdp"],"properties":{"ssdp":{"type":"object","required":["tags"],"properties":{"tags":{\#
-        "type":"object","description":"URNs by tag; each URN belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\#
-        \\x20\\x7f]{1,64}$"},"additionalProperties":{"type":"array","items":{"type":"string","pattern":"^[^\\x00-\\x20\#
-        \\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member\#
-        ":{"type":"object","additionalProperties":false,"required":["name","address","state","role","version","ready",\#
-        "rtt_ms","since","incarnation","self","metadata"],"properties":{"name":{"type":"string"},"address":{"type":"st\#
-        ring"},"state":{"enum":["alive","suspect","dead","left"]},"role":{"type":"string"},"version":{"type":"string"}\#
-        ,"ready":{"type":["boolean","null"]},"rtt_ms":{"type":["number","null"]},"since":{"type":"string","description\#
-        ":"RFC 3339 time of the last state change"},"incarnation":{"type":"integer"},"self":{"type":"boolean"},"metada\#
-        ta":{"type":"object","additionalProperties":{"type":"string"}},"metadata_hex":{"type":"string"}}},"Sync":{"typ\#
-        e":"object","additionalProperties":false,"required":["phase","origin","context_hash","entries_hash","origins",
+        e","hosts","kubernetes","forward","cache","local","none"],"description":"Origin of the response: registered in\#
+        stances (registry), a zone file (zone), a hosts file (hosts), Kubernetes cluster DNS (kubernetes), an upstream\#
+         server (forward), the forwarding cache (cache), a built-in name (local), or none if the query was refused or \#
+        failed"},"answers":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"authority":{"type":"array"\#
+        ,"items":{"$ref":"#/components/schemas/Record"}},"additional":{"type":"array","items":{"$ref":"#/components/sc\#
+        hemas/Record"}},"why":{"type":"array","items":{"$ref":"#/components/schemas/Reason"}}},"example":{"name":"web.\#
+        skydns.local.","type":"A","rcode":"NOERROR","authoritative":true,"truncated":false,"source":"registry","answer\#
+        s":[{"name":"web.skydns.local.","type":"A","ttl":60,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[\#
+        {"what":"domain","text":"web.skydns.local is in the domain skydns.local, which is served from the registry."},\#
+        {"what":"instance","text":"web/i1 matches as an instance of the service; its TTL of 60 s is the time left on i\#
+        ts lease.","key":"/skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","descri\#
+        ption":"One step of the explanation","additionalProperties":false,"required":["what","text"],"properties":{"wh\#
+        at":{"enum":["domain","name","instance","left_out","health","policy","record","alias","part","ttl","forward","\#
+        access","nothing"],"description":"The topic: the domain or zone (domain), the meaning of the name (name), an i\#
+        ncluded instance (instance), an omitted instance (left_out), an instance's health, checks or drain (health), t\#
+        he routing policy (policy), zone file or dynamic records (record), a CNAME (alias), a subset of a large result\#
+         (part), the TTL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothin\#
+        g)"},"text":{"type":"string","description":"A human-readable explanation"},"key":{"type":"string","description\#
+        ":"Key of the instance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},"Uptime":{"type":"obje\#
+        ct","additionalProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"object","additionalProp\#
+        erties":false,"required":["healthy","properties"],"properties":{"healthy":{"type":"boolean"},"properties":{"ty\#
+        pe":"object","additionalProperties":false,"required":["uptime","load_1m","load_5m","load_15m","build_version",\#
+        "build_revision","build_date","build_goversion"],"properties":{"uptime":{"type":"string","description":"A dura\#
+        tion such as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"type":"number"},"bu\#
+        ild_version":{"type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"string"},"build_govers\#
+        ion":{"type":"string","description":"The Swift compiler version"}}}}}}},"Readiness":{"type":"object","addition\#
+        alProperties":false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type":\#
+        "array","items":{"type":"string"},"description":"Why the server is not ready"},"degraded":{"type":"array","ite\#
+        ms":{"type":"string"},"description":"Problems that do not affect readiness"}}},"Status":{"type":"object","addi\#
+        tionalProperties":false,"required":["node","version","ready","not_ready","uptime_seconds","revision","facts","\#
+        counts","figures","degraded","warnings","upstreams"],"properties":{"node":{"type":"string"},"version":{"type":\#
+        "string"},"ready":{"type":"boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{\#
+        "type":"integer"},"revision":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"type":"strin\#
+        g"}},"counts":{"type":"object","additionalProperties":{"type":"integer"},"description":"Numbers of services, i\#
+        nstances, leases and other entries"},"figures":{"type":"object","additionalProperties":{"type":["number","null\#
+        "]},"description":"Other metrics, such as queries per second and the number of members"},"degraded":{"type":"a\#
+        rray","items":{"type":"object","additionalProperties":false,"required":["what","why"],"properties":{"what":{"t\#
+        ype":"string"},"why":{"type":"string"}}}},"warnings":{"type":"array","items":{"type":"string"},"description":"\#
+        Settings that are risky or have no effect"},"upstreams":{"type":"array","items":{"$ref":"#/components/schemas/\#
+        Upstream"}}}},"Upstream":{"type":"object","description":"A DNS server that this node forwards queries to","add\#
+        itionalProperties":false,"required":["address","zones","state","queries","errors"],"properties":{"address":{"t\#
+        ype":"string"},"zones":{"type":"array","items":{"type":"string"},"description":"The domains that are forwarded\#
+         to it; . stands for all other external names"},"state":{"enum":["healthy","unresponsive","refusing","looping"\#
+        ],"description":"looping if it forwards queries back to this node"},"latency_ms":{"type":"number","description\#
+        ":"Smoothed response time; absent before the first response"},"queries":{"type":"integer"},"errors":{"type":"o\#
+        bject","additionalProperties":{"type":"integer"},"description":"Failed queries by kind"},"last_error":{"type":\#
+        "string"}}},"Source":{"type":"object","description":"A source that regdns discovers services from","additional\#
+        Properties":false,"required":["source","place","state","writer","things","registrations","entries","complaints\#
+        ","counts"],"properties":{"source":{"type":"string"},"place":{"type":"string"},"state":{"enum":["connecting","\#
+        connected","lost"]},"problem":{"type":"string"},"writer":{"type":"boolean","description":"Whether this node wr\#
+        ites the instances of this source to the registry"},"last_list":{"type":"string"},"things":{"type":"integer","\#
+        description":"Number of objects in the source, such as files or containers"},"registrations":{"type":"integer"\#
+        },"entries":{"type":"integer"},"complaints":{"type":"array","items":{"type":"string"}},"counts":{"type":"objec\#
+        t","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","description":"The URNs of the SSDP de\#
+        vices to register, in the format of RackHD's registry.json","required":["ssdp"],"properties":{"ssdp":{"type":"\#
+        object","required":["tags"],"properties":{"tags":{"type":"object","description":"URNs by tag; each URN belongs\#
+         to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"type":"array",\#
+        "items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackHD":["\#
+        urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperties":false,"required":[\#
+        "name","address","state","role","version","ready","rtt_ms","since","incarnation","self","metadata"],"propertie\#
+        s":{"name":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspect","dead","left"]},"r\#
+        ole":{"type":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"rtt_ms":{"type":["numb\#
+        er","null"]},"since":{"type":"string","description":"RFC 3339 time of the last state change"},"incarnation":{"\#
+        type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProperties":{"type":"string"\#
+        }},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":false,"required":["phase"
         """#
 }
