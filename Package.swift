@@ -232,8 +232,8 @@ let discovery: [Target] = [
     module(
         "Discovery/Catalogs",
         [
-            "APISupport", "Basics", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics",
-            "RegistryStore", "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
+            "APISupport", "Basics", "CDatagram", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON",
+            "Metrics", "RegistryStore", "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
         ]),
     module(
         "Discovery/Publishing",

@@ -44,6 +44,8 @@ struct CatalogCore: Sendable {
     private(set) var listedAt: Int64?
     /// The desired registrations; nil before the first listing.
     private(set) var wanted: [CatalogKey: CatalogItem]?
+    /// The IDs that several items had in the last full computation of `wanted`, and the IDs that they got instead.
+    private var contested: Set<CatalogKey> = []
     /// Instances that changed in the source and have not been written yet.
     private(set) var fresh: Set<CatalogKey> = []
     /// Instances that the source does not list, but whose entries stay (`CatalogReading.retainedIDs`).
@@ -106,7 +108,9 @@ struct CatalogCore: Sendable {
             counters.events += 1
             // Ignore events before the first listing, which will include them.
             guard wanted != nil else { return }
+            let previous = sourceObjects[id]
             sourceObjects[id] = object
+            if updateWanted(from: previous ?? CatalogReading(), to: object ?? CatalogReading()) { return }
         }
         recomputeWanted()
     }
@@ -197,19 +201,43 @@ struct CatalogCore: Sendable {
     /// Whether a new listing is needed immediately.
     var needsList: Bool { isWriter == true && session <= foreignSession }
 
+    /// Applies the change of one object without visiting the others. Returns false, and changes nothing, if the result
+    /// may depend on other objects.
+    private mutating func updateWanted(from old: CatalogReading, to new: CatalogReading) -> Bool {
+        let (oldKeys, newKeys) = (Set(old.items.map(\.key)), Set(new.items.map(\.key)))
+        guard old.warnings == new.warnings, old.retainedIDs == new.retainedIDs, newKeys.count == new.items.count,
+            (wanted?.count ?? 0) + newKeys.count < rules.maxItems, !oldKeys.contains(where: contested.contains),
+            newKeys.subtracting(oldKeys).allSatisfy({ wanted?[$0] == nil })
+        else { return false }
+        eventCount += 1
+        for key in oldKeys.subtracting(newKeys) {
+            wanted?[key] = nil
+            fresh.remove(key)
+            if isWriter == true, !retained.contains(key) { removed.insert(key) }
+        }
+        for item in new.items {
+            if wanted?.updateValue(item, forKey: item.key) != item { fresh.insert(item.key) }
+            removed.remove(item.key)
+        }
+        return true
+    }
+
     /// Recomputes `wanted`, the warnings and the pending changes from `sourceObjects`.
     private mutating func recomputeWanted() {
         eventCount += 1
         let before = wanted ?? [:]
-        var items: [CatalogKey: (item: CatalogItem, object: String)] = [:]
+        var items = [CatalogKey: (item: CatalogItem, object: String)](minimumCapacity: before.count)
+        contested = []
         var warnings: [String] = []
         var skipped = 0
         for (id, object) in sourceObjects.sorted(by: { $0.key < $1.key }) {
             warnings += object.warnings
             for item in object.items {
                 var item = item
-                if let other = items[item.key], other.item != item, let marked = object.mark.flatMap(item.marked) {
-                    item = marked
+                if let other = items[item.key] {
+                    contested.insert(item.key)
+                    if other.item != item, let marked = object.mark.flatMap(item.marked) { item = marked }
+                    contested.insert(item.key)
                 }
                 if let other = items[item.key] {
                     guard other.item != item else { continue }

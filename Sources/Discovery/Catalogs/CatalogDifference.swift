@@ -8,19 +8,33 @@ import RegistryStore
 struct CatalogDifference {
     /// The intents for one registration, which are applied together.
     struct Change {
+        /// A first listing creates every instance and a renewal touches every entry, so the intents of these are built
+        /// only when they are written.
+        fileprivate enum Plan {
+            case create(CatalogItem, CatalogIntents)
+            case renew(Entry, CatalogIntents)
+            case apply([Intent])
+        }
+
         let key: CatalogKey
-        let intents: [Intent]
+        fileprivate let plan: Plan
         /// Whether the change only renews the lease.
         var isRenewal = false
         /// Whether the change only stores check results. The store accepts that even while its disk is full.
         var isAmendment = false
+
+        var intents: [Intent] {
+            switch plan {
+            case .create(let item, let builder):
+                builder.put(item.registration, key, witnesses: [builder.rules.witness], over: nil)
+            case .renew(let entry, let builder): [builder.renew(entry)]
+            case .apply(let intents): intents
+            }
+        }
     }
 
     let rules: CatalogRules
-    let layout: KeyLayout
-    /// Whether the store accepts only one registration per batch and needs its value. Renewals then include the value
-    /// too.
-    var writesFullEntries = false
+    private let builder: CatalogIntents
 
     /// Namespaces that the source cannot currently read. Nothing is deleted from them.
     var unknown: Set<Namespace> = []
@@ -36,8 +50,7 @@ struct CatalogDifference {
 
     init(rules: CatalogRules, layout: KeyLayout, writesFullEntries: Bool = false) {
         self.rules = rules
-        self.layout = layout
-        self.writesFullEntries = writesFullEntries
+        builder = CatalogIntents(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
     }
 
     private var witness: String { rules.witness }
@@ -55,7 +68,7 @@ struct CatalogDifference {
         _ wanted: [CatalogKey: CatalogItem]?, fresh: Set<CatalogKey>, refused: Set<CatalogKey>, owned: [Entry],
         renews: Bool, find: (CatalogItem) -> Entry?
     ) {
-        var known: [CatalogKey: Entry] = [:]
+        var known = [CatalogKey: Entry](minimumCapacity: owned.count)
         for entry in owned { if let key = entry.catalogKey { known[key] = entry } }
         guard let wanted else {
             if renews { for (key, entry) in known { renew(entry, key) } }
@@ -85,7 +98,10 @@ struct CatalogDifference {
     private mutating func compare(
         _ item: CatalogItem, _ key: CatalogKey, with entry: Entry?, isFresh: Bool, renews: Bool
     ) {
-        guard let entry else { return put(item.registration, key, witnesses: [witness], over: nil) }
+        guard let entry else {
+            if item.registration.instance != nil { changes.append(Change(key: key, plan: .create(item, builder))) }
+            return
+        }
         guard let origin = entry.catalogOrigin, origin.source == rules.source, let registration = entry.registration
         else { return taken.append(key) }
         let others = origin.witnesses.filter { $0 != witness }
@@ -112,7 +128,7 @@ struct CatalogDifference {
         let intent = Intent.amend(
             namespace: entry.namespace, key: entry.key, value: .registration(registration.withHealth(health)),
             modRevision: entry.modRevision)
-        changes.append(Change(key: key, intents: [intent], isAmendment: true))
+        changes.append(Change(key: key, plan: .apply([intent]), isAmendment: true))
     }
 
     /// Adds this witness. A full list drops its oldest witness, which may be gone permanently.
@@ -125,15 +141,36 @@ struct CatalogDifference {
             return put(registration, key, witnesses: others, over: entry)
         }
         let guarded: [Precondition] = [.modRevision(entry.modRevision)]
-        changes.append(
-            Change(
-                key: key, intents: [.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded)]))
+        let intent = Intent.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded)
+        changes.append(Change(key: key, plan: .apply([intent])))
     }
 
-    private mutating func put(
-        _ registration: Registration, _ key: CatalogKey, witnesses: [String], over entry: Entry?
-    ) {
-        guard let instance = registration.instance else { return }
+    private mutating func put(_ registration: Registration, _ key: CatalogKey, witnesses: [String], over entry: Entry) {
+        let intents = builder.put(registration, key, witnesses: witnesses, over: entry)
+        if !intents.isEmpty { changes.append(Change(key: key, plan: .apply(intents))) }
+    }
+
+    private mutating func renew(_ entry: Entry, _ key: CatalogKey) {
+        changes.append(Change(key: key, plan: .renew(entry, builder), isRenewal: true))
+    }
+}
+
+/// Builds the intents that write and renew the entries of a source. All changes of a difference share one.
+private final class CatalogIntents: Sendable {
+    let rules: CatalogRules
+    private let layout: KeyLayout
+    /// Whether the store accepts only one registration per batch and needs its value. Renewals then include the value
+    /// too.
+    private let writesFullEntries: Bool
+
+    init(rules: CatalogRules, layout: KeyLayout, writesFullEntries: Bool) {
+        self.rules = rules
+        self.layout = layout
+        self.writesFullEntries = writesFullEntries
+    }
+
+    func put(_ registration: Registration, _ key: CatalogKey, witnesses: [String], over entry: Entry?) -> [Intent] {
+        guard let instance = registration.instance else { return [] }
         let storeKey = layout.primaryKey(service: instance.service, id: key.id)
         var guarded: [Precondition] = [entry.map { .modRevision($0.modRevision) } ?? .absent]
         var intents: [Intent] = []
@@ -147,19 +184,14 @@ struct CatalogDifference {
             .put(
                 namespace: key.namespace, key: storeKey, value: .registration(registration.from(origin)),
                 lease: .own(milliseconds: rules.lease), preconditions: guarded))
-        changes.append(Change(key: key, intents: intents))
+        return intents
     }
 
-    private mutating func renew(_ entry: Entry, _ key: CatalogKey) {
+    func renew(_ entry: Entry) -> Intent {
         let value = writesFullEntries ? entry.registration.map { PutValue.registration($0) } : nil
-        changes.append(
-            Change(
-                key: key,
-                intents: [
-                    .put(
-                        namespace: entry.namespace, key: entry.key, value: value,
-                        lease: .own(milliseconds: rules.lease), preconditions: [.modRevision(entry.modRevision)])
-                ], isRenewal: true))
+        return .put(
+            namespace: entry.namespace, key: entry.key, value: value, lease: .own(milliseconds: rules.lease),
+            preconditions: [.modRevision(entry.modRevision)])
     }
 }
 

@@ -1,3 +1,4 @@
+import CDatagram
 package import Logging
 package import RegistryStore
 import Synchronization
@@ -51,6 +52,8 @@ package final class CatalogFollower: Sendable {
     private let completeAt = Atomic<Int64>(.min)
     /// When this node last changed an entry; `Int64.min` before that.
     private let lastWriteAt = Atomic<Int64>(.min)
+    /// Whether a large difference has been written since freed memory was last returned to the system.
+    private let hasMemoryToRelease = Atomic<Bool>(false)
     /// Wakes the write loop. Pending wake-ups are coalesced.
     private let wakeups: AsyncStream<Void>
     private let wakeup: AsyncStream<Void>.Continuation
@@ -59,6 +62,8 @@ package final class CatalogFollower: Sendable {
 
     /// The maximum number of immediate attempts when writes conflict with concurrent changes.
     private static let maxAttempts = 5
+    /// The number of changes, renewals included, from which a difference leaves megabytes of freed memory behind.
+    private static let largeDifference = 5_000
 
     /// - Parameters:
     ///   - isComplete: Whether the registry has synced with the other nodes. Nothing is written until this has been
@@ -101,7 +106,12 @@ package final class CatalogFollower: Sendable {
                     await self.waitForNextCheck()
                 }
             }
-            group.addTask { for await _ in self.wakeups { await self.settle() } }
+            group.addTask {
+                for await _ in self.wakeups {
+                    await self.settle()
+                    if self.hasMemoryToRelease.exchange(false, ordering: .relaxed) { _ = malloc_trim(0) }
+                }
+            }
         }
     }
 
@@ -309,6 +319,9 @@ package final class CatalogFollower: Sendable {
             switch await write(difference, core, size: attempt == 0 ? rules.maxBatchSize : 1) {
             case .done:
                 self.core.withLock { $0.settled(difference, of: core, changes, at: now) }
+                if difference.changes.count >= Self.largeDifference {
+                    hasMemoryToRelease.store(true, ordering: .relaxed)
+                }
                 guard core.wanted != nil, !core.isOutdated else { return }
                 initialLoad?.finish()
                 return isSettled.store(true, ordering: .releasing)

@@ -95,11 +95,24 @@ extension CatalogReading {
 
 /// A registration discovered from a source.
 package struct CatalogItem: Hashable, Sendable {
-    package let namespace: Namespace
+    /// Items are boxed, because a source's readings and the follower's tables each hold all of them.
+    private final class Storage: Sendable {
+        let namespace: Namespace
+        let registration: Registration
+
+        init(namespace: Namespace, registration: Registration) {
+            self.namespace = namespace
+            self.registration = registration
+        }
+    }
+
+    private let storage: Storage
+
+    package var namespace: Namespace { storage.namespace }
     /// The registration. `CatalogFollower` sets the origin of its `instance`.
     ///
     /// Its health has either check definitions, which the server runs, or the results of checks that the source runs.
-    package let registration: Registration
+    package var registration: Registration { storage.registration }
 
     /// The default DNS TTL of pods and containers, in seconds. They come and go much faster than their lease expires.
     package static let defaultDNSTTL: UInt32 = 5
@@ -108,19 +121,21 @@ package struct CatalogItem: Hashable, Sendable {
     ///   - id: Stable across listings and unique in the namespace.
     ///   - metadata: Compact JSON, like `extra`.
     ///   - dnsTTL: In seconds. With 0, DNS responses may be cached for the rest of the lease.
+    ///   - neighbor: An item whose attributes are shared if they are equal, as they usually are within a service.
     package init(
         namespace: Namespace = .default, service: String, id: String, endpointType: String = "tcp", endpoint: String,
         tags: [String] = [], status: String = "UP", metadata: [UInt8]? = nil, extra: [UInt8]? = nil,
-        dnsTTL: UInt32 = 0
+        dnsTTL: UInt32 = 0, beside neighbor: CatalogItem? = nil
     ) {
-        self.namespace = namespace
+        let other = neighbor?.registration.instance
         var (host, port) = (ServiceHost.none, 0)
         if case .parsed(let known, let number) = EndpointAddress(endpoint) { (host, port) = (known, number) }
-        registration = Registration(
+        let registration = Registration(
             host: host, port: port, ttl: dnsTTL,
             instance: InstanceAttributes(
                 service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
-                metadata: metadata, extra: extra, origin: ""))
+                metadata: metadata, extra: extra == other?.extra ? other?.extra : extra, origin: "", beside: other))
+        self.init(namespace: namespace, registration: registration)
     }
 
     /// Returns a copy with the given check definitions or results.
@@ -141,8 +156,16 @@ package struct CatalogItem: Hashable, Sendable {
 
     /// - Parameter registration: Must have an `instance`, or nothing is registered.
     package init(namespace: Namespace = .default, registration: Registration) {
-        self.namespace = namespace
-        self.registration = registration
+        storage = Storage(namespace: namespace, registration: registration)
+    }
+
+    package static func == (a: CatalogItem, b: CatalogItem) -> Bool {
+        a.storage === b.storage || (a.namespace == b.namespace && a.registration == b.registration)
+    }
+
+    package func hash(into hasher: inout Hasher) {
+        hasher.combine(namespace)
+        hasher.combine(registration)
     }
 
     /// The longest DNS TTL for an instance whose health is checked at this interval. At least 1, since 0 means unset.

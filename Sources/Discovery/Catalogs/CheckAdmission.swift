@@ -7,6 +7,8 @@ package typealias CheckAdmission =
 extension CatalogReading {
     /// Returns the reading with the checks of its items admitted. An item whose checks are rejected becomes a warning.
     func admittingChecks(with admit: CheckAdmission) -> CatalogReading {
+        // Without checks, the result shares its array with the source's copy.
+        guard items.contains(where: { $0.registration.instance?.health?.checks.isEmpty == false }) else { return self }
         var reading = self
         reading.items = []
         for item in items {

@@ -15,7 +15,7 @@ struct KubernetesCache: Sendable {
     /// One Endpoints or EndpointSlice object. A service can have several.
     fileprivate struct EndpointsObject: Sendable {
         let service: ObjectName
-        let groups: [EndpointGroup]
+        var groups: [EndpointGroup]
         /// Whether the Endpoints API truncated the object at 1,000 addresses.
         let isTruncated: Bool
     }
@@ -57,7 +57,17 @@ struct KubernetesCache: Sendable {
         case .services: publishesNotReady = publishesNotReady.filter { !isListed($0.key) }
         case .pods: pods = pods.filter { !isListed($0.key) }
         }
-        for object in objects { put(object) }
+        if kind == .pods { pods.reserveCapacity(pods.count + objects.count) }
+        var distinctTags: Set<[String]> = []
+        for object in objects {
+            guard case .pod(var pod) = object.content else {
+                put(object)
+                continue
+            }
+            // Pods with the same tags share one array.
+            pod.tags = distinctTags.insert(pod.tags).memberAfterInsert
+            pods[object.name] = pod
+        }
     }
 
     /// Applies a change to one object. Returns the services that may be affected.
@@ -118,9 +128,26 @@ struct KubernetesCache: Sendable {
 
     /// Returns the registrations of all services.
     mutating func readAll() -> [String: CatalogReading] {
-        readings = [:]
+        for name in Array(endpointObjects.keys) { sharePodStrings(in: name) }
+        readings = Dictionary(minimumCapacity: objectNamesByService.count)
         for service in objectNamesByService.keys { readings[service.description] = read(service) }
         return readings
+    }
+
+    /// Replaces the pod names and UIDs in an object by the equal strings in `pods`, so that each is stored once.
+    private mutating func sharePodStrings(in name: ObjectName) {
+        guard var object = endpointObjects[name] else { return }
+        for group in object.groups.indices {
+            object.groups[group].endpoints = object.groups[group].endpoints.map { endpoint in
+                let podName = ObjectName(namespace: name.namespace, name: endpoint.pod)
+                guard let index = pods.index(forKey: podName) else { return endpoint }
+                var endpoint = endpoint
+                endpoint.pod = pods[index].key.name
+                if endpoint.targetID == pods[index].value.id { endpoint.targetID = pods[index].value.id }
+                return endpoint
+            }
+        }
+        endpointObjects[name] = object
     }
 
     /// Returns the readings that changed since they were last reported. A nil reading means that the service is gone.

@@ -33,7 +33,7 @@ struct KubernetesRules: Sendable {
     /// The parts of a pod that its registrations use.
     struct Pod: Hashable, Sendable {
         let id: String
-        let tags: [String]
+        var tags: [String]
         /// Compact JSON; nil without any.
         let metadata: [UInt8]?
         /// What was dropped to stay within the limits of a registration, as phrases for warnings.
@@ -158,7 +158,7 @@ struct KubernetesRules: Sendable {
                     service: service.name, id: id, endpointType: candidate.type,
                     endpoint: instanceAddress.text,
                     tags: pod?.tags ?? tags(ofPod: endpoint.pod),
-                    metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL))
+                    metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL, beside: reading.items.last))
         }
         reading.warnings = warnings.sorted()
         // Two services may have the same pods, and an address may be in two namespaces.
