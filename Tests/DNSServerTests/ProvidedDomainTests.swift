@@ -81,6 +81,15 @@ struct ProvidedDomainTests {
         #expect(try resolve("a.zone.org") == "NOERROR 192.0.2.1 composed")
     }
 
+    @Test("In a reverse zone, the name of a provided address and its ancestors exist for all types")
+    func reverseZone() throws {
+        try server.serveZone("10.in-addr.arpa", "9.9.9 PTR other.test.")
+        set("db", .records([.address(.ipv4(0x0a01_0203))]))
+        let names = ["3.2.1", "2.1", "1", "4.2.1"]
+        let codes = try names.map { try server.ask("\($0).10.in-addr.arpa", .a).rcode }
+        #expect(codes == [.noError, .noError, .noError, .nxDomain])
+    }
+
     @Test("Aliases are followed in both directions, and never serve an outdated target")
     func aliases() throws {
         set("alias", .alias(try OwnerName("web.cluster.local")))

@@ -47,7 +47,9 @@ extension Resolver {
                 return Sections(answers: exact.answers + records)
             }
         }
-        return found == nil && hasInstances(atOrBelow: name, lookup) ? Sections() : nil
+        guard found == nil else { return nil }
+        return hasInstances(atOrBelow: name, lookup) || mayHaveProvidedPointers(atOrBelow: name, lookup)
+            ? Sections() : nil
     }
 
     /// Whether a reverse name exists because of an instance's address. NXDOMAIN for a name above an address would hide

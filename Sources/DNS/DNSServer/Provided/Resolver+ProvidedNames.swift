@@ -59,6 +59,16 @@ extension Resolver {
         return .sections(Sections(answers: records, unifiesTTL: false), nil)
     }
 
+    /// Whether a reverse name may exist because of the provider's PTR records. It must then get NODATA, because NXDOMAIN
+    /// would deny those records too (RFC 8020). Providers have no index of networks, so every network counts.
+    func mayHaveProvidedPointers(atOrBelow name: [UInt8], _ lookup: Lookup) -> Bool {
+        guard let domain = configuration.providedDomain, !isForUpdate, mayQuery(Domains.defaultTenant, lookup) else {
+            return false
+        }
+        guard let address = ReverseName.address(name) else { return ReverseName.exactNetwork(name) != nil }
+        return domain.provider.pointers(to: address) != nil
+    }
+
     private static func sections(of records: [ProvidedRecord], owner: [UInt8], ttl: UInt32) -> Sections {
         func addressRecord(_ address: ServiceHost, at owner: [UInt8]) -> PlainRecord? {
             let type: RRType = if case .ipv4 = address { .a } else { .aaaa }
