@@ -59,8 +59,8 @@ extension Resolver {
         return .sections(Sections(answers: records, unifiesTTL: false), nil)
     }
 
-    /// Whether a reverse name may exist because of the provider's PTR records. It must then get NODATA, because NXDOMAIN
-    /// would deny those records too (RFC 8020). Providers have no index of networks, so every network counts.
+    /// Whether a reverse name may exist because of the provider's PTR records. It must then get NODATA, because
+    /// NXDOMAIN would deny those records too (RFC 8020). Providers have no index of networks, so every network counts.
     func mayHaveProvidedPointers(atOrBelow name: [UInt8], _ lookup: Lookup) -> Bool {
         guard let domain = configuration.providedDomain, !isForUpdate, mayQuery(Domains.defaultTenant, lookup) else {
             return false
