@@ -30,7 +30,7 @@ HEADERS = ("Content-Type", "Allow", "Location", "X-Consul-Index", "X-Consul-Know
 INDEX_FIELDS = {"CreateIndex", "ModifyIndex", "X-Consul-Index"}
 UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
-# Harmless differences that occur in many sequences, with the reason. docs/migration/consul.md lists them for users.
+# Harmless differences that occur in many sequences, with the reason. docs/reference/consul-api.md lists them.
 # A pattern matches the location of a difference, such as `body.0.Service.Tags`; see `DifferentialTest.request`.
 KNOWN_DIFFERENCES = {}
 
