@@ -25,7 +25,8 @@ extension ConsulAPI {
             record.checks[index] = try admit(check, of: record.checkSubject, isLocalClient: isLocalClient, namespace)
         }
         try await changes.register(record, replacesChecks: replacesChecks, in: namespace)
-        try await removeDuplicates(of: record.checks, ownedBy: .service(record.storeID), in: namespace)
+        try await removeDuplicates(
+            of: record.checks, ownedBy: .service(record.storeID), onNode: agent.node, in: namespace)
     }
 
     func deregisterAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
@@ -108,20 +109,19 @@ extension ConsulAPI {
         }
         let check = try admit(check, of: subject, isLocalClient: isLocalClient, namespace)
         try await changes.set(check: check, id: check.id, of: holder, in: namespace)
-        try await removeDuplicates(of: [check], ownedBy: holder, in: namespace)
+        try await removeDuplicates(of: [check], ownedBy: holder, onNode: agent.node, in: namespace)
     }
 
-    /// A check's ID is unique at its agent, so registering it for one service or for the node takes it from any other.
-    private func removeDuplicates(
-        of checks: [Check], ownedBy owner: CheckHolder, in namespace: Namespace
+    /// A check's ID is unique on its node, so registering it for one service or for the node takes it from any other.
+    func removeDuplicates(
+        of checks: [Check], ownedBy owner: CheckHolder, onNode node: String, in namespace: Namespace
     ) async throws(APIError) {
-        for id in checks.map(\.id) {
-            for holder in inventory.holders(ofCheck: id, in: namespace) where holder != owner {
-                do throws(APIError) {
-                    try await changes.set(check: nil, id: id, of: holder, in: namespace)
-                } catch  where error.status == .notFound {
-                    // The other service has just been deregistered.
-                }
+        for (id, holder) in inventory.holders(ofChecks: checks.map(\.id), onNode: node, in: namespace)
+        where holder != owner {
+            do throws(APIError) {
+                try await changes.set(check: nil, id: id, of: holder, in: namespace)
+            } catch  where error.status == .notFound {
+                // The other service has just been deregistered.
             }
         }
     }

@@ -16,7 +16,7 @@ extension ConsulAPI {
         else { return entry.instance?.extra }
         // The importing cluster may not have this agent, and must not mistake that for its failure.
         // Nor may it have the definition files, without which it would remove what they defined.
-        (record.isOfAgent, record.isFromFile) = (false, false)
+        (record.isOfAgent, record.isFromFile, record.agentDefinition) = (false, false, nil)
         record.checks = exported(record.checks, of: record.checkSubject, in: entry.namespace)
         return record.extra.serialized()
     }

@@ -31,6 +31,8 @@ final class AgentInventory: Sendable {
         /// Consul requires a check's ID to be unique on its node, but earlier versions did not enforce that.
         var holders: [CheckName: [CheckHolder]] = [:]
         var fileContent: [RecordKey: FileContent] = [:]
+        var overwrittenSince: [RecordKey: Int64] = [:]
+        var catalog = CatalogIndex()
         /// The records of all other nodes, by node name.
         var remote: [String: Set<RecordKey>] = [:]
         /// The names in the node records of `remote`, whose keys are lowercase.
@@ -83,16 +85,32 @@ final class AgentInventory: Sendable {
         if let heartbeat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
             return heartbeat.holder
         }
-        return holders(ofCheck: id, in: namespace).first
+        return holders(ofChecks: [id], onNode: node, in: namespace).first?.holder
     }
 
-    /// Returns every service or node of this agent that has a check with the ID.
-    func holders(ofCheck id: String, in namespace: Namespace) -> [CheckHolder] {
+    /// Returns the node and those of its services that have a check with one of the IDs.
+    func holders(
+        ofChecks ids: [String], onNode name: String, in namespace: Namespace
+    ) -> [(id: String, holder: CheckHolder)] {
+        guard !ids.isEmpty else { return [] }
         refresh()
-        return state.withLock { $0.holders[CheckName(namespace: namespace, id: id)] ?? [] }
+        return state.withLock { state in
+            var found: [(id: String, holder: CheckHolder)] = []
+            for id in ids {
+                let holders =
+                    name == node
+                    ? state.holders[CheckName(namespace: namespace, id: id)] ?? []
+                    : state.catalog.holders(ofCheck: id, onNode: name, in: namespace, registry: registry)
+                found += holders.map { (id, $0) }
+            }
+            return found
+        }
     }
 
     // MARK: This agent
+
+    /// The services that a catalog write has overwritten, and when this node noticed, in monotonic milliseconds.
+    var overwrittenSince: [RecordKey: Int64] { state.withLock { $0.overwrittenSince } }
 
     var fileContent: [RecordKey: FileContent] { state.withLock { $0.fileContent } }
 
@@ -141,6 +159,15 @@ final class AgentInventory: Sendable {
 
     func records(ofNode name: String) -> Set<RecordKey> { state.withLock { $0.remote[name] ?? [] } }
 
+    /// Returns the names of the other nodes that were registered with this ID.
+    func nodeNames(withID id: String, in namespace: Namespace) -> [String] {
+        refresh()
+        return state.withLock { state in
+            let names = state.nodeNames
+            return state.catalog.nodes(withID: id, in: namespace).compactMap { names[$0] }
+        }
+    }
+
     /// Returns the records of other nodes that have changed since the last call, by node name.
     func takeChangedRemote() -> [String: Set<RecordKey>] {
         state.withLock { state in
@@ -167,23 +194,26 @@ final class AgentInventory: Sendable {
 
     private func update(_ key: RecordKey, to entry: Entry?, _ state: inout State) {
         let name: String
+        var nodeID = ""
         switch key.holder {
         case .service(let id): name = NodeServiceID.node(of: id)
         case .node(let lowercase) where lowercase == node.lowercased(): name = node
         case .node:
             if let old = state.nodeNames.removeValue(forKey: key) { removeRemote(key, ofNode: old, &state) }
             guard let record = entry.flatMap({ NodeRecord($0) }) else { return }
-            (name, state.nodeNames[key]) = (record.name, record.name)
+            (name, state.nodeNames[key], nodeID) = (record.name, record.name, record.id)
         }
         guard name != node else { return updateLocal(key, to: entry, &state) }
         guard let entry else { return removeRemote(key, ofNode: name, &state) }
         state.remote[name, default: []].insert(key)
+        state.catalog.insert(key, ofNode: name, nodeID: nodeID)
         state.changedRemote[name, default: []].insert(key)
         if name == state.formerNode, entry.storedValue == nil || key.isNode { state.former[key] = entry }
     }
 
     private func removeRemote(_ key: RecordKey, ofNode name: String, _ state: inout State) {
         state.remote[name]?.remove(key)
+        state.catalog.remove(key, ofNode: name)
         state.changedRemote[name]?.remove(key)
         if state.remote[name]?.isEmpty == true { (state.remote[name], state.changedRemote[name]) = (nil, nil) }
     }
@@ -197,6 +227,11 @@ final class AgentInventory: Sendable {
         let content = FileContent(
             isService: service?.isFromFile ?? false, checkIDs: checks.filter(\.isFromFile).map(\.id))
         state.fileContent[key] = content.isService || !content.checkIDs.isEmpty ? content : nil
+        if service?.agentDefinition == nil || entry?.storedValue != nil {
+            state.overwrittenSince[key] = nil
+        } else if state.overwrittenSince[key] == nil {
+            state.overwrittenSince[key] = clock.monotonicMilliseconds()
+        }
         let ids = checks.map(\.id)
         state.local[key] = entry.map { ($0, ids) }
         if entry != nil {

@@ -54,6 +54,7 @@ extension ConsulAPI {
         checks.escalateWarnings()
         var failure = checks.retryFailedWrites()
         do throws(APIError) { try await recovery.step() } catch { failure = error }
+        do throws(APIError) { try await resyncServices() } catch { failure = error }
         do throws(APIError) { try await failures.step() } catch { failure = error }
         return failure
     }

@@ -12,9 +12,6 @@ extension Check {
         "Shell", "AliasNode", "AliasService", "SessionName",
     ]
     private static let flagFields = ["TLSSkipVerify", "DisableRedirects", "TCPUseTLS", "GRPCUseTLS", "H2PingUseTLS"]
-    private static let definitionFields = BodyFields(
-        subject: "a check definition",
-        supported: durationFields + textFields + flagFields + ["Header", "ScriptArgs", "TTL", "OutputMaxSize"])
 
     /// The field of a definition that implies each type, in order of precedence.
     private static let impliedTypes = [
@@ -54,8 +51,16 @@ extension Check {
         return implied?.1 ?? ""
     }
 
+    /// Returns the check to store in place of `old`. An agent's check takes only the status, because otherwise the
+    /// agent would stop probing it or accepting its heartbeats.
+    func writtenToCatalog(over old: Check?) -> Check {
+        guard var check = old, check.isOfAgent else { return self }
+        (check.status, check.output) = (status, output)
+        return check
+    }
+
+    /// Unlike other objects, a definition may have unknown fields, as in Consul.
     private mutating func readDefinition(_ body: JSONMembers) throws(APIError) {
-        try Self.definitionFields.validate(body)
         for name in Self.durationFields { try readDuration(name, in: body) }
         for name in Self.textFields {
             if let text = try body.nonEmptyString(name) { definition.append((name, .string(text))) }
@@ -73,7 +78,9 @@ extension Check {
     }
 
     private mutating func readDuration(_ name: String, in body: JSONMembers) throws(APIError) {
-        guard let milliseconds = try body.milliseconds(name), milliseconds > 0 else { return }
+        // node-consul sends the names of the Go struct's fields, such as `IntervalDuration`.
+        let field = body.any(name) == nil ? name + "Duration" : name
+        guard let milliseconds = try body.milliseconds(field), milliseconds > 0 else { return }
         definition.append((name, .string(Self.goDuration(milliseconds: milliseconds))))
     }
 

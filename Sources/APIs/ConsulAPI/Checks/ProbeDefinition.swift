@@ -36,9 +36,9 @@ struct ProbeDefinition: Hashable, Sendable {
             guard setURL(text("HTTP")) else { return nil }
             if !text("Method").isEmpty { check.method = text("Method").uppercased() }
             (check.body, check.followsRedirects) = (text("Body"), !flag("DisableRedirects"))
-        case "tcp": guard setAddress(text("TCP")) else { return nil }
+        case "tcp": guard setAddress(Self.withDefaultHost(text("TCP"))) else { return nil }
         case "grpc":
-            let target = text("GRPC")
+            let target = Self.withDefaultHost(text("GRPC"))
             guard setAddress("grpc://\(target)") else { return nil }
             (check.kind, check.grpcUsesTLS) = (.grpc, flag("GRPCUseTLS"))
             check.grpcService = String(target.drop { $0 != "/" }.dropFirst())
@@ -81,6 +81,11 @@ struct ProbeDefinition: Hashable, Sendable {
         }
     }
 
+    /// As in Go, an address without a host, such as `:8080`, refers to this machine.
+    private static func withDefaultHost(_ address: String) -> String {
+        address.hasPrefix(":") && !address.hasPrefix("::") ? "127.0.0.1" + address : address
+    }
+
     private mutating func setAddress(_ text: String) -> Bool {
         guard case .parsed(let host, let port) = EndpointAddress(text), port > 0 else { return false }
         (check.host, check.port) = (host.text, port)
@@ -99,9 +104,8 @@ struct ProbeDefinition: Hashable, Sendable {
             }
             rest = rest[rest.index(after: end)...]
         }
-        guard let url = HTTPURL(String(text[..<mark.upperBound] + rest)), setAddress(url.origin.authority) else {
-            return false
-        }
+        let plainURL = String(text[..<mark.upperBound]) + Self.withDefaultHost(String(rest))
+        guard let url = HTTPURL(plainURL), setAddress(url.origin.authority) else { return false }
         check.kind = url.origin.isSecure ? .https : .http
         check.path = (url.path.isEmpty ? "/" : url.path) + (url.query.map { "?\($0)" } ?? "")
         return true

@@ -151,8 +151,13 @@ extension ServiceRecord {
         (health, agentFailedSince) = (known.health, known.agentFailedSince)
         // A catalog write does not change who defined the service, and a file replaces the checks that it defined.
         let replacesFileChecks = isFromFile
-        if !isOfAgent { (isOfAgent, isFromFile) = (known.isOfAgent, known.isFromFile) }
         let (oldChecks, newChecks) = (known.checks.byID, checks.byID)
+        if !isOfAgent {
+            (isOfAgent, isFromFile) = (known.isOfAgent, known.isFromFile)
+            checks = checks.map { $0.writtenToCatalog(over: oldChecks[$0.id]) }
+            let original = known.isOfAgent ? known.agentDefinition ?? known.definitionText : nil
+            if let original, original != definitionText { agentDefinition = original }
+        }
         for index in checks.indices where retainsStatuses {
             guard let old = oldChecks[checks[index].id] else { continue }
             (checks[index].status, checks[index].output) = (old.status, old.output)

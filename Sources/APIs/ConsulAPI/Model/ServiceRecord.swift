@@ -34,6 +34,8 @@ struct ServiceRecord: Sendable {
     var isOfAgent = false
     /// Whether a service definition file defines it.
     var isFromFile = false
+    /// The `definitionText` that its agent registered, while a catalog write has overwritten it.
+    var agentDefinition: String?
     /// When its agent was found to have failed, in Unix milliseconds. Nil while the agent is alive.
     var agentFailedSince: Int64?
     /// The status that applies while no check is critical. Only other APIs set it to anything but `UP`.
@@ -111,6 +113,7 @@ struct ServiceRecord: Sendable {
         case enableTagOverride = "EnableTagOverride"
         case checks = "Checks"
         case isNodeCritical = "IsNodeCritical"
+        case agentDefinition = "AgentDefinition"
         case isFromFile = "File"
         case isOfAgent = "Agent"
     }
@@ -140,6 +143,8 @@ struct ServiceRecord: Sendable {
         ]
         if let taggedAddresses { members.append((.taggedAddresses, taggedAddresses)) }
         if isNodeCritical { members.append((.isNodeCritical, .bool(true))) }
+        // As a string, its fields do not match the text searches in `extra`.
+        if let agentDefinition { members.append((.agentDefinition, .string(agentDefinition))) }
         if isFromFile { members.append((.isFromFile, .bool(true))) }
         if isOfAgent { members.append((.isOfAgent, .bool(true))) }
         return .object(members.map { ($0.0.rawValue, $0.1) })
@@ -190,20 +195,26 @@ struct ServiceRecord: Sendable {
         id = text(.id) ?? id
         node = text(.node) ?? node
         nodeAddress = text(.nodeAddress) ?? nodeAddress
-        address = text(.address) ?? ""
-        let weights = extra.member(Member.weights.rawValue)
-        self.weights = Weights(
-            passing: Int(weights?.member("Passing")?.int64Value ?? 1),
-            warning: Int(weights?.member("Warning")?.int64Value ?? 1))
-        enableTagOverride = extra.member(Member.enableTagOverride.rawValue)?.boolValue ?? false
-        taggedAddresses = extra.member(Member.taggedAddresses.rawValue)
+        readDefinition(extra)
+        agentDefinition = text(.agentDefinition)
         isNodeCritical = extra.member(Member.isNodeCritical.rawValue)?.boolValue ?? false
         isFromFile = extra.member(Member.isFromFile.rawValue)?.boolValue ?? false
         isOfAgent = extra.member(Member.isOfAgent.rawValue)?.boolValue ?? false
         checks = (extra.member(Member.checks.rawValue)?.arrayValue ?? []).compactMap(Check.init)
     }
 
-    private static func meta(_ metadata: [UInt8]?) -> [(name: String, text: String)] {
+    /// Reads the fields that `extra` and `definitionText` have in common.
+    mutating func readDefinition(_ fields: JSONValue) {
+        address = fields.member(Member.address.rawValue)?.stringValue ?? ""
+        let weights = fields.member(Member.weights.rawValue)
+        self.weights = Weights(
+            passing: Int(weights?.member("Passing")?.int64Value ?? 1),
+            warning: Int(weights?.member("Warning")?.int64Value ?? 1))
+        enableTagOverride = fields.member(Member.enableTagOverride.rawValue)?.boolValue ?? false
+        taggedAddresses = fields.member(Member.taggedAddresses.rawValue)
+    }
+
+    static func meta(_ metadata: [UInt8]?) -> [(name: String, text: String)] {
         guard case .object(let members)? = metadata.flatMap({ try? JSONValue.parse($0) }) else { return [] }
         // Consul clients accept only a map of strings.
         return members.map { ($0.0, $0.1.stringValue ?? String(decoding: $0.1.serialized(), as: UTF8.self)) }

@@ -18,7 +18,7 @@ extension ConsulAPI {
         let topic = ChangeIndex.Topic.instances(request.namespace, onNode: agent.node.lowercased())
         return try await index.respond(request, hashing: [topic]) { () throws(APIError) in
             let entry = changes.registry.entry(namespace: request.namespace, id: storeID)
-            guard let record = entry.flatMap({ ServiceRecord($0) }) else {
+            guard let record = entry.flatMap({ ServiceRecord($0) })?.asDefinedAtAgent else {
                 throw APIError(
                     .notFound, "unknown service ID: \(request.name)",
                     detail: ConsulChanges.unknown(service: request.name).detail)
@@ -46,7 +46,7 @@ extension ConsulAPI {
         let local = entries.filter {
             $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node
         }
-        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0) })
+        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0)?.asDefinedAtAgent })
     }
 
     private func localServices(in namespace: Namespace) -> AnySequence<ServiceRecord> {

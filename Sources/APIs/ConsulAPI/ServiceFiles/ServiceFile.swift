@@ -97,7 +97,7 @@ struct ServiceFile: Sendable {
 
     private mutating func read(_ text: [UInt8], key: String, at location: String, on node: NodeRecord) throws(APIError)
     {
-        let body = try ServiceRecord.members(of: text)
+        let body = try ServiceRecord.members(of: Self.unwrappingBlocks(in: text))
         switch key {
         case "service", "services":
             services.append(Service(location: location, record: try ServiceRecord(body, from: .file, on: node)))
@@ -108,6 +108,24 @@ struct ServiceFile: Sendable {
             checks.append(StandaloneCheck(location: location, check: check, serviceID: serviceID))
         default: try readNodeMeta(body)
         }
+    }
+
+    /// Converters from HCL write each block as an array of one object, which Consul reads as that object.
+    private static func unwrappingBlocks(in text: [UInt8]) -> [UInt8] {
+        func unwrapped(_ value: JSONValue, isList: Bool) -> JSONValue {
+            switch value {
+            case .object(let fields):
+                return .object(fields.map { ($0.0, unwrapped($0.1, isList: $0.0.lowercased() == "checks")) })
+            case .array(let elements):
+                let elements = elements.map { unwrapped($0, isList: false) }
+                if !isList, elements.count == 1, case .object = elements[0] { return elements[0] }
+                return .array(elements)
+            default: return value
+            }
+        }
+        guard let value = try? JSONValue.parse(text) else { return text }
+        let result = unwrapped(value, isList: false)
+        return result == value ? text : result.serialized()
     }
 
     private mutating func readNodeMeta(_ body: JSONMembers) throws(APIError) {

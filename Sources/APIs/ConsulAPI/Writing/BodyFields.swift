@@ -75,7 +75,7 @@ extension BodyFields {
         subject: "a catalog registration",
         supported: requestFields + [
             "ID", "TaggedAddresses", "NodeMeta", "Service", "Check", "Checks", "SkipNodeUpdate",
-        ],
+        ] + indexes,
         unsupported: [("Locality", .locality)] + tenancy)
 
     static let catalogDeregistration = BodyFields(

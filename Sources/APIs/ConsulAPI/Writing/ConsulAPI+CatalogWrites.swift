@@ -16,17 +16,25 @@ extension ConsulAPI {
         }
         // The checks by service ID. Those of the node have an empty one.
         var checks: [String: [Check]] = [:]
-        for members in try Check.bodies(in: body) {
+        var seen: Set<String> = []
+        // Of several checks with one ID, the last applies.
+        for members in try Check.bodies(in: body).reversed() {
             let check = try Check(catalog: members, onNode: node.name)
-            checks[try members.string("ServiceID") ?? "", default: []].append(check)
+            guard seen.insert(check.id).inserted else { continue }
+            checks[try members.string("ServiceID") ?? "", default: []].insert(check, at: 0)
         }
+        let checksByService = checks
         let nodeChecks = checks.removeValue(forKey: "") ?? []
-        if let id = service?.id { service?.checks = checks.removeValue(forKey: id)?.withoutDuplicates ?? [] }
+        if let id = service?.id { service?.checks = checks.removeValue(forKey: id) ?? [] }
         for id in checks.keys { try await requireService(id, on: node, in: namespace) }
 
-        try await changes.change(node: node.name, in: namespace, cause: .request) { known in
+        try await releaseID(of: node, skipsUpdate: skipsNode, in: namespace)
+        try await changes.change(node: node.name, in: namespace, cause: .request, heartbeats: nodeChecks.map(\.id)) {
+            known in
             var changed = skipsNode ? known ?? node : node
-            changed.checks = ((known?.checks ?? []) + nodeChecks).withoutDuplicates
+            let oldChecks = known?.checks ?? []
+            let byID = oldChecks.byID
+            changed.checks = (oldChecks + nodeChecks.map { $0.writtenToCatalog(over: byID[$0.id]) }).withoutDuplicates
             return changed
         }
         if let service {
@@ -36,6 +44,11 @@ extension ConsulAPI {
         for (id, checks) in checks.sorted(by: { $0.key < $1.key }) {
             let storeID = ServiceRecord.storeID(node: node.name, id: id)
             try await changes.replace(checks: checks, ofService: storeID, in: namespace)
+        }
+        for (id, checks) in checksByService {
+            let owner: CheckHolder =
+                id.isEmpty ? .node(node.name) : .service(ServiceRecord.storeID(node: node.name, id: id))
+            try await removeDuplicates(of: checks, ownedBy: owner, onNode: node.name, in: namespace)
         }
         return .boolean(true)
     }
@@ -76,12 +89,36 @@ extension ConsulAPI {
             node.name = existing.name
             if skipsUpdate { node.address = existing.address }
         }
+        // A running agent determines its own address.
+        if let member = agent.members.server(named: node.name), member.status == .alive {
+            node.address = member.address
+        }
         guard !node.address.isEmpty else {
             throw APIError(
                 .badRequest, "Must provide node and address",
                 detail: "Address: missing, and node \"\(node.name)\" is not registered")
         }
         return node
+    }
+
+    /// Removes the node that has the ID of `node` under another name. That is how Consul renames a node: its services
+    /// and checks do not carry over. Throws if the name belongs to a running agent with another ID.
+    private func releaseID(of node: NodeRecord, skipsUpdate: Bool, in namespace: Namespace) async throws(APIError) {
+        guard !node.id.isEmpty else { return }
+        if let existing = existingNode(named: node.name, in: namespace) {
+            let id = existing.shownID.stringValue ?? ""
+            guard !skipsUpdate, id.lowercased() != node.id.lowercased() else { return }
+            guard existing.agentStatus != .alive else {
+                throw APIError(
+                    .internalServerError, "failed inserting node: Error while renaming Node ID: \"\(node.id)\"",
+                    detail: "Node name \(node.name) is reserved by node \(id) with name \(node.name) "
+                        + "(\(existing.address))")
+            }
+        }
+        // Earlier versions let nodes share an ID, in which case it identifies none of them.
+        let names = inventory.nodeNames(withID: node.id, in: namespace)
+        guard names.count == 1, let name = names.first, agent.members.server(named: name) == nil else { return }
+        try await changes.deregister(node: name, in: namespace)
     }
 
     /// Throws unless the service exists, so that a registration with a check for it fails before anything is written.

@@ -146,13 +146,14 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// Adds checks to a service. Each replaces the check with the same ID, including its status.
+    /// Adds catalog checks to a service. Each replaces the check with the same ID, including its status.
     func replace(checks: [Check], ofService service: String, in namespace: Namespace) async throws(APIError) {
         let checks = checks.withoutDuplicates
         let exists = try await update(service: service, in: namespace, cause: .request, heartbeats: checks.map(\.id)) {
             record, _ in
             let (old, new) = (record.checks.byID, checks.byID)
-            record.checks = record.checks.map { new[$0.id] ?? $0 } + checks.filter { old[$0.id] == nil }
+            record.checks =
+                record.checks.map { new[$0.id]?.writtenToCatalog(over: $0) ?? $0 } + checks.filter { old[$0.id] == nil }
         }
         if !exists { throw unknown(storeID: service, in: namespace) }
     }

@@ -114,7 +114,7 @@ extension ServiceRecord.Weights {
         let warning = try body.integer("Warning", in: .min ... .max) ?? unset
         self.init()
         // The Go client cannot omit the weights of a catalog registration.
-        if source == .catalog, passing == 0, warning == 0 { return }
+        if source == .catalog, passing == 0 { return }
         func invalid(_ rule: String) -> APIError {
             APIError(
                 source.failureStatus, "Invalid Weights: \(rule)", detail: "got Passing \(passing), Warning \(warning)")
