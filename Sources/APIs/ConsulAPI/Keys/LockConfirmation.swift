@@ -8,7 +8,7 @@ import Synchronization
 /// A holder learns that it has lost its lock by watching the key. The mirror of an isolated node would show the lock
 /// as held forever, while the other nodes give it to someone else.
 final class LockConfirmation: Sendable {
-    /// How often a blocked query checks the contact. With the store's timeout, a holder is told after about 6 s. Its
+    /// How often a blocked query checks the contact. With the store's timeout, a holder finds out after about 6 s. Its
     /// session lasts longer than that.
     private static let interval: Int64 = 2_000
     /// Failures within this time are retried, so that an etcd election does not make holders give up their locks.
