@@ -19,7 +19,8 @@ run() {
     stage install - bash -c 'scripts/install-build.sh && scripts/install-test.sh' || return
     stage build 10 scripts/build.sh --build-tests || return
     stage tests 10 scripts/all-tests.sh "$stage_counts" long || true
-    stage conformance 20 scripts/conformance.sh "$stage_counts" etcd cluster health authoritative dashboard || true
+    stage conformance 20 env REGDNS_LONG_MEMBERS=1 \
+        scripts/conformance.sh "$stage_counts" etcd cluster health authoritative dashboard || true
     stage fuzz 30 scripts/fuzz.sh 30 "$stage_counts" || true
     stage store 10 env REGDNS_EFFORT=30 scripts/swift-test.sh store "$stage_counts" \
         --filter 'SoakTests|MergeTests|TombstoneTests|BatchTests|CrashTests|DamageTests' || true
