@@ -33,6 +33,7 @@ struct V3TenantTests {
             EtcdRangeRequest.range("k"), .range("\\0", "\\0"), .range("\\0", "\\0") { $0.countOnly = true },
             .range("\\0", "\\0") { $0.revision = 5 },
         ] as [EtcdRangeRequest],
+        "/etcdserverpb.KV/RangeStream": [EtcdRangeRequest.range("\\0", "\\0")],
         "/etcdserverpb.KV/Put": [
             EtcdPutRequest.put("k", "x") { $0.prevKv = true }, .put("k", "x", lease: 7), .put("q/8", "x"),
         ] as [EtcdPutRequest],
