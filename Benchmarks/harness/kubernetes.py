@@ -65,10 +65,11 @@ def kubernetes(context: Context) -> None:
     title = f"Kubernetes, {count:,} services"
     with contextlib.ExitStack() as stack:
         cluster, coredns = start_cluster(context, stack)
+        # The API server closes this thread's connection while the objects are created.
+        kubeconfig = cluster.account("dns", "services", "endpointslices", "namespaces")
         context.say(f"{title}: creating the objects")
         queries = create_services(cluster, count)
-        servers = start_servers(context, stack, cluster.account("dns", "services", "endpointslices", "namespaces"),
-                                coredns)
+        servers = start_servers(context, stack, kubeconfig, coredns)
         for name, server in servers.items():
             context.say(f"{title}: checking {len(queries):,} responses of {name}")
             check_responses(server, queries)
