@@ -13,8 +13,8 @@ struct ConsulInstance: Hashable, Sendable {
     /// loop in which it could never be removed.
     let item: CatalogItem?
 
-    /// Whether an element of the health API is a remote regdns node itself, which is not mirrored. Unlike Consul, regdns
-    /// does not store its `consul` service, so the index is always 1.
+    /// Whether an element of the health API is a remote regdns node itself, which is not mirrored. Unlike Consul,
+    /// regdns does not store its `consul` service, so the index is always 1.
     static func isRegdnsNode(_ value: JSONValue) -> Bool {
         let service = value.member("Service")
         return service?.member("ID")?.stringValue == "consul" && service?.member("ModifyIndex")?.int64Value == 1

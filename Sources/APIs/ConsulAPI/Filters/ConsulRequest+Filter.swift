@@ -5,8 +5,8 @@ extension ConsulRequest {
     /// Whether the request has a filter. An empty `?filter=` is not one.
     var hasFilter: Bool { value("filter")?.isEmpty == false }
 
-    /// Calls `body` with the predicate of `?filter=` for values of type `schema`. Without a filter, the predicate accepts
-    /// every value. Throws if the filter is invalid or exceeds its `FilterBudget`.
+    /// Calls `body` with the predicate of `?filter=` for values of type `schema`. Without a filter, the predicate
+    /// accepts every value. Throws if the filter is invalid or exceeds its `FilterBudget`.
     func withFilter<Value>(
         _ schema: Schema, _ body: (_ matches: @escaping (JSONValue) -> Bool) throws(APIError) -> Value
     ) throws(APIError) -> Value {

@@ -26,8 +26,8 @@ extension ConsulAPI {
         addCoordinateRoutes(to: &routes)
     }
 
-    /// The routes that write affect all tenants, so a multi-tenant server restricts them to operators. A node that waits
-    /// for its cluster's data can list its members, join and leave, as it can through the HTTP API.
+    /// The routes that write affect all tenants, so a multi-tenant server restricts them to operators. A node that
+    /// waits for its cluster's data can list its members, join and leave, as it can through the HTTP API.
     private func addControlRoutes(to routes: inout RouteTable<Operation>) {
         var (withoutState, withState) = (RouteTable<Operation>(), RouteTable<Operation>())
         add(.get, "/v1/agent/members", "AgentMembers", to: &withoutState) { request throws(APIError) in

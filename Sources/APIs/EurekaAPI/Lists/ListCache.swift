@@ -101,7 +101,8 @@ final class ListCache: RegistryObserver {
     }
 
     private func store(_ list: EncodedList, for key: Key, generation: Int, expiry: Int64) {
-        // Returning the old slot frees its list after the lock is released, which the store's writer may be waiting for.
+        // Returning the old slot frees its list after the lock is released, which the store's writer may be waiting
+        // for.
         _ = state.withLock { state -> Slot? in
             guard var slot = state.slots[key] else { return nil }
             (slot.list, slot.generation, slot.expiry) = (list, generation, expiry)

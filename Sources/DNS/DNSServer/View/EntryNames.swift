@@ -43,8 +43,8 @@ struct EntryNames {
         return names
     }
 
-    /// Returns `HOSTNAME.SERVICE.NAMESPACE.DOMAIN` for a Kubernetes endpoint with a host name. Unlike the names with its
-    /// ID, this one outlives the pod, so it is the target of SRV and PTR records.
+    /// Returns `HOSTNAME.SERVICE.NAMESPACE.DOMAIN` for a Kubernetes endpoint with a host name. Unlike the names with
+    /// its ID, this one outlives the pod, so it is the target of SRV and PTR records.
     func podName(of entry: Entry) -> [UInt8]? {
         guard let instance = entry.instance, let host = instance.kubernetesHostName,
             !WildcardPattern.isWildcard(Array(host.utf8)), let namespace = instance.kubernetesNamespace,
