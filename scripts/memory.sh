@@ -16,7 +16,7 @@ case $what in
         export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-1000000}
         scripts/build.sh --product regdnsPackageTests "${options[@]}"
         TEST_BUILD=.build/memory scripts/swift-test.sh view "$counts" \
-            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing)'
+            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing|Provided)'
         ;;
     server)
         scripts/build.sh --product regdns "${options[@]}"
