@@ -30,10 +30,6 @@ HEADERS = ("Content-Type", "Allow", "Location", "X-Consul-Index", "X-Consul-Know
 INDEX_FIELDS = {"CreateIndex", "ModifyIndex", "X-Consul-Index"}
 UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
-# Harmless differences that occur in many sequences, with the reason. docs/reference/consul-api.md lists them.
-# A pattern matches the location of a difference, such as `body.0.Service.Tags`; see `DifferentialTest.request`.
-KNOWN_DIFFERENCES = {}
-
 
 @dataclasses.dataclass
 class Pair:
@@ -198,7 +194,7 @@ class DifferentialTest(unittest.TestCase):
             {"status": status, "header": {name: headers.get(name) for name in HEADERS}, "body": body}
             for status, headers, body in responses
         ]
-        patterns = [*declared, *KNOWN_DIFFERENCES]
+        patterns = list(declared)
         if all(document["body"] == "" for document in documents):
             # regdns also names a type for an empty body.
             patterns.append("header.Content-Type")
