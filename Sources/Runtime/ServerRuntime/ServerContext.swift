@@ -11,16 +11,19 @@ package struct ServerContext: Sendable {
     package let connectionLimiter: ConnectionLimiter
     /// The sockets inherited from the service manager, which replace the configured listen addresses.
     package let sockets: InheritedSockets
+    /// The sizes of the registry, the caches and the buffers.
+    package let memory: MemoryPlan
 
     package init(
         node: String, logs: LogFactory, parts: ServerParts, connectionLimiter: ConnectionLimiter,
-        sockets: InheritedSockets
+        sockets: InheritedSockets, memory: MemoryPlan = .unlimited
     ) {
         self.node = node
         self.logs = logs
         self.parts = parts
         self.connectionLimiter = connectionLimiter
         self.sockets = sockets
+        self.memory = memory
     }
 
     /// The event loops of the HTTP listeners and the hang monitor.
