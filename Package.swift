@@ -491,9 +491,33 @@ let package = Package(
 
 if Context.environment["REGDNS_BENCHMARKS"] != nil { package.targets += benchmarks }
 
+let fuzzing = testSupport(
+    "Fuzzing",
+    [],
+    exclude: ["README.md", "Regressions"])
+
+// The fuzz targets use `@testable import`, which a plain release build rejects. They are therefore a test target,
+// except in the build of `make fuzz`, where an executable depends on them.
+if Context.environment["REGDNS_FUZZING"] != nil {
+    package.targets += [
+        fuzzing,
+        .executableTarget(
+            name: "fuzzer", dependencies: dependencies(["Fuzzing"]), path: "Tests/Fuzzer",
+            swiftSettings: CompilerSettings.standard),
+    ]
+} else {
+    package.targets += [
+        .testTarget(
+            name: fuzzing.name, dependencies: fuzzing.dependencies, exclude: fuzzing.exclude,
+            swiftSettings: fuzzing.swiftSettings),
+        tests("FuzzingTests", ["Fuzzing"]),
+    ]
+}
+
 // SwiftPM links all test targets into one executable. `make unit` leaves out the others, so that only the modules
 // under test are built.
-if let only = Context.environment["REGDNS_ONLY"]?.split(separator: ",").map(String.init) {
+if var only = Context.environment["REGDNS_ONLY"]?.split(separator: ",").map(String.init) {
+    if only.contains("FuzzingTests") { only.append(fuzzing.name) }
     package.targets.removeAll { $0.isTest && !only.contains($0.name) }
 }
 

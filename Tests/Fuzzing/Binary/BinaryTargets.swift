@@ -1,0 +1,2 @@
+/// The targets for DNS, gossip and storage formats.
+let binaryTargets: [any FuzzTarget] = []
