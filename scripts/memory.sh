@@ -1,30 +1,61 @@
 #!/usr/bin/env bash
-# memory.sh view|server [COUNTS]: regdns under AddressSanitizer, whose reports are failures. view: the tests of the DNS
-# view, $REGDNS_VIEW_STEPS (1,000,000) steps of the random one. server: the conformance suites and a long flood. Writes
-# "passed failed skipped" to the file COUNTS.
+# memory.sh unit|view|server|optimised [COUNTS]: runs tests under AddressSanitizer, and fails on any report.
+#   unit       the Swift tests of `make test`
+#   view       the tests of the DNS view, with $REGDNS_VIEW_STEPS (1,000,000) random steps
+#   server     the conformance suites ($ASAN_SUITES) and a long flood, against a debug build
+#   optimised  the same against an optimised build, which frees memory earlier
+# Writes "passed failed skipped" to the file COUNTS.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 what=${1:-} counts=${2:-/dev/null}
 scripts/install-build.sh
 options=(--sanitize=address --scratch-path .build/memory)
-# Swift's runtime keeps what it allocates once; only faults are looked for, not what is left at the end.
-export ASAN_OPTIONS=detect_leaks=0
+# Reports go to files, so that one from a server that a test kills or restarts is noticed too. Leaks are not reported,
+# because the Swift runtime never frees some of its allocations; the soak test looks for leaks.
+reports=$PWD/.build/asan-reports
+rm -rf "$reports" && mkdir -p "$reports"
+export ASAN_OPTIONS=detect_leaks=0:log_path=$reports/report
 # Reports need line numbers.
 export DEBUG_INFO=dwarf
+
+run_suites() {
+    local suites='skydns amalgam8 openapi redis eureka consul docker kubernetes malformed compliance etcd cluster crash'
+    read -ra suites <<<"${ASAN_SUITES:-$suites health resolver authoritative xdp}"
+    REGDNS=$PWD/$1 FLOOD=${FLOOD:-2000000} scripts/conformance.sh "$counts" "${suites[@]}"
+}
+
+status=0
 case $what in
+    unit)
+        scripts/install-test.sh
+        scripts/build.sh --build-tests "${options[@]}"
+        REGDNS=$PWD/.build/memory/debug/regdns TEST_BUILD=.build/memory scripts/all-tests.sh "$counts" || status=$?
+        ;;
     view)
         export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-1000000}
         scripts/build.sh --product regdnsPackageTests "${options[@]}"
         TEST_BUILD=.build/memory scripts/swift-test.sh view "$counts" \
-            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing|Provided)'
+            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing|Provided)' ||
+            status=$?
         ;;
     server)
         scripts/build.sh --product regdns "${options[@]}"
-        REGDNS=$PWD/.build/memory/debug/regdns FLOOD=2000000 REGDNS_ALL_CASES=1 CRASH_ROUNDS=20 \
-            scripts/conformance.sh "$counts" skydns amalgam8 malformed compliance etcd cluster crash resolver authoritative
+        run_suites .build/memory/debug/regdns || status=$?
+        ;;
+    optimised)
+        scripts/build-sanitized.sh regdns
+        LLVM_PROFILE_FILE=/dev/null run_suites .build/sanitized/release/regdns || status=$?
         ;;
     *)
-        echo "regdns: memory.sh: '$what' is neither view nor server" >&2
+        echo "regdns: memory.sh: unknown mode '$what'; expected unit, view, server or optimised" >&2
         exit 2
         ;;
 esac
+for report in "$reports"/report.*; do
+    if grep --quiet --no-messages 'ERROR: AddressSanitizer' "$report"; then
+        echo "FAIL AddressSanitizer wrote $report:"
+        head -n 40 "$report"
+        status=1
+    fi
+done
+exit "$status"
