@@ -1,15 +1,14 @@
 import NIOCore
 
 /// Sends and receives frames on a stream after the handshake. Each frame is split into records protected by a
-/// `SyncCipher`. A record holds a continuation byte (1 if more follows, otherwise 0) and part of the frame.
+/// `SyncCipher`, in the format that `SyncRecordReader` describes.
 ///
 /// It must be used from a single task.
 final class SyncLink {
     private var records: NIOAsyncChannelInboundStream<ByteBuffer>.AsyncIterator
     private let writer: NIOAsyncChannelOutboundWriter<ByteBuffer>
     private var sendCipher: SyncCipher
-    private var receiveCipher: SyncCipher
-    private let maxMessageBytes: Int
+    private var reader: SyncRecordReader
     private let watchdog: SyncWatchdog
     private let count: (Event) -> Void
     private(set) var bytesIn = 0
@@ -32,8 +31,8 @@ final class SyncLink {
     ) {
         records = stream.frames.makeAsyncIterator()
         writer = stream.writer
-        (sendCipher, receiveCipher) = ciphers
-        self.maxMessageBytes = maxMessageBytes
+        sendCipher = ciphers.sends
+        reader = SyncRecordReader(cipher: ciphers.receives, maxMessageBytes: maxMessageBytes)
         self.watchdog = watchdog
         self.count = count
     }
@@ -78,21 +77,14 @@ final class SyncLink {
     }
 
     private func message() async throws -> [UInt8]? {
-        var message: [UInt8] = []
         while let buffer = try await records.next() {
             let record = buffer.getBytes(at: buffer.readerIndex, length: buffer.readableBytes) ?? []
             bytesIn += record.count
             count(.bytesIn(record.count))
-            let part = try receiveCipher.open(record)
-            guard let more = part.first, more <= 1, more == 0 || part.count > 1 else { throw SyncStreamError.badRecord }
-            guard part.count - 1 <= maxMessageBytes - message.count else {
-                throw SyncStreamError.messageTooLong(limit: maxMessageBytes)
-            }
-            message += part.dropFirst()
-            if more == 0 { return message }
+            if let message = try reader.append(record) { return message }
             watchdog.progress()
         }
-        guard message.isEmpty else { throw SyncStreamError.closed }
+        guard !reader.isInMessage else { throw SyncStreamError.closed }
         return nil
     }
 }
