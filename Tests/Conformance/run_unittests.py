@@ -2,6 +2,7 @@
 
 Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so $TEST_JOBS
 files (default 3) run at once.
+Of the output of a file that passes, only the reasons for skipping and lines such as `measured: …` are shown.
 The last line of the output is `N passed, N failed`.
 """
 
@@ -23,7 +24,7 @@ def run(module):
     result = subprocess.run(
         command, cwd=FOLDER, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     )
-    for reason in re.findall(r"\bskipped ['\"].*", result.stdout):
+    for reason in re.findall(r"\b(?:skipped ['\"]|measured: ).*", result.stdout):
         print(f"{module}: {reason}")
     passed = len(re.findall(r"(?:^|\.\.\. )ok$", result.stdout, re.MULTILINE))
     if result.returncode == 0 or "OK (skipped" in result.stdout:

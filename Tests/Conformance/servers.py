@@ -50,6 +50,7 @@ class Server:
 
     def __init__(self, directory, *flags):
         self.directory, self.flags, self.process = Path(directory), list(flags), None
+        self.launcher = []  # A command that executes the server's command line, such as `env A=1`.
 
     def start(self, *flags):
         """Starts or restarts the server, and waits until it is ready. The flags apply to this start only."""
@@ -58,7 +59,7 @@ class Server:
         flags += [word for name, value in defaults.items() if name not in flags for word in (name, value)]
         with open(self.directory / "server.log", "ab") as log:
             self.process = subprocess.Popen(
-                [os.environ["REGDNS"], "serve", *flags],
+                [*self.launcher, os.environ["REGDNS"], "serve", *flags],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=log,
