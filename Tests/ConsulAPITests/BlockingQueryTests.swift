@@ -13,13 +13,13 @@ import Testing
 struct BlockingQueryTests {
     @Test("The shared response cache is limited even for empty responses")
     func sharedAnswers() {
-        var shared = SharedResponses()
+        var shared = SharedResponses(maxBytes: 16 << 20)
         let state = ChangeIndex.TopicState(revision: 1, membersIndex: 0)
         let value = IndexedResponse(
             response: HTTPResponse(status: .ok), state: state, changedAt: 1, isExact: false,
             version: ResponseVersion(digest: 0, number: 1, since: .now))
         for query in 0..<20_000 as Range<UInt64> { shared.insert(value, to: query) }
-        #expect(shared.count == 20_000 - SharedResponses.maxBytes / SharedResponses.overhead)
+        #expect(shared.count == 20_000 - shared.maxBytes / SharedResponses.overhead)
         #expect(shared.response(to: 19_999, at: state) != nil)
         #expect(shared.response(to: 19_999, at: .init(revision: 1, membersIndex: 2)) == nil)
     }

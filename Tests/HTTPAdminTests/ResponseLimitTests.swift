@@ -1,3 +1,4 @@
+import ServerRuntime
 import Testing
 
 @testable import APISupport
@@ -11,5 +12,35 @@ struct ResponseLimitTests {
         _ = try await fixture.register("web", "10.0.0.1:80")
         let answer = await ResponseLimit.$bytes.withValue(10) { await fixture.ask(.get, "/api/v1/\(path)") }
         #expect(answer.status == .badRequest && answer.text.contains("request less"))
+    }
+
+    @Test("Lists that are being encoded share a budget, which a finished list returns")
+    func encodingBudget() async throws {
+        let memory = MemoryPlan(limit: 256 << 20)
+        let largest = memory.responseBytes(within: .httpBuffers)
+        func status(encoding size: Int) -> HTTPStatus {
+            var meter = ResponseMeter()
+            do throws(APIError) { try meter.check(size) } catch { return error.status }
+            return .ok
+        }
+        try await ResponseLimit.applying(memory) {
+            #expect(status(encoding: largest + 1) == .badRequest)
+            var first = ResponseMeter()
+            try first.check(largest)
+            #expect(status(encoding: largest) == .serviceUnavailable)
+            #expect(status(encoding: largest / 4) == .ok)
+            _ = consume first
+            #expect(status(encoding: largest) == .ok)
+        }
+    }
+
+    @Test("A plan reduces a listener's limits only if it has a memory limit")
+    func listenerLimits() {
+        var (unlimited, limited) = (HTTPLimits(), HTTPLimits())
+        unlimited.fit(.httpBuffers, of: .unlimited)
+        #expect(unlimited.heldBytes == 256 << 20 && unlimited.connections == 4096 && unlimited.handshakes == 1024)
+        #expect(MemoryPlan.unlimited.responseBytes(within: .httpBuffers) == ResponseLimit.bytes)
+        limited.fit(.httpBuffers, of: MemoryPlan(limit: 256 << 20))
+        #expect(limited.heldBytes < 32 << 20 && (1000..<2000).contains(limited.connections))
     }
 }

@@ -2,6 +2,7 @@ package import APISupport
 import HTTPServer
 package import HealthChecks
 package import RegistryStore
+package import ServerRuntime
 
 /// The Consul API on top of the store: agent, catalog, health, KV and sessions.
 package struct ConsulAPI: Sendable {
@@ -31,7 +32,7 @@ package struct ConsulAPI: Sendable {
     ///   - dialect: The listener's default dialect.
     ///   - requiresTokens: Whether credentials select the request's namespace.
     ///   - supportsConditionalWrites: Whether conditional writes are safe. False in a gossip cluster.
-    ///   - maxWaiting: The maximum number of concurrent blocking queries.
+    ///   - maxWaiting: The maximum number of concurrent blocking queries, which `memory` may reduce.
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
     ///   - scheduler: The server's scheduler, which runs the probes.
     ///   - membership: The status of other nodes. The default is that of a standalone node.
@@ -42,7 +43,7 @@ package struct ConsulAPI: Sendable {
         requiresTokens: Bool, supportsConditionalWrites: Bool = true, maxWaiting: Int = 16_384,
         checkSigner: CheckSigner? = nil, scheduler: any ProbeScheduling = CheckScheduler(),
         membership: NodeMembership? = nil, clock: RegistryClock = .system,
-        consistentReads: ConsistentReads? = nil,
+        consistentReads: ConsistentReads? = nil, memory: MemoryPlan = .unlimited,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips
@@ -55,7 +56,8 @@ package struct ConsulAPI: Sendable {
         catalog = ConsulCatalog(registry: registry, agent: agent)
         keys = KeyValues(
             registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites, clock: clock)
-        index = ChangeIndex(registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites)
+        index = ChangeIndex(
+            registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites, memory: memory)
         self.membership = membership ?? .standalone(agent.node)
         memberMonitor = MemberMonitor(changes: changes, membership: self.membership, cluster: agent.environment.cluster)
         agent.members.onChange { [weak index] in index?.membersChanged() }

@@ -1,5 +1,6 @@
 import Basics
 package import RegistryStore
+import ServerRuntime
 import Synchronization
 
 /// Presents one namespace of the registry as an etcd key space.
@@ -77,7 +78,7 @@ package final class Keyspace: Sendable {
         let createdIndexTable = LockedCreatedIndexTable(capacity: rememberedDirectories)
         let deadlines = registry.deadlines
         var historyLimits = EventHistory.Limits()
-        historyLimits.watches = watches
+        historyLimits.watches = shared.memory.scaled(watches, like: .connections)
         let lookups = EventHistory.Lookups(
             namespace: namespace,
             expiry: { Self.expiry(of: $0, by: deadlines, now: clock.now) },

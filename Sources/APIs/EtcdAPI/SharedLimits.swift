@@ -1,5 +1,7 @@
-import HTTPServer
+import APISupport
+import GRPC
 package import RegistryStore
+package import ServerRuntime
 
 /// The etcd API's node-wide limits on memory and watches, which all tenants share.
 package struct SharedLimits: Sendable {
@@ -9,14 +11,22 @@ package struct SharedLimits: Sendable {
     let v3Watches: TenantShare
     /// The maximum size of a v2 response, in bytes. An HTTP listener could not buffer a larger one.
     let responseBytes: Int
+    /// The maximum size of a v3 response, in bytes. A connection could not buffer a larger one.
+    let v3ResponseBytes: Int
+    let memory: MemoryPlan
 
     /// - Parameters:
-    ///   - historyBytes: The memory budget for the v2 event histories of all tenants together.
-    ///   - responseBytes: The maximum size of a v2 response, or nil to use the default of `HTTPLimits.heldBytes`.
-    package init(_ limits: RegistryLimits, historyBytes: Int = 64 << 20, responseBytes: Int? = nil) {
-        history = HistoryBudget(limit: historyBytes)
+    ///   - historyBytes: The memory budget for the v2 event histories of all tenants together. Nil takes it from
+    ///     `memory`.
+    ///   - responseBytes: The maximum size of a v2 response. Nil takes it from `memory`.
+    package init(
+        _ limits: RegistryLimits, memory: MemoryPlan = .unlimited, historyBytes: Int? = nil, responseBytes: Int? = nil
+    ) {
+        self.memory = memory
+        history = HistoryBudget(limit: historyBytes ?? memory.bytes(for: .etcdHistory))
         v2Watches = TenantShare(limits)
         v3Watches = TenantShare(limits)
-        self.responseBytes = responseBytes ?? HTTPLimits().heldBytes
+        self.responseBytes = responseBytes ?? memory.responseBytes(within: .etcdBuffers)
+        v3ResponseBytes = min(GRPCServerConfiguration().maxConnectionBytes, memory.responseBytes(within: .etcdBuffers))
     }
 }

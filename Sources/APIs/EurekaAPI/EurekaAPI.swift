@@ -2,6 +2,7 @@ package import APISupport
 package import HTTPServer
 package import Metrics
 package import RegistryStore
+package import ServerRuntime
 
 /// The Eureka API on top of the store, in two dialects: Netflix's server (`/eureka`, `/eureka/v2`) and Amalgam8's
 /// registry (`/api/eureka/{token}/v2`).
@@ -18,12 +19,12 @@ package struct EurekaAPI: Sendable {
     ///   - dialect: The dialect of the Amalgam8 API.
     package init(
         registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, dialect: any APIDialect,
-        clock: RegistryClock = .system
+        clock: RegistryClock = .system, memory: MemoryPlan = .unlimited
     ) {
         self.registry = registry
         self.baseDialect = dialect
         changes = InstanceChanges(registry: registry, writer: writer, leases: leases)
-        lists = EurekaLists(registry: registry, clock: clock)
+        lists = EurekaLists(registry: registry, clock: clock, memory: memory)
     }
 
     /// The metrics of the change log behind `apps/delta`, and of the cache behind `apps`.

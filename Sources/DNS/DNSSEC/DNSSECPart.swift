@@ -36,15 +36,20 @@ package final class DNSSECPart: Service, ServerPart {
 
     /// Loads all keys, so that the first response is signed.
     package convenience init(_ configuration: DNSSECConfiguration, context: ServerContext) throws(UserError) {
-        try self.init(configuration, logger: context.logs.logger("dnssec")) { SystemTime.unixMilliseconds() / 1_000 }
+        try self.init(configuration, memory: context.memory, logger: context.logs.logger("dnssec")) {
+            SystemTime.unixMilliseconds() / 1_000
+        }
     }
 
     init(
-        _ configuration: DNSSECConfiguration, logger: Logger, nowSeconds: @escaping @Sendable () -> Int64
+        _ configuration: DNSSECConfiguration, memory: MemoryPlan = .unlimited, logger: Logger,
+        nowSeconds: @escaping @Sendable () -> Int64
     ) throws(UserError) {
         self.logger = logger
         self.nowSeconds = nowSeconds
-        onlineSigner = OnlineSigner(nowSeconds: nowSeconds)
+        onlineSigner = OnlineSigner(
+            storedCapacity: memory.scaled(65_536, like: .signatures),
+            synthesizedCapacity: memory.scaled(16_384, like: .signatures), nowSeconds: nowSeconds)
         state = Mutex(State(configuration: configuration))
         do {
             use(try configuration.readKeys(), configuration)

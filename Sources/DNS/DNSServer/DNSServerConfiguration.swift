@@ -16,6 +16,7 @@ package struct DNSServerConfiguration: Sendable {
     package var allowRecursion: [IPNetwork]
     package var udpSizes = UDPSizes()
     package var tcp = TCPLimits()
+    var viewLimits = ViewLimits()
     var protection = ProtectionConfiguration()
     /// The default name server identifier (NSID).
     var nodeName = ""

@@ -53,7 +53,10 @@ package final class DNSServerService: Service {
                 nodeName: configuration.nodeName, udpSizes: configuration.udpSizes,
                 idleTimeout: .nanoseconds(configuration.tcp.idle.nanoseconds)),
             clock: clock, logger: logger)
-        view = DNSView(configuration: configuration.view, layout: registry.layout, clock: clock)
+        view = DNSView(
+            configuration: configuration.view, layout: registry.layout,
+            responseBytes: configuration.viewLimits.responseBytes,
+            retainedNames: configuration.viewLimits.retainedNames, clock: clock)
         view.restoreReservations(from: registry)
         // The stub zones come first, so that a response that is cached after the view has changed has seen them.
         if let stubs { registry.addObserver(stubs) }

@@ -261,10 +261,11 @@ package struct Amalgam8API: Sendable {
         json.name("services")
         json.beginArray()
         let services = registry.serviceNames(namespace: invocation.namespace)
+        var meter = ResponseMeter()
         for (index, name) in services.enumerated() {
             if Self.shouldYield(index) { await Task.yield() }
             json.string(name)
-            try ResponseLimit.check(json.bytes.count)
+            try meter.check(json.bytes.count)
         }
         json.endArray()
         if let names, names.hasDomain(invocation.namespace) {
@@ -279,7 +280,7 @@ package struct Amalgam8API: Sendable {
                 json.beginObject()
                 for (service, names) in others {
                     json.member(service, names)
-                    try ResponseLimit.check(json.bytes.count)
+                    try meter.check(json.bytes.count)
                 }
                 json.endObject()
             }
@@ -326,12 +327,13 @@ package struct Amalgam8API: Sendable {
         _ entries: [Entry], _ fields: InstanceFields, into json: inout JSONWriter,
         where isWanted: (InstanceView) -> Bool
     ) async throws(APIError) {
+        var meter = ResponseMeter()
         json.beginArray()
         for (index, entry) in entries.enumerated() {
             if Self.shouldYield(index) { await Task.yield() }
             guard let instance = InstanceView(entry, in: registry, names: names), isWanted(instance) else { continue }
             instance.write(fields, omitsEmptyHealth: true, into: &json)
-            try ResponseLimit.check(json.bytes.count)
+            try meter.check(json.bytes.count)
         }
         json.endArray()
     }

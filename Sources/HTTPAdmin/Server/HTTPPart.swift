@@ -19,6 +19,7 @@ package final class HTTPPart: Service, ServerPart {
     /// Nil if the port does not use TLS.
     private let tls: ListenerTLS?
     private let limits: HTTPLimits
+    private let memory: MemoryPlan
     private let budget: MemoryBudget
     private let http2: GRPCServer
     private let connectionLimiter: ConnectionLimiter
@@ -40,6 +41,8 @@ package final class HTTPPart: Service, ServerPart {
         self.hangReport = hangReport
         tls = configuration.tls
         var limits = HTTPLimits()
+        limits.fit(.httpBuffers, of: context.memory)
+        memory = context.memory
         for (path, bytes) in bodyBytesByPath { limits.bodyBytesByPath[path[...]] = bytes }
         // A client that connects and sends nothing gets the same timeout as for its first request head.
         limits.undecidedTimeout = limits.headTimeout
@@ -60,7 +63,11 @@ package final class HTTPPart: Service, ServerPart {
         }
         boundAddresses.withLock { $0 = actual }
         whenListening(actual)
-        if let listener { try await listener.run() } else { try? await gracefulShutdown() }
+        if let listener {
+            try await ResponseLimit.applying(memory) { try await listener.run() }
+        } else {
+            try? await gracefulShutdown()
+        }
     }
 
     private func listen() async throws(UserError) -> HTTPListener {

@@ -43,7 +43,8 @@ extension Composition {
         RecordsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         let eureka = EurekaAPI(
-            registry: registry, writer: writer, leases: leases, dialect: Amalgam8Dialect(clock: clock), clock: clock)
+            registry: registry, writer: writer, leases: leases, dialect: Amalgam8Dialect(clock: clock), clock: clock,
+            memory: context.memory)
         parts.add(EurekaPart(api: eureka))
         eureka.addRoutes(to: &routes)
         var consulRoutes = RouteTable<APISupport.Operation>()

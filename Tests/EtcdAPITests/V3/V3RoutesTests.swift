@@ -96,7 +96,7 @@ struct V3RoutesTests {
             if inTransaction {
                 _ = try api.txn(then: reads)
             } else {
-                var room = ResponseSizeBudget()
+                var room = ResponseSizeBudget(api.v3.context)
                 for _ in 0..<7 { try room.take(10 << 20) }
             }
         }

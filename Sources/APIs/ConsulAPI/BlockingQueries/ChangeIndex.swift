@@ -1,5 +1,6 @@
 import HTTPServer
 import RegistryStore
+import ServerRuntime
 import Synchronization
 
 /// Tracks when each `Topic` last changed, and wakes the blocking queries that wait for it.
@@ -46,13 +47,6 @@ final class ChangeIndex: Sendable {
         var index: Int64 { max(1, ConsulIndex.of(revision), membersIndex) }
     }
 
-    /// The maximum number of topics tracked. Beyond it, the older half is evicted, and their clients may get one
-    /// unnecessary response.
-    static let maxTopics = 131_072
-
-    /// The maximum size of `State.ended` and of `State.changedRecords`. Beyond it, their readers scan the store.
-    private static let maxEndedEntries = 65_536
-
     fileprivate struct Waiter {
         let topics: [Topic]
         let continuation: CheckedContinuation<Bool, Never>
@@ -63,12 +57,17 @@ final class ChangeIndex: Sendable {
         var position: Int64
         /// The revision assumed for every topic that is not in `last`.
         var floor: Int64
+        /// The maximum number of topics tracked. Beyond it, the older half is evicted, and their clients may get one
+        /// unnecessary response.
+        let maxTopics: Int
+        /// The maximum size of `ended` and of `changedRecords`. Beyond it, their readers scan the store.
+        let maxEndedEntries: Int
         /// The revision at which each topic last changed.
         var last: [Topic: Int64] = [:]
         /// The index of the last change of the members, or 0 if there was none.
         var membersIndex: Int64 = 0
-        var numbers = ResponseIndexes()
-        var shared = SharedResponses()
+        var numbers: ResponseIndexes
+        var shared: SharedResponses
         /// False until the first query, so that a server without Consul clients records no topics.
         var isTracking = false
         var waiters: [UInt64: Waiter] = [:]
@@ -102,13 +101,18 @@ final class ChangeIndex: Sendable {
     private let share: TenantShare
     let hash = ResponseHash()
 
-    init(registry: Registry, maxWaiting: Int, sharesRevisions: Bool = true) {
+    init(registry: Registry, maxWaiting: Int, sharesRevisions: Bool = true, memory: MemoryPlan = .unlimited) {
         self.registry = registry
         self.sharesRevisions = sharesRevisions
-        self.maxWaiting = maxWaiting
+        self.maxWaiting = memory.scaled(maxWaiting, like: .connections)
         share = TenantShare(registry.limits)
         let revision = registry.revision
-        state = Mutex(State(position: revision, floor: revision))
+        state = Mutex(
+            State(
+                position: revision, floor: revision, maxTopics: memory.scaled(131_072, like: .consulResponses),
+                maxEndedEntries: memory.scaled(65_536, like: .consulResponses),
+                numbers: ResponseIndexes(maxQueries: memory.scaled(65_536, like: .consulResponses)),
+                shared: SharedResponses(maxBytes: memory.bytes(for: .consulResponses))))
     }
 
     /// Reserves one of the tenant's blocking queries; nil, and counted as refused, if its share is used up.
@@ -135,7 +139,7 @@ final class ChangeIndex: Sendable {
                 }
             }
             defer { state.woken = [] }
-            if !state.woken.isEmpty { state.shared = SharedResponses() }
+            if !state.woken.isEmpty { state.shared.removeAll() }
             return state.woken
         }
         for continuation in woken { continuation.resume(returning: true) }
@@ -274,7 +278,7 @@ extension ChangeIndex.State {
         position = revision
         floor = revision
         last = [:]
-        shared = SharedResponses()
+        shared.removeAll()
         needsFullScan = true
         changedRecords = nil
         woken += waiters.values.map(\.continuation)
@@ -294,7 +298,7 @@ extension ChangeIndex.State {
             if let key = change.current.flatMap(RecordKey.init) { changedRecords?.insert(key) }
             if let key = change.previous.flatMap(RecordKey.init) { changedRecords?.insert(key) }
         }
-        if changedRecords?.count ?? 0 > ChangeIndex.maxEndedEntries { changedRecords = nil }
+        if changedRecords?.count ?? 0 > maxEndedEntries { changedRecords = nil }
         if isTracking { recordTopics(of: batch) }
     }
 
@@ -306,12 +310,12 @@ extension ChangeIndex.State {
                 wake(topic)
             }
         }
-        if last.count > ChangeIndex.maxTopics { evictOlderHalf() }
+        if last.count > maxTopics { evictOlderHalf() }
     }
 
     /// Queues a deleted entry. If the queue is full, a full scan is requested instead.
     private mutating func end(_ entry: Entry) {
-        if ended.count < ChangeIndex.maxEndedEntries { ended.append(entry) } else { needsFullScan = true }
+        if ended.count < maxEndedEntries { ended.append(entry) } else { needsFullScan = true }
     }
 
     fileprivate mutating func wake(_ topic: ChangeIndex.Topic) {

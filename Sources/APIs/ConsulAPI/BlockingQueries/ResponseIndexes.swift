@@ -5,9 +5,11 @@ import RegistryStore
 struct ResponseIndexes {
     /// The maximum number of queries tracked. Beyond it, the half that changed least recently is evicted, and their
     /// clients may receive an unchanged response once more.
-    static let maxQueries = 65_536
+    let maxQueries: Int
 
     private var known: [UInt64: ResponseVersion] = [:]
+
+    init(maxQueries: Int) { self.maxQueries = maxQueries }
 
     var count: Int { known.count }
 
@@ -20,7 +22,7 @@ struct ResponseIndexes {
             if last.digest == new.digest { return last }
             // Members change without a revision, and revisions can decrease when an external store is reset.
             if !isExact { new.number = max(new.number, last.number + 1) }
-        } else if known.count >= Self.maxQueries {
+        } else if known.count >= maxQueries {
             let numbers = known.values.map(\.number).sorted()
             let middle = numbers[numbers.count / 2]
             known = known.filter { $0.value.number > middle }

@@ -4,7 +4,7 @@ import HTTPServer
 /// the same blocking or `?cached` query.
 struct SharedResponses {
     /// The cache's size limit in bytes. A full cache is emptied, and a larger response is built for each client.
-    static let maxBytes = 16 << 20
+    let maxBytes: Int
     /// The estimated bytes per entry in addition to the body, including headers and the dictionary slot.
     static let overhead = 1_024
 
@@ -12,7 +12,11 @@ struct SharedResponses {
     private var known: [UInt64: IndexedResponse] = [:]
     private var byteCount = 0
 
+    init(maxBytes: Int) { self.maxBytes = maxBytes }
+
     var count: Int { known.count }
+
+    mutating func removeAll() { (known, byteCount) = ([:], 0) }
 
     func response(to query: UInt64, at state: ChangeIndex.TopicState) -> IndexedResponse? {
         known[query].flatMap { $0.state == state ? $0 : nil }
@@ -20,8 +24,8 @@ struct SharedResponses {
 
     mutating func insert(_ new: IndexedResponse, to query: UInt64) {
         let before = known[query].map(Self.size) ?? 0
-        guard Self.size(new) <= Self.maxBytes else { return }
-        guard byteCount - before + Self.size(new) <= Self.maxBytes else {
+        guard Self.size(new) <= maxBytes else { return }
+        guard byteCount - before + Self.size(new) <= maxBytes else {
             // Without waiters, nothing else removes outdated responses.
             (known, byteCount) = ([query: new], Self.size(new))
             return

@@ -45,20 +45,22 @@ extension HTTPResponse {
 
 extension JSONWriter {
     mutating func write(list: some Sequence<JSONValue>) throws(APIError) {
+        var meter = ResponseMeter()
         beginArray()
         for value in list {
             raw(value.serialized())
-            try ResponseLimit.check(bytes.count)
+            try meter.check(bytes.count)
         }
         endArray()
     }
 
     mutating func write(fields: some Sequence<(String, JSONValue)>) throws(APIError) {
+        var meter = ResponseMeter()
         beginObject()
         for (field, value) in fields {
             name(field)
             raw(value.serialized())
-            try ResponseLimit.check(bytes.count)
+            try meter.check(bytes.count)
         }
         endObject()
     }
@@ -69,10 +71,11 @@ extension JSONWriter {
     ) throws(APIError) {
         var items: [(rank: Int64, text: [UInt8])] = []
         var size = 0
+        var meter = ResponseMeter()
         for value in list {
             let text = value.serialized()
             size += text.count + 1
-            try ResponseLimit.check(size)
+            try meter.check(size)
             items.append((rank(value), text))
         }
         beginArray()

@@ -44,7 +44,7 @@ package struct ConsulPart: Service, ServerPart {
             requiresTokens: configuration.requiresTokens,
             supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: health.signer,
             scheduler: health.scheduler, membership: health.membership,
-            consistentReads: consistentReads, roundTrips: roundTrips)
+            consistentReads: consistentReads, memory: context.memory, roundTrips: roundTrips)
     }
 
     package func run() async throws {

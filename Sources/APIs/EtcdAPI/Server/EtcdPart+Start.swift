@@ -46,10 +46,11 @@ extension EtcdPart {
         let keyspace = Keyspace(
             registry: storage.registry, writer: storage.externalWriter, durability: storage.durability,
             numbers: storage.externalWriter == nil ? localNumbers.tagged(storage.revisionMark ?? 0) : .clusters,
-            clock: clock)
+            shared: SharedLimits(storage.registry.limits, memory: context.memory), clock: clock)
         let listening = ListeningAddresses()
         var v3Configuration = EtcdV3Configuration()
         v3Configuration.isGossipEnabled = storage.revisionMark != nil
+        v3Configuration.maxWatchers = context.memory.scaled(v3Configuration.maxWatchers, like: .connections)
         v3Configuration.comparesLocally = configuration.comparesLocally
         // With an external etcd cluster, v3 calls are proxied to it instead of being served here.
         let v3 =
@@ -68,6 +69,7 @@ extension EtcdPart {
         do {
             var listener = EtcdServerConfiguration(addresses: context.sockets.addresses(configuration.endpoints, .etcd))
             listener.tls = tls?.hooks(flag: "--etcd", logger: context.logs.loggerForEventLoops("etcd"))
+            listener.limits.fit(.etcdBuffers, of: context.memory)
             listener.browserGuard = guards.browserGuard
             let server = try await EtcdServer.bind(
                 configuration: listener, handler: handler, routes: handler.routes,

@@ -52,7 +52,7 @@ extension KVService {
     /// Runs the query and encodes a `RangeResponse`, whose fields are `kvs` (2), `more` (3) and `count` (4).
     private func bytes(of query: RangeQuery) throws(GRPCStatus) -> ByteBuffer {
         let (found, revision) = try find(query)
-        var budget = ResponseSizeBudget()
+        var budget = ResponseSizeBudget(context)
         var response = ByteBuffer()
         context.wireHeader(revision).write(into: &response)
         for entry in found.entries {
@@ -113,15 +113,19 @@ extension KVService {
 
 /// Tracks the remaining size budget of a response.
 struct ResponseSizeBudget {
-    /// The buffer limit of one connection. A larger response could not be sent.
-    static let maxBytes = GRPCServerConfiguration().maxConnectionBytes
-    private var left = maxBytes
+    private let maxBytes: Int
+    private var left: Int
+
+    init(_ context: V3Context) {
+        maxBytes = context.keyspace.shared.v3ResponseBytes
+        left = maxBytes
+    }
 
     mutating func take(_ bytes: Int) throws(GRPCStatus) {
         left -= bytes
         if left < 0 {
             throw GRPCStatus(
-                .resourceExhausted, "regdns: the response exceeds \(Self.maxBytes) bytes; request fewer keys")
+                .resourceExhausted, "regdns: the response exceeds \(maxBytes) bytes; request fewer keys")
         }
     }
 }

@@ -21,7 +21,9 @@ extension KVService {
         guard case .branch(let succeeded, let inner)? = results.first else {
             throw GRPCStatus(.internalError, "regdns: the transaction produced no result")
         }
-        var progress = TxnProgress(before: receipt.changes.isEmpty ? receipt.revision : receipt.revision &- 1)
+        var progress = TxnProgress(
+            before: receipt.changes.isEmpty ? receipt.revision : receipt.revision &- 1,
+            budget: ResponseSizeBudget(context))
         var response = EtcdTxnResponse()
         response.header = context.header(receipt.revision)
         response.succeeded = succeeded
@@ -59,7 +61,7 @@ extension KVService {
         let before: Int64
         var hasWritten = false
         /// The size budget shared by the responses of all operations.
-        var budget = ResponseSizeBudget()
+        var budget: ResponseSizeBudget
         var revision: Int64 { hasWritten ? before + 1 : before }
     }
 

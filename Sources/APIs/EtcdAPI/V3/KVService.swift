@@ -18,7 +18,7 @@ struct KVService: Sendable {
 
     func range(_ request: EtcdRangeRequest) throws(GRPCStatus) -> EtcdRangeResponse {
         let (selection, revision) = try find(try RangeQuery(request, context))
-        var budget = ResponseSizeBudget()
+        var budget = ResponseSizeBudget(context)
         return try response(selection, header: context.header(revision), &budget)
     }
 
@@ -89,7 +89,7 @@ struct KVService: Sendable {
         } catch {
             throw GRPCStatus(error)
         }
-        var budget = ResponseSizeBudget()
+        var budget = ResponseSizeBudget(context)
         return try response(to: request, receipt.changes, header: context.header(receipt.revision), &budget)
     }
 

@@ -1,9 +1,9 @@
 import RegistryStore
 
-/// An instance in a list.
+/// An instance in a list. It holds the entry rather than its view, which is many times larger.
 struct ListedInstance: Sendable {
     /// The current state, or the last state if the instance was deleted.
-    var view: EurekaView
+    var entry: Entry
     /// The `actionType` in a delta: ADDED, MODIFIED or DELETED. Nil in other lists.
     var action: String?
 }
@@ -23,22 +23,20 @@ struct DeltaList: Sendable {
         for change in changes {
             // An instance's first appearance decides its action: MODIFIED if it existed before, otherwise ADDED.
             for (entry, action) in [(change.previous, "MODIFIED"), (change.current, "ADDED")] {
-                guard let entry, let identity = entry.identity, let view = EurekaView(entry) else { continue }
+                guard let entry, let identity = entry.identity else { continue }
                 let name = Name(service: identity.service, id: identity.id)
                 if let offset = offsets[name] {
-                    items[offset].view = view
+                    items[offset].entry = entry
                 } else {
                     offsets[name] = items.count
-                    items.append(ListedInstance(view: view, action: action))
+                    items.append(ListedInstance(entry: entry, action: action))
                 }
             }
         }
         // A change may have moved an entry to another key, so use the current state.
         for (name, offset) in offsets {
-            if let entry = registry.entry(namespace: namespace, id: name.id), entry.identity?.service == name.service,
-                let view = EurekaView(entry)
-            {
-                items[offset].view = view
+            if let entry = registry.entry(namespace: namespace, id: name.id), entry.identity?.service == name.service {
+                items[offset].entry = entry
             } else {
                 items[offset].action = "DELETED"
             }
@@ -49,7 +47,7 @@ struct DeltaList: Sendable {
         items.removeAll { $0.action == "DELETED" && present.contains(Self.displayName($0)) }
     }
 
-    private static func displayName(_ item: ListedInstance) -> Name {
-        Name(service: Dialect.netflix.displayName(app: item.view.service), id: item.view.instanceID)
+    private static func displayName(_ item: ListedInstance) -> Name? {
+        EurekaView(item.entry).map { Name(service: Dialect.netflix.displayName(app: $0.service), id: $0.instanceID) }
     }
 }

@@ -13,7 +13,7 @@ final class DeltaLog: RegistryObserver {
     static let windowMilliseconds: Int64 = 180_000
     /// Changes retained per namespace.
     static let maxChanges = 4096
-    /// Estimated memory per namespace for entries that have been replaced or deleted.
+    /// The default limit per namespace on the estimated memory of entries that have been replaced or deleted.
     static let maxBytes = 16 << 20
     private static let sweepIntervalMilliseconds: Int64 = 10_000
 
@@ -30,7 +30,7 @@ final class DeltaLog: RegistryObserver {
         var completeFrom = Int64.min
 
         /// Returns the number of changes dropped to stay within the limits.
-        mutating func append(_ change: Change, now: Int64) -> Int {
+        mutating func append(_ change: Change, now: Int64, maxBytes: Int) -> Int {
             // A change made at the same time as a dropped one expires before the log is complete again.
             guard now + DeltaLog.windowMilliseconds > completeFrom else { return 1 }
             expire(now: now)
@@ -38,7 +38,7 @@ final class DeltaLog: RegistryObserver {
             records.append(record)
             bytes += record.bytes
             var dropped = 0
-            while records.count > DeltaLog.maxChanges || bytes > DeltaLog.maxBytes {
+            while records.count > DeltaLog.maxChanges || bytes > maxBytes {
                 completeFrom = removeOldest().time + DeltaLog.windowMilliseconds
                 dropped += 1
             }
@@ -75,10 +75,12 @@ final class DeltaLog: RegistryObserver {
     }
 
     private let clock: RegistryClock
+    private let maxBytes: Int
     private let state = Mutex(State())
 
-    init(observing registry: Registry, clock: RegistryClock) {
+    init(observing registry: Registry, clock: RegistryClock, maxBytes: Int = maxBytes) {
         self.clock = clock
+        self.maxBytes = maxBytes
         // Clients may have fetched their lists from an earlier process, so the first window needs the whole history.
         if let history = try? registry.changesAndRevision(after: 0, limit: .max) {
             for batch in history.batches { registryDidChange(batch) }
@@ -100,7 +102,8 @@ final class DeltaLog: RegistryObserver {
             let now = clock.monotonicMilliseconds()
             state.sweep(now: now)
             for change in batch.changes where Self.changesInstance(change) {
-                let dropped = state.logs[change.namespace, default: NamespaceLog()].append(change, now: now)
+                let dropped = state.logs[change.namespace, default: NamespaceLog()]
+                    .append(change, now: now, maxBytes: maxBytes)
                 state.dropped += dropped
             }
         }

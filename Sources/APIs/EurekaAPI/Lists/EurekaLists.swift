@@ -1,6 +1,7 @@
 import APISupport
 import HTTPServer
 import RegistryStore
+import ServerRuntime
 
 /// Builds the responses that list applications and instances.
 struct EurekaLists: Sendable {
@@ -10,11 +11,14 @@ struct EurekaLists: Sendable {
 
     /// The number of instances processed before yielding to other requests.
     private static let instancesPerYield = 256
+    /// No instance is encoded in fewer bytes than this.
+    private static let minInstanceBytes = 200
 
-    init(registry: Registry, clock: RegistryClock) {
+    init(registry: Registry, clock: RegistryClock, memory: MemoryPlan) {
         self.registry = registry
-        deltaLog = DeltaLog(observing: registry, clock: clock)
-        cache = ListCache(observing: registry, clock: clock)
+        deltaLog = DeltaLog(
+            observing: registry, clock: clock, maxBytes: memory.scaled(DeltaLog.maxBytes, like: .eurekaLists))
+        cache = ListCache(observing: registry, clock: clock, maxBytes: memory.bytes(for: .eurekaLists))
     }
 
     /// An application's displayed name and its instances.
@@ -23,11 +27,14 @@ struct EurekaLists: Sendable {
         var items: [ListedInstance] = []
     }
 
-    private func groups(_ items: [ListedInstance], in dialect: Dialect) -> [Group] {
+    private func groups(_ items: [ListedInstance], in dialect: Dialect) throws(APIError) -> [Group] {
+        // The groups of a list that is far too long would take more memory than the largest response.
+        try ResponseLimit.check(items.count * Self.minInstanceBytes)
         var groups: [Group] = []
         var offsets: [String: Int] = [:]
         for item in items {
-            let name = dialect.displayName(app: item.view.service)
+            guard let service = item.entry.identity?.service else { continue }
+            let name = dialect.displayName(app: service)
             let offset = offsets[name] ?? groups.count
             if offset == groups.count {
                 offsets[name] = offset
@@ -38,16 +45,18 @@ struct EurekaLists: Sendable {
         return groups
     }
 
-    private func write(_ group: Group, _ dialect: Dialect, into writer: inout DocumentWriter) async throws(APIError) {
+    private func write(
+        _ group: Group, _ dialect: Dialect, into writer: inout DocumentWriter, _ meter: inout ResponseMeter
+    ) async throws(APIError) {
         writer.member("name", group.name)
         writer.beginList("instance")
         for (index, item) in group.items.enumerated() {
             if index % Self.instancesPerYield == Self.instancesPerYield - 1 { await Task.yield() }
+            guard let view = EurekaView(item.entry) else { continue }
             writer.beginItem("instance")
-            writer.fields(
-                item.view.jsonFields(registry.leaseInfo(of: item.view.entry), action: item.action, in: dialect))
+            writer.fields(view.jsonFields(registry.leaseInfo(of: item.entry), action: item.action, in: dialect))
             writer.endObject()
-            try ResponseLimit.check(writer.size)
+            try meter.check(writer.size)
         }
         writer.endList()
     }
@@ -58,7 +67,7 @@ struct EurekaLists: Sendable {
             let revision = registry.revision
             let entries = registry.instances(namespace: request.namespace)
             let response = try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-                try await respond(request, await instances(entries) { _ in true }, revision: revision)
+                try await respond(request, entries.map { ListedInstance(entry: $0) }, revision: revision)
             }
             return (response, entries.count)
         }
@@ -81,7 +90,7 @@ struct EurekaLists: Sendable {
         var found: [ListedInstance] = []
         for (index, entry) in entries.enumerated() {
             if index % Self.instancesPerYield == Self.instancesPerYield - 1 { await Task.yield() }
-            if let view = EurekaView(entry), isWanted(view) { found.append(ListedInstance(view: view)) }
+            if let view = EurekaView(entry), isWanted(view) { found.append(ListedInstance(entry: entry)) }
         }
         return found
     }
@@ -109,15 +118,16 @@ struct EurekaLists: Sendable {
         writer.beginObject("applications")
         if request.dialect == .netflix {
             writer.member("versions__delta", "\(revision)")
-            writer.member("apps__hashcode", hash ?? Self.hash(of: items.lazy.map(\.view.entry)))
+            writer.member("apps__hashcode", hash ?? Self.hash(of: items.lazy.map(\.entry)))
         }
-        let groups = groups(items, in: request.dialect)
+        let groups = try groups(items, in: request.dialect)
+        var meter = ResponseMeter()
         // Amalgam8 omits an empty list.
         if !groups.isEmpty || request.dialect == .netflix {
             writer.beginList("application")
             for group in groups {
                 writer.beginItem("application")
-                try await write(group, request.dialect, into: &writer)
+                try await write(group, request.dialect, into: &writer, &meter)
                 writer.endObject()
             }
             writer.endList()
@@ -145,12 +155,12 @@ struct EurekaLists: Sendable {
         let entries = services.flatMap { registry.instances(namespace: request.namespace, service: $0) }
         return try await LargeListLimiter.shared.write(of: entries.count) {
             () async throws(APIError) -> HTTPResponse? in
-            guard let group = groups(await instances(entries) { _ in true }, in: request.dialect).first else {
-                return nil
-            }
+            let items = entries.map { ListedInstance(entry: $0) }
+            guard let group = try groups(items, in: request.dialect).first else { return nil }
+            var meter = ResponseMeter()
             var writer = request.writer
             writer.beginObject("application")
-            try await write(group, request.dialect, into: &writer)
+            try await write(group, request.dialect, into: &writer, &meter)
             writer.endObject()
             return writer.response()
         }

@@ -17,8 +17,6 @@ final class ListCache: RegistryObserver {
         let isCompressed: Bool
     }
 
-    /// Beyond this size in bytes, the lists that were used least recently are evicted.
-    static let defaultMaxBytes = 128 << 20
     /// The estimated bytes per list in addition to its body.
     private static let overhead = 1_024
 
@@ -49,11 +47,12 @@ final class ListCache: RegistryObserver {
     }
 
     private let clock: RegistryClock
+    /// Beyond this size in bytes, the lists that were used least recently are evicted.
     private let maxBytes: Int
     private let memory: EncodedList.Memory
     private let state = Mutex(State())
 
-    init(observing registry: Registry, clock: RegistryClock, maxBytes: Int = defaultMaxBytes) {
+    init(observing registry: Registry, clock: RegistryClock, maxBytes: Int) {
         self.clock = clock
         self.maxBytes = maxBytes
         memory = EncodedList.Memory(limit: 2 * maxBytes)

@@ -30,6 +30,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     package init(_ settings: ForwardingConfiguration, context: ServerContext, taps: [QueryTap]) {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
+        configuration.maxCacheBytes = context.memory.bytes(for: .forwardCache)
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
         logger = context.logs.logger("forward")
         provider = UpstreamProvider(settings, forwarder: forwarder, logger: logger)

@@ -42,6 +42,8 @@ package final class DNSPart: Service, ServerPart {
         options.xdp = configuration.xdp
         options.udpSizes = UDPSizes(
             remote: configuration.udpSize, near: configuration.udpSizeLocal, nearNetworks: IPNetwork.privateUse)
+        options.viewLimits = ViewLimits(context.memory)
+        options.tcp.connections = context.memory.scaled(options.tcp.connections, like: .connections)
         options.taps = taps
         options.protection = configuration.protection
         options.nodeName = context.node

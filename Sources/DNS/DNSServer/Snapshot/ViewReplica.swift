@@ -27,7 +27,8 @@ final class ViewReplica {
         self.queue = queue
         // The zones are shared, and their names were hashed with this seed.
         view = DNSView(
-            configuration: original.configuration, layout: registry.layout, seed: original.table.seed, clock: clock)
+            configuration: original.configuration, layout: registry.layout, seed: original.table.seed,
+            retainedNames: original.readTree { $0.reserved.limit }, clock: clock)
         view.restoreReservations(from: registry)
         registry.addObserver(queue)
     }

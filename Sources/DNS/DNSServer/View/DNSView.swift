@@ -60,10 +60,13 @@ package final class DNSView: RegistryObserver, Sendable {
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
     }
 
-    /// - Parameter responseBytes: The memory limit for cached responses, in bytes.
+    /// - Parameters:
+    ///   - responseBytes: The memory limit for cached responses, in bytes.
+    ///   - retainedNames: The limit on each tenant's reserved names without instances.
     package init(
         configuration: ViewConfiguration, layout: KeyLayout, seed: UInt64 = .random(in: .min ... .max),
-        responseBytes: Int = AnswerMemory.defaultLimit, clock: RegistryClock = .system
+        responseBytes: Int = AnswerMemory.defaultLimit, retainedNames: Int = ReservedNames.maxRetained,
+        clock: RegistryClock = .system
     ) {
         self.clock = clock
         let memory = AnswerMemory(limit: responseBytes)
@@ -91,7 +94,8 @@ package final class DNSView: RegistryObserver, Sendable {
             ViewState(
                 names: entryNames, zones: zones,
                 tree: ViewTree(
-                    entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults),
+                    entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults,
+                    retainedNames: retainedNames),
                 clock: clock))
     }
 

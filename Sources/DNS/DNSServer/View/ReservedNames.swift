@@ -40,7 +40,7 @@ struct ReservedNames {
     }
 
     private let derivedNames: DerivedNames
-    private let limit: Int
+    let limit: Int
     /// The number of entries that hold each reservation, by its ID; 0 while it is retained.
     private var holders: [Int: UInt32] = [:]
     /// The names derived from reserved names (`redis` from `REDIS`), each with the number of those.

@@ -116,11 +116,11 @@ struct ViewTree {
     /// The record defaults of the configuration that the current zones were built with.
     var defaults: RecordDefaults
 
-    init(entryNames: EntryNames, table: NameTable, epochs: Epochs, defaults: RecordDefaults) {
+    init(entryNames: EntryNames, table: NameTable, epochs: Epochs, defaults: RecordDefaults, retainedNames: Int) {
         let domains = entryNames.domains
         self.entryNames = entryNames
         self.defaults = defaults
-        reserved = ReservedNames(derivedNames: DerivedNames(domains: domains))
+        reserved = ReservedNames(derivedNames: DerivedNames(domains: domains), limit: retainedNames)
         names = RegisteredNames(table: table, derivedNames: DerivedNames(domains: domains))
         self.epochs = epochs
         retired = RetiredBlocks(table.answers)

@@ -20,23 +20,26 @@ struct Journal: Sendable {
     }
 
     static let maxSteps = 2048
-    static let maxSize = 16 << 20
     /// The memory of a record besides its owner and RDATA, in bytes.
     private static let recordOverhead = 96
-    /// No step with more records than this fits.
-    static let maxRecords = maxSize / recordOverhead
 
+    /// The limit on `size`.
+    let maxSize: Int
     private var steps: [Step] = []
     private(set) var size = 0
 
+    init(maxSize: Int) { self.maxSize = maxSize }
+
     var count: Int { steps.count }
+    /// No step with more records than this fits.
+    var maxRecords: Int { maxSize / Self.recordOverhead }
 
     /// Adds a step that starts where the last one ended.
     mutating func append(_ step: Step) {
         steps.append(step)
         size += step.size
         var dropped = 0
-        while steps.count - dropped > Self.maxSteps || size > Self.maxSize {
+        while steps.count - dropped > Self.maxSteps || size > maxSize {
             size -= steps[dropped].size
             dropped += 1
         }

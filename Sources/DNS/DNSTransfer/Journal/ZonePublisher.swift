@@ -30,11 +30,13 @@ final class ZonePublisher: Sendable {
     let snapshotter: ZoneSnapshotter
     private let view: DNSView
     private let serials: SerialStore
+    private let journalBytes: Int
     private let state: Mutex<State>
     /// Held while snapshots are taken or a version is published, so that a serial stands for exactly one snapshot.
     private let gate = AsyncSemaphore(1)
 
-    init(server: DNSServerService, serials: SerialStore, configuration: TransferConfiguration) {
+    init(server: DNSServerService, serials: SerialStore, configuration: TransferConfiguration, journalBytes: Int) {
+        self.journalBytes = journalBytes
         snapshotter = ZoneSnapshotter(server: server, maxRRsetSize: configuration.maxRRsetSize)
         view = server.view
         self.serials = serials
@@ -187,7 +189,9 @@ final class ZonePublisher: Sendable {
         {
             return version
         }
-        let version = await WorkQueue.versions.run { ZoneVersion(snapshot, soa: soa, after: zone.version) }
+        let version = await WorkQueue.versions.run { [journalBytes] in
+            ZoneVersion(snapshot, soa: soa, after: zone.version, journalBytes: journalBytes)
+        }
         state.withLock { [override] state in
             state.zones[apex]?.version = version
             state.overrides[apex] = serial == nil ? nil : override

@@ -6,7 +6,7 @@ struct ZoneVersion: Sendable {
     let snapshot: ZoneSnapshot
     let serial: Serial
     let soa: ResourceRecord
-    private(set) var journal = Journal()
+    private(set) var journal: Journal
     /// Whether the serial has also stood for other records, because a signed zone file was edited without changing it.
     /// No difference can start from such a serial.
     private var isAmbiguous = false
@@ -14,16 +14,19 @@ struct ZoneVersion: Sendable {
     /// An incremental transfer may have this many records even if the whole zone has fewer.
     private static let minIncrementalLimit = 10_000
 
-    /// - Parameter previous: The last version, which differs in its serial or its records. Its journal is continued if
-    ///   the serial has increased and the difference fits.
-    init(_ snapshot: ZoneSnapshot, soa: Zone.SOA, after previous: ZoneVersion?) {
+    /// - Parameters:
+    ///   - previous: The last version, which differs in its serial or its records. Its journal is continued if the
+    ///     serial has increased and the difference fits.
+    ///   - journalBytes: The size limit of the journal.
+    init(_ snapshot: ZoneSnapshot, soa: Zone.SOA, after previous: ZoneVersion?, journalBytes: Int) {
+        journal = Journal(maxSize: journalBytes)
         self.snapshot = snapshot
         serial = Serial(soa.serial)
         self.soa = ResourceRecord(soa: soa, apex: snapshot.apex)
         guard let previous else { return }
         isAmbiguous = serial == previous.serial
         guard serial.isAfter(previous.serial), !previous.isAmbiguous,
-            let difference = snapshot.difference(from: previous.snapshot, limit: Journal.maxRecords)
+            let difference = snapshot.difference(from: previous.snapshot, limit: journal.maxRecords)
         else { return }
         journal = previous.journal
         journal.append(

@@ -30,6 +30,7 @@ package final class TransferPart: Service, ServerPart {
     private let server: DNSServerService
     private let environment: TransferEnvironment
     private let node: String
+    private let journalBytes: Int
     /// Yields a publisher each time transfers are enabled.
     private let publishers = AsyncStream.makeStream(of: ZonePublisher.self, bufferingPolicy: .bufferingNewest(1))
 
@@ -47,6 +48,7 @@ package final class TransferPart: Service, ServerPart {
             client: SecondaryClient(keyring: keyring, listen: environment.listen), serials: serials, clock: clock,
             logger: logger)
         state = Mutex(State(configuration: configuration))
+        journalBytes = context.memory.bytes(for: .transferJournal)
         self.keyring = keyring
         self.server = server
         self.environment = environment
@@ -89,7 +91,8 @@ package final class TransferPart: Service, ServerPart {
                 state.publisher?.snapshotter.stop()
                 state.publisher = nil
             } else if state.publisher == nil {
-                let publisher = ZonePublisher(server: server, serials: serials, configuration: configuration)
+                let publisher = ZonePublisher(
+                    server: server, serials: serials, configuration: configuration, journalBytes: journalBytes)
                 state.publisher = publisher
                 publishers.continuation.yield(publisher)
             }

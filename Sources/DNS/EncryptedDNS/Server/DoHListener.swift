@@ -31,7 +31,7 @@ struct DoHListener: Sendable {
         let streams = responder.streams
         var limits = HTTPLimits()
         limits.bodyBytes = DoHRequest.maxMessageBytes
-        limits.heldBytes = 64 << 20
+        limits.fit(.dohBuffers, of: context.memory)
         limits.connectionBodyBytes = 256 << 10
         let budget = MemoryBudget(limit: limits.heldBytes)
         var configuration = GRPCServerConfiguration()

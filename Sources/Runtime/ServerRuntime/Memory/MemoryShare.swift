@@ -13,6 +13,8 @@ package enum MemoryShare: String, CaseIterable, Sendable {
     case etcdKeyspace = "etcd_keyspace"
     /// Cached responses for registered names.
     case dnsResponses = "dns_responses"
+    /// Names that stay reserved after their last instance is removed.
+    case reservedNames = "reserved_names"
     case kubernetesDNS = "kubernetes_dns"
     /// Cached upstream responses.
     case forwardCache = "forward_cache"
@@ -44,6 +46,7 @@ package enum MemoryShare: String, CaseIterable, Sendable {
         case .sync: (256 << 20, 40)
         case .etcdKeyspace: (256 << 20, 50)
         case .dnsResponses: (52 << 20, 40)
+        case .reservedNames: (16 << 20, 10)
         case .kubernetesDNS: (17 << 20, 20)
         case .forwardCache: (64 << 20, 30)
         case .signatures: (32 << 20, 20)
@@ -54,7 +57,7 @@ package enum MemoryShare: String, CaseIterable, Sendable {
         case .etcdHistory: (64 << 20, 20)
         case .eurekaLists: (128 << 20, 30)
         case .consulResponses: (16 << 20, 10)
-        case .connections: (256 << 20, 50)
+        case .connections: (32 << 20, 50)
         }
     }
 }
