@@ -493,7 +493,12 @@ if Context.environment["REGDNS_BENCHMARKS"] != nil { package.targets += benchmar
 
 let fuzzing = testSupport(
     "Fuzzing",
-    [],
+    [
+        "Backup", "Basics", "Cryptography", "DNSHosts", "DNSServer", "DNSUpdate", "DNSWire", "DNSZones", "Files",
+        "JSON",
+        "Memberlist", "Persistence", "RegistryStore", "Replication", "TSIG", "Transfer", "Logging", "NIOCore",
+        "NIOEmbedded",
+    ],
     exclude: ["README.md", "Regressions"])
 
 // The fuzz targets use `@testable import`, which a plain release build rejects. They are therefore a test target,

@@ -1,11 +1,14 @@
 /// Feeds arbitrary bytes to one or more parsers and checks properties of the results.
-package protocol FuzzTarget: Sendable {
+package protocol FuzzTarget: FuzzPart {
     /// The name in `FUZZ_TARGETS`, which is also the name of the target's folder in `Regressions`.
     var name: String { get }
 
     /// The parsers whose line coverage this target contributes to.
     var parsers: [Parser] { get }
+}
 
+/// The inputs and checks of a target, or of one part of a ``TargetGroup``.
+package protocol FuzzPart: Sendable {
     /// The length of the longest input that the fuzzer generates, in bytes.
     var maximumLength: Int { get }
 
@@ -19,10 +22,12 @@ package protocol FuzzTarget: Sendable {
     func run(_ input: [UInt8]) throws
 }
 
-extension FuzzTarget {
+extension FuzzPart {
     package var maximumLength: Int { 4096 }
     package var dictionary: [String] { [] }
+}
 
+extension FuzzTarget {
     /// Returns the inputs that once caused a finding.
     package func regressions() throws -> [(name: String, bytes: [UInt8])] {
         try SeedFiles.files(in: "Fuzzing/Regressions/\(name)")

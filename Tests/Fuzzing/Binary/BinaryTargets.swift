@@ -1,2 +1,65 @@
 /// The targets for DNS, gossip and storage formats.
-let binaryTargets: [any FuzzTarget] = []
+let binaryTargets: [any FuzzTarget] = [
+    TargetGroup(name: "dns-message", parsers: [.dnsWire], parts: [DNSMessagePart(), RecordDataPart()]),
+    TargetGroup(
+        name: "dns-text", parsers: [.dnsWire, .zoneFiles, .hostsFiles],
+        parts: [ZoneFilePart(), RecordTextPart(), NameAndAddressPart(), HostsFilePart()]),
+    TargetGroup(
+        name: "tsig-update", parsers: [.tsig, .updates], parts: [SignaturePart(), KeyFilePart(), UpdateMessagePart()]),
+    TargetGroup(
+        name: "cluster", parsers: [.gossip, .syncFrames],
+        parts: [GossipPacketPart(), GossipStreamPart(), FramePart(), SyncStreamPart()]),
+    TargetGroup(name: "data-file", parsers: [.dataFile], parts: [DataRowsPart(), DamagedFilePart()]),
+    TargetGroup(
+        name: "backup", parsers: [.backups], parts: [BackupEntryPart(), BackupFilePart(), RestoreMessagePart()]),
+]
+
+extension Parser {
+    fileprivate static let dnsWire = Parser("DNSWire", paths: ["Sources/DNSWire"], minimumCoveragePercent: 95)
+
+    fileprivate static let zoneFiles = Parser("zone-files", paths: ["Sources/DNS/DNSZones/Parser"])
+
+    fileprivate static let hostsFiles = Parser(
+        "hosts-files",
+        paths: files(in: "DNS", "DNSHosts/HostsParser", "DNSServer/Hosts/HostsIndex+Builder")
+            + files(in: "Support/Files", "TextDecoder"))
+
+    fileprivate static let tsig = Parser(
+        "TSIG",
+        paths: files(
+            in: "DNS/TSIG", "KeyFileLexer", "TSIGKey", "TSIGKeyFile", "TSIGKeyring", "TSIGRecord", "TSIGRequest",
+            "TSIGSession"))
+
+    fileprivate static let updates = Parser(
+        "updates", paths: files(in: "DNS/DNSUpdate", "NameState", "UpdateMessage", "UpdatePlan"))
+
+    fileprivate static let gossip = Parser(
+        "gossip",
+        paths: ["Sources/Networking/Memberlist/Wire"]
+            + files(in: "Networking/Memberlist", "Core/SerfDialect", "Security/GossipSecurity", "Security/Sealing"))
+
+    fileprivate static let syncFrames = Parser(
+        "sync-frames",
+        paths: ["Sources/Replication/Frames"]
+            + files(
+                in: "Replication", "Sync/SyncCipher", "Sync/SyncHandshake", "Sync/SyncRecordReader",
+                "Transport/StreamFrames")
+            + files(in: "RegistryStore/Codec", "ByteReader", "RegistrationFormat"))
+
+    fileprivate static let dataFile = Parser(
+        "data-file",
+        paths: files(
+            in: "Storage/Persistence/File", "HistoryBytes", "RegistrationBytes", "RegistryFile+HistoryReading",
+            "RegistryFile+Reading", "RepeatedWriteTable", "Row")
+            + files(in: "RegistryStore/Codec", "ByteReader", "RegistrationFormat"))
+
+    fileprivate static let backups = Parser(
+        "backups",
+        paths: ["Sources/APIs/Transfer/Entries"]
+            + files(in: "Storage/Backup", "BackupDecoder", "BackupHeader", "EntryID", "RestoreMessages")
+            + files(in: "RegistryStore", "Health/HealthCheck+JSON"))
+
+    private static func files(in folder: String, _ names: String...) -> [String] {
+        names.map { "Sources/\(folder)/\($0).swift" }
+    }
+}
