@@ -34,6 +34,8 @@ fuzz() {
     mkdir -p "$folder/corpus" "$folder/findings"
     "$FUZZER" --target="$target" --export="$folder"
     local options=("$limit" -timeout=30 -malloc_limit_mb=256 -print_final_stats=1 -artifact_prefix="$folder/findings/")
+    # Prefer fast inputs, because the parts of one target can differ in speed by orders of magnitude.
+    options+=(-entropic_scale_per_exec_time=1)
     if [ -s "$folder/dictionary" ]; then options+=(-dict="$folder/dictionary"); fi
     {
         time LLVM_PROFILE_FILE=$folder/profraw "$FUZZER" --target="$target" "${options[@]}" \
