@@ -55,7 +55,8 @@ struct JSONTests {
         arguments: ["", "{", "[1", "[1 2]", #"{"a" 1}"#, "{1:2}", #""a"#, #""a\"#, "x", #"{"a":}"#, "[}"])
     func skippingErrors(text: String) {
         var skipper = JSONReader(Array(text.utf8))
-        #expect(throws: JSONError.self) { try skipper.skipValue() }
+        let error = #expect(throws: JSONError.self) { try skipper.skipValue() }
+        #expect(error?.offset ?? 0 <= text.utf8.count)
     }
 
     @Test("A byte order mark is skipped on request")

@@ -165,7 +165,7 @@ package struct JSONReader {
         while let byte = current {
             offset += 1
             if byte == UInt8(ascii: "\"") { return }
-            if byte == UInt8(ascii: "\\") { offset += 1 }
+            if byte == UInt8(ascii: "\\"), current != nil { offset += 1 }
         }
         throw fail("the end of the string")
     }
