@@ -16,6 +16,7 @@ struct XMLReaderTests {
             ("<a b=\"x\n\ty&#10;z\"/>", XMLElement("a", attributes: [.init("b", "x  y\nz")])),
             ("<a>&lt;&gt;&amp;&quot;&apos;&#65;&#x42;&#x1F642;</a>", XMLElement("a", text: "<>&\"'AB🙂")),
             ("<a>x<!-- - -->y<?p <z> ?><![CDATA[<b>&amp;]]>z</a>", XMLElement("a", text: "xy<b>&amp;z")),
+            ("<a b='1\r\n2\r3'/>", XMLElement("a", attributes: [.init("b", "1 2 3")])),
             ("<a>1\r\n2\r3\n</a>", XMLElement("a", text: "1\n2\n3\n")),
             ("<a>x<b>1</b>y<b/></a>", XMLElement("a", text: "xy", children: [.init("b", text: "1"), .init("b")])),
             ("<é:b-1._>ü</é:b-1._>", XMLElement("é:b-1._", text: "ü")),

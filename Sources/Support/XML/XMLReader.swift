@@ -167,6 +167,8 @@ package struct XMLReader {
             switch bytes[offset] {
             case UInt8(ascii: "<"): throw fail("\"<\" in the value of \(name)")
             case UInt8(ascii: "&"): value += try readReference()
+            // CRLF counts as one line break (XML 1.0 section 2.11).
+            case UInt8(ascii: "\r") where isNext("\r\n"): offset += 1
             case let byte:
                 // Newlines and tabs in attribute values become spaces (XML 1.0 section 3.3.3).
                 value.append(XMLText.isBlank(byte) ? UInt8(ascii: " ") : byte)
