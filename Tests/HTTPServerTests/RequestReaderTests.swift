@@ -129,6 +129,31 @@ struct RequestReaderTests {
         #expect(read(String(repeating: "A: " + String(repeating: "b", count: 80) + "\r\n", count: 3)) == ["too long"])
     }
 
+    @Test("A head near a size limit has the same result wherever a read ends", arguments: ["\r\n", "\n"])
+    func limitsIgnoreReadBoundaries(lineEnd: String) {
+        for (lineLimit, headLimit) in [(30, 200), (100, 48)] {
+            var limits = HTTPLimits()
+            (limits.headerFieldBytes, limits.headerBytes) = (lineLimit, headLimit)
+            for length in 25...31 {
+                let bytes = Array("GET / HTTP/1.1\r\nA: \(String(repeating: "b", count: length))\(lineEnd)\r\n".utf8)
+                #expect(read(bytes.map { [$0] }, limits) == read([bytes], limits), "\(length)")
+            }
+        }
+    }
+
+    @Test("The buffer does not grow when every read ends in the middle of a request")
+    func bufferIsCompacted() throws {
+        var reader = RequestReader(limits: HTTPLimits())
+        reader.append(ByteBuffer(string: "G"))
+        for _ in 0..<1_000 {
+            reader.append(ByteBuffer(string: "ET / HTTP/1.1\r\n\r\nG"))
+            #expect(try reader.nextHead()?.target == "/")
+            #expect(try reader.nextHead() == nil)
+            reader.releaseBufferIfEmpty()
+        }
+        #expect(reader.capacity < 1_000)
+    }
+
     @Test func fieldsAreFoundWhateverTheirCase() throws {
         var reader = RequestReader(limits: HTTPLimits())
         reader.append(ByteBuffer(string: "GET / HTTP/1.1\r\nhOST: h\r\nA: 1\r\nAuthorization:  x \r\na: 2\r\n\r\n"))

@@ -107,6 +107,10 @@ struct HeadReader {
             }
             let isEmpty = position == lineStart || position == lineStart + 1 && bytes[lineStart] == 0x0d
             let line = isEmpty ? 0..<0 : lineStart..<(position - 1)
+            guard isEmpty || bytes[line.upperBound] == 0x0d else {
+                try checkIncompleteLine(bytes)
+                throw .malformed(expected: "lines that end with CRLF")
+            }
             position &+= 1
             lineStart = position
             let mayHaveControls = controlCount > 1
@@ -117,9 +121,6 @@ struct HeadReader {
                 guard !hasRequestLine else { throw .malformed(expected: "lines that end with CRLF") }
                 start = position
                 continue
-            }
-            guard bytes[line.upperBound] == 0x0d else {
-                throw .malformed(expected: "lines that end with CRLF")
             }
             guard line.count <= limits.headerFieldBytes, position - start <= limits.headerBytes else { throw .tooLong }
             if hasRequestLine {
@@ -134,10 +135,15 @@ struct HeadReader {
                 fieldRanges.reserveCapacity(8)
             }
         }
-        guard position - lineStart <= limits.headerFieldBytes, position - start <= limits.headerBytes else {
-            throw .tooLong
-        }
+        try checkIncompleteLine(bytes)
         return false
+    }
+
+    /// Applies the size limits to the line before `position`. A final CR does not count, because it may begin the line
+    /// ending, and the result must not depend on where a read ends.
+    private func checkIncompleteLine(_ bytes: Span<UInt8>) throws(RequestError) {
+        let end = position > lineStart && bytes[position - 1] == 0x0d ? position - 1 : position
+        guard end - lineStart <= limits.headerFieldBytes, end - start <= limits.headerBytes else { throw .tooLong }
     }
 
     // MARK: The request line

@@ -9,8 +9,10 @@ struct RequestReader {
     init(limits: HTTPLimits) { heads = HeadReader(limits: limits) }
 
     mutating func append(_ bytes: ByteBuffer) {
-        var bytes = bytes
-        if input.readableBytes == 0 { input = bytes } else { input.writeBuffer(&bytes) }
+        guard input.readableBytes > 0 else { return input = bytes }
+        // The buffer never becomes empty if every read ends in the middle of a request, so compact it here.
+        input.discardReadBytes()
+        input.writeImmutableBuffer(bytes)
     }
 
     /// Returns the next head, or nil if it is incomplete. The previous body must have been fully read.
@@ -28,6 +30,9 @@ struct RequestReader {
 
     /// The number of buffered bytes not yet consumed.
     var unread: Int { input.readableBytes }
+
+    /// The size of the input buffer, in bytes.
+    var capacity: Int { input.capacity }
 
     /// Whether part of the next request has arrived.
     var hasBegun: Bool { heads.hasBegun || input.readableBytes > 0 }
