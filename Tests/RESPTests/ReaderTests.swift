@@ -75,6 +75,7 @@ import Testing
         ("*2\r\n*2\r\n*2\r\n", "nesting levels"), ("*9\r\n", "values"), ("%4000000000000000000\r\n", "values"),
         ("*3\r\n:1\r\n:2\r\n*6\r\n", "values"), ("$21\r\n", "bytes"),
         ("*2\r\n$15\r\n123456789012345\r\n$15\r\n", "bytes"),
+        ("*2\r\n+123456789012345\r\n-123456789012345\r\n", "bytes"),
         ("+123456789012345678901234567890123", "bytes in a line"),
     ])
     func aReplyHasBounds(wire: String, name: String) {

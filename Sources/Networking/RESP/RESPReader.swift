@@ -104,8 +104,12 @@ package struct RESPReader {
         guard values <= limits.values else { throw .beyondLimit("values", limits.values) }
         let rest = line.dropFirst()
         switch line.first {
-        case UInt8(ascii: "+"), UInt8(ascii: "("): return .value(.text(Array(rest)))
-        case UInt8(ascii: "-"): return .value(.refusal(RESPErrorReply(String(decoding: rest, as: UTF8.self))))
+        case UInt8(ascii: "+"), UInt8(ascii: "("):
+            try countStringBytes(rest.count)
+            return .value(.text(Array(rest)))
+        case UInt8(ascii: "-"):
+            try countStringBytes(rest.count)
+            return .value(.refusal(RESPErrorReply(String(decoding: rest, as: UTF8.self))))
         case UInt8(ascii: ":"): return .value(.integer(try Self.number(rest)))
         case UInt8(ascii: "_"): return .value(.null)
         case UInt8(ascii: "#"):
@@ -159,10 +163,14 @@ package struct RESPReader {
 
     // MARK: Strings
 
-    private mutating func beginString(_ line: [UInt8], _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
-        guard let count = try Self.count(line.dropFirst()) else { return .value(.null) }
+    private mutating func countStringBytes(_ count: Int) throws(RESPParseError) {
         guard count <= limits.maxBytes - byteCount else { throw .beyondLimit("bytes", limits.maxBytes) }
         byteCount += count
+    }
+
+    private mutating func beginString(_ line: [UInt8], _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
+        guard let count = try Self.count(line.dropFirst()) else { return .value(.null) }
+        try countStringBytes(count)
         let string = PartialString(type: line[0], count: count)
         partialString = string
         return try readString(string, &buffer)
