@@ -12,7 +12,7 @@ struct PartsTests {
             ("1S", 1_000_000_000), ("2m", 2_000_000), ("3u", 3000), ("4n", 4), ("1M", 60_000_000_000),
             ("1H", 3_600_000_000_000), ("-1S", -1_000_000_000), ("99999999H", 3_155_760_000_000_000_000),
             ("99999999M", 3_155_760_000_000_000_000), ("S", nil), ("", nil), ("1", nil), ("1s", nil), ("1 S", nil),
-            ("123456789S", nil), ("é1S", nil),
+            ("123456789S", nil), ("é1S", nil), ("-9999999H", -3_155_760_000_000_000_000),
         ] as [(String, Int64?)])
     func timeouts(text: String, nanoseconds: Int64?) {
         #expect(CallTimeout.parse(text)?.nanoseconds == nanoseconds)
@@ -26,6 +26,11 @@ struct PartsTests {
         let parsed = try #require(CallTimeout.parse(text))
         #expect(TimeAmount(time) <= parsed, "\(text)")
         #expect(text.utf8.count <= 9)
+    }
+
+    @Test func handlersSeeTheTimeoutThatIsEnforced() {
+        let call = GRPCCall(path: "/a/b", metadata: [("grpc-timeout", "-1S"), ("grpc-timeout", "2S")])
+        #expect(call.timeout == .seconds(2))
     }
 
     @Test func statusTextRoundTrips() {

@@ -62,7 +62,7 @@ enum CallTimeout {
         else { return nil }
         // Eight digits of hours are 11,000 years, which overflows 64-bit nanoseconds.
         let (product, overflow) = number.multipliedReportingOverflow(by: unit)
-        return .nanoseconds(overflow ? Self.longest : min(product, Self.longest))
+        return .nanoseconds(overflow ? number.signum() * Self.longest : min(product, Self.longest))
     }
 
     /// 100 years in nanoseconds. The cap prevents overflow when the timeout is added to the clock.

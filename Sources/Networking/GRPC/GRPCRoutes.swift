@@ -90,7 +90,8 @@ package struct GRPCCall: Sendable {
 
     /// The client's `grpc-timeout`, if any. The server enforces it; handlers need it only to forward the call.
     package var timeout: Duration? {
-        fields.first(name: "grpc-timeout").flatMap { CallTimeout.parse($0) }.map { .nanoseconds($0.nanoseconds) }
+        // Of several headers, the server enforces the last.
+        fields["grpc-timeout"].last.flatMap { CallTimeout.parse($0) }.map { .nanoseconds($0.nanoseconds) }
     }
 
     private static func isReserved(_ name: String) -> Bool {
