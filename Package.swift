@@ -7,6 +7,7 @@ import PackageDescription
 let support: [Target] = [
     module("Support/Basics", []),
     module("Support/JSON", ["Basics"]),
+    module("Support/RE2", []),
     module("Support/XML", []),
     module("Support/YAML", ["CYAML"]),
     module("Support/Cryptography", ["COpenSSL"]),
