@@ -333,8 +333,8 @@ let testTargets: [Target] = [
     tests(
         "ConsulAPITests",
         [
-            "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "RegdnsTestKit",
-            "RegistryStore", "Settings", "Logging",
+            "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "RE2",
+            "RegdnsTestKit", "RegistryStore", "Settings", "Logging",
         ]),
     tests("CryptographyTests", ["Cryptography", "RegdnsTestKit"]),
     tests(
