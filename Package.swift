@@ -200,7 +200,7 @@ let apis: [Target] = [
     module(
         "APIs/ConsulAPI",
         [
-            "APISupport", "Basics", "Files", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics",
+            "APISupport", "Basics", "Files", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RE2",
             "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "ServiceLifecycle",
         ]),
     module(

@@ -1,5 +1,6 @@
 import HTTPServer
 import JSON
+import RE2
 import Testing
 
 @testable import ConsulAPI
@@ -66,13 +67,14 @@ import Testing
             ("^(a|bc)+$", "abca", "abc b"), (#"^\d{2,3}$"#, "123", "1234"), ("(?i)grö[^A]", "GRÖß", "GRÖa"),
             ("(?m)^b$", "a\nb", "ab"), (#"\bb"#, "a b", "ab"), ("a.b", "aöb", "a\nb"),
             (#"^[[:upper:]\pN-]*$"#, "A-½", "a"),
+            ("(?i)^[^ö]Σ$", "aς", "Öσ"),
             (#"\p{Greek}"#, "aλ", "a"), (#"\Q.\E\x41"#, ".A", "aA"),
             ("^(a*)*$", "", String(repeating: "a", count: 99) + "!"),
         ] as [(String, String, String)])
     func patterns(text: String, matching: String, other: String) throws {
-        var budget = Pattern.maxInstructions
+        var (budget, steps) = (Pattern.maxInstructions, FilterBudget.maxSteps)
         let pattern = try Pattern(text, budget: &budget)
-        #expect(pattern.occurs(in: matching) && !pattern.occurs(in: other))
+        #expect([matching, other].map { pattern.occurs(in: $0, remainingSteps: &steps) } == [true, false])
     }
 
     @Test(
@@ -92,14 +94,25 @@ import Testing
         #expect(throws: APIError.self) { try budget.check() }
     }
 
+    @Test("Slow character classes take more steps than a literal", arguments: [#"\pL"#, "(?i)[^a]", #"[\W\D]"#])
+    func classSteps(text: String) throws {
+        func steps(_ text: String) throws -> Int {
+            var (budget, remaining) = (Pattern.maxInstructions, 1_000_000)
+            let pattern = try Pattern(text + "{50}x", budget: &budget)
+            _ = pattern.occurs(in: String(repeating: "ö", count: 200), remainingSteps: &remaining)
+            return 1_000_000 - remaining
+        }
+        #expect(try steps(text) > 5 * steps("ö"))
+    }
+
     @Test("Every sequence of tokens is accepted or rejected without a trap")
     func shortInputs() {
         let tokens = ["(", ")", "[", "]", "{", "1,", "}", "\\", "?", "*", "^", "-", ":", "x", "p", "\"", "ö", " in "]
         for first in tokens {
             for second in tokens {
                 for text in tokens.map({ first + second + $0 }) {
-                    var budget = Pattern.maxInstructions
-                    _ = try? Pattern(text, budget: &budget).occurs(in: "x1")
+                    var (budget, steps) = (Pattern.maxInstructions, FilterBudget.maxSteps)
+                    _ = try? Pattern(text, budget: &budget).occurs(in: "x1", remainingSteps: &steps)
                     _ = try? FilterCompiler.compile(text, for: .node)
                 }
             }

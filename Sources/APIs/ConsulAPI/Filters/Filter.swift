@@ -1,4 +1,5 @@
 import JSON
+import RE2
 
 /// A filter expression that `FilterCompiler` has checked, so evaluating it cannot fail.
 indirect enum Filter {
@@ -109,7 +110,8 @@ extension Filter.Test {
             budget.spend(elements.count)
             return elements.contains(.string(wanted))
         case .hasKey(let wanted): return value.field(exactly: wanted) != nil
-        case .matches(let pattern): return pattern.occurs(in: value.stringValue ?? "", budget: budget)
+        case .matches(let pattern):
+            return pattern.occurs(in: value.stringValue ?? "", remainingSteps: &budget.remainingSteps)
         case .isEmpty:
             if case .object(let fields) = value { return fields.isEmpty }
             return value.arrayValue?.isEmpty ?? true

@@ -1,3 +1,5 @@
+import RE2
+
 /// Checks a parsed expression against a `Schema`, and converts its selectors and literals for evaluation.
 struct FilterCompiler {
     /// The maximum nesting depth of `any` and `all`, whose costs multiply. No type has deeper lists.

@@ -3,7 +3,7 @@ import Basics
 /// Go's syntax for strings, integers and Booleans, which filter expressions use.
 enum GoLiteral {
     /// The control characters that have a one-letter escape.
-    static let controlEscapes: [Unicode.Scalar: Unicode.Scalar] = [
+    private static let controlEscapes: [Unicode.Scalar: Unicode.Scalar] = [
         "a": "\u{7}", "b": "\u{8}", "f": "\u{C}", "n": "\n", "r": "\r", "t": "\t", "v": "\u{B}",
     ]
 
