@@ -243,7 +243,7 @@ let discovery: [Target] = [
         "Discovery/DockerSource",
         [
             "APISupport", "Basics", "Catalogs", "DNSWire", "HTTPClient", "HTTPServer", "HealthChecks", "JSON",
-            "Metrics", "Publishing", "RegistryStore", "Settings", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
+            "Metrics", "Publishing", "RE2", "RegistryStore", "Settings", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
     module(
         "Discovery/FileSource",

@@ -41,6 +41,9 @@ struct TagTemplateTests {
                 "SERVICE_8105_NAME=foo,SERVICE_9404_NAME=bar"
             ),
             (#"{{matchFirstElement "^x" .Config.Cmd}}"#, ""),
+            (#"{{replace 0 "a" "b" "aa"}}{{replace 9 "aa" "b" "aaaaa"}}{{replace -1 "a" "b" ""}}"#, "aabba"),
+            // A backtracking matcher would take exponential time.
+            (#"{{split "," "\#(String(repeating: "a", count: 99))" | matchFirstElement "(a*)*b"}}"#, ""),
             (#"{{jsonParse .Config.Labels.json "a::b"}}{{jsonParse .Config.Labels.json "a"}}"#, #"c{"b":"c"}"#),
         ])
     func known(_ template: String, _ expected: String) throws { #expect(try text(template) == expected) }
@@ -75,6 +78,11 @@ struct TagTemplateTests {
             ("{{toUpper .Config}}", "calls toUpper with a value that is not a string"),
             ("{{strSlice .ID -1}}", "calls strSlice with a negative index"),
             (#"{{matchAllElements "(" .Config.Env}}"#, "calls matchAllElements with an invalid regular expression"),
+            (
+                "{{`a`" + String(repeating: " | replace -1 `a` `\(String(repeating: "a", count: 999))`", count: 9)
+                    + "}}",
+                "calls replace with values that produce more than 262144 bytes"
+            ),
             (#"{{jsonParse .Name "a"}}"#, "calls jsonParse with invalid JSON"),
             (#"{{sIndex "a" .Config.Env}}"#, "calls sIndex with a value that is not an integer"),
         ])

@@ -1,4 +1,5 @@
 import JSON
+import RE2
 import RegistryStore
 
 extension TagTemplate {
@@ -6,6 +7,11 @@ extension TagTemplate {
     enum Function: String, CaseIterable, Sendable {
         case strSlice, sIndex, mIndex, toUpper, toLower, replace, join, split, splitIndex
         case matchFirstElement, matchAllElements, jsonParse
+
+        /// The maximum length of a result of `join` or `replace`. Each call in a pipeline can multiply the length.
+        static let maxResultBytes = 256 << 10
+        /// The maximum work of matching one list, in pattern instructions. It takes a fraction of a second.
+        static let maxMatchSteps = 20_000_000
 
         /// The allowed number of arguments, including the piped one.
         var count: ClosedRange<Int> {
@@ -27,7 +33,7 @@ extension TagTemplate {
             case .sIndex: return .string(try element(try number(arguments[0]), of: try texts(arguments[1])))
             case .mIndex: return .string(TagTemplate.member(try text(arguments[0]), of: arguments[1]) ?? "")
             case .replace: return .string(try replace(arguments))
-            case .join: return .string(try texts(arguments[1]).joined(separator: try text(arguments[0])))
+            case .join: return .string(try joined(texts(arguments[1]), by: text(arguments[0])))
             case .split: return .array(try parts(arguments[1], by: arguments[0]).map(JSONValue.string))
             case .splitIndex:
                 return .string(try element(try number(arguments[0]), of: try parts(arguments[2], by: arguments[1])))
@@ -90,14 +96,34 @@ extension TagTemplate {
         private func replace(_ arguments: [JSONValue]) throws(Problem) -> String {
             let (count, old, new) = (try number(arguments[0]), try text(arguments[1]), try text(arguments[2]))
             guard !old.isEmpty else { throw argumentError("an empty search string") }
-            return try text(arguments[3]).replacing(old, with: new, maxReplacements: count < 0 ? .max : count)
+            let parts = try text(arguments[3])
+                .split(separator: old, maxSplits: count < 0 ? .max : count, omittingEmptySubsequences: false)
+            return try joined(parts, by: new)
         }
 
-        /// Returns the elements of the list `given[1]` that match the regular expression `given[0]`.
+        private func joined(_ parts: [some StringProtocol], by separator: String) throws(Problem) -> String {
+            let length = parts.reduce(0) { $0 + $1.utf8.count } + (parts.count - 1) * separator.utf8.count
+            guard length <= Self.maxResultBytes else {
+                throw argumentError("values that produce more than \(Self.maxResultBytes) bytes")
+            }
+            return parts.joined(separator: separator)
+        }
+
+        /// Returns the elements of the list `arguments[1]` that match the regular expression `arguments[0]`.
         private func matches(_ arguments: [JSONValue]) throws(Problem) -> [String] {
-            let pattern = try text(arguments[0])
-            guard let expression = try? Regex(pattern) else { throw argumentError("an invalid regular expression") }
-            return try texts(arguments[1]).filter { $0.firstMatch(of: expression) != nil }
+            let source = try text(arguments[0])
+            var (instructions, steps) = (Pattern.maxInstructions, Self.maxMatchSteps)
+            let pattern: Pattern
+            do {
+                pattern = try Pattern(source, budget: &instructions)
+            } catch {
+                throw argumentError("an invalid regular expression (\(error.message))")
+            }
+            let found = try texts(arguments[1]).filter { steps >= 0 && pattern.occurs(in: $0, remainingSteps: &steps) }
+            guard steps >= 0 else {
+                throw argumentError("a regular expression that takes more than \(Self.maxMatchSteps) steps")
+            }
+            return found
         }
 
         /// Looks up a `::`-separated path in a JSON string.
