@@ -269,6 +269,17 @@ struct RegistryPersisterTests {
         #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
+    @Test("The WAL is checkpointed at the threshold, however many pages a group writes")
+    func logSize() async throws {
+        let directory = try TemporaryDirectory()
+        let kept = try PersistedRegistry(directory) { $0.checkpointThreshold = 200_000 }
+        for count in 0..<100 {
+            try await kept.writer.apply([put("k\(count)", [UInt8](repeating: 1, count: 1_500))])
+        }
+        try await kept.persister.settle()
+        #expect((200_000..<250_000).contains(kept.persister.counts.logBytes))
+    }
+
     @Test("Shutdown writes pending changes, removes the WAL and rejects later writes", .timeLimit(.minutes(1)))
     func end() async throws {
         let directory = try TemporaryDirectory()

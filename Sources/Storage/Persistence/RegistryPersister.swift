@@ -41,7 +41,7 @@ package final class RegistryPersister: Sendable {
         package var maxPendingEntries = 65_536
         /// The hard limit on unwritten entries from any source. Above it, the whole registry is rewritten instead.
         package var maxJournalEntries = 1_048_576
-        /// The estimated WAL size, in bytes, that triggers a checkpoint.
+        /// The WAL size, in bytes, that triggers a checkpoint.
         package var checkpointThreshold = 16 << 20
         /// How often the WAL is synced with `Sync.interval`, and a failed disk is retried.
         package var syncInterval: Duration = .seconds(1)

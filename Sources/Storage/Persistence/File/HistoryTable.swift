@@ -30,8 +30,8 @@ struct HistoryTable: Sendable {
     /// Makes the next write replace all existing rows.
     mutating func forget() { through = nil }
 
-    /// Writes a row of changes and returns its size in bytes.
-    mutating func add(_ changes: HistoryPage) throws(SQLiteError) -> Int {
+    /// Writes a row of changes.
+    mutating func add(_ changes: HistoryPage) throws(SQLiteError) {
         let bytes = HistoryBytes.encode(changes.batches.map { DurableBatch($0) })
         let count = changes.batches.reduce(0) { $0 + $1.changes.count }
         try put.bind(1, changes.through)
@@ -42,7 +42,6 @@ struct HistoryTable: Sendable {
         try put.run()
         through = changes.through
         changesSincePrune += max(count, 1)
-        return bytes.count
     }
 
     static func checksum(_ revision: Int64, after: Int64, _ bytes: [UInt8]) -> Int64 {

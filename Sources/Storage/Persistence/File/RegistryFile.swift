@@ -59,7 +59,7 @@ struct RegistryFile: Sendable {
     private var floors: [UInt64: UInt64] = [:]
     private var clock: DurableClock?
     private(set) var rowsWritten = 0
-    /// The estimated growth of the WAL since the last checkpoint, in bytes.
+    /// The growth of the WAL since the last checkpoint, in bytes.
     private(set) var logGrowth = 0
     /// The size of the WAL at the last checkpoint, in bytes.
     private(set) var logBytes = 0
@@ -191,8 +191,7 @@ struct RegistryFile: Sendable {
             }
             for part in changes {
                 try preserveEntries(try history.clearUnlessContiguous(with: part))
-                let bytes = try history.add(part)
-                logGrowth += Self.pageBytes + bytes
+                try history.add(part)
             }
             for (key, note) in notes { try put(note, of: key) }
             if let compacted = changes.last?.compacted {
@@ -200,6 +199,7 @@ struct RegistryFile: Sendable {
             }
             try setMetadata(metadata)
             try commit.run()
+            logGrowth += database.takeWrittenPageCount() * Self.pageBytes
         } catch {
             (self.metadata, contextOrigins, floors, clock, history) = before
             // Some errors have already rolled the transaction back. A rollback error adds nothing to the original one.
@@ -237,7 +237,6 @@ struct RegistryFile: Sendable {
         }
         try putFinalStates(group)
         try repeatedWrites.write(group.repeatedWrites)
-        logGrowth += group.repeatedWrites.count * Self.pageBytes
         for tombstone in group.forgotten { try forget(tombstone) }
         for lease in group.leases { try put(lease) }
         for id in group.endedLeases {
@@ -328,7 +327,6 @@ struct RegistryFile: Sendable {
         try putRow.bind(16, row.revisions?.puts ?? 0)
         try putRow.run()
         rowsWritten += 1
-        logGrowth += Self.pageBytes + (row.value?.count ?? 0)
     }
 
     private mutating func drop(_ namespace: Namespace, _ key: [UInt8]) throws(SQLiteError) {
@@ -336,7 +334,6 @@ struct RegistryFile: Sendable {
         try dropRow.bind(2, key)
         try dropRow.run()
         rowsWritten += 1
-        logGrowth += Self.pageBytes
     }
 
     /// Deletes a tombstone's row, unless another version of the key has replaced it.
@@ -396,7 +393,6 @@ struct RegistryFile: Sendable {
             try dropNote.run()
         }
         rowsWritten += 1
-        logGrowth += Self.pageBytes
     }
 
     static func checksum(of note: [UInt8], _ key: [UInt8]) -> Int64 {

@@ -88,6 +88,13 @@ import Files
         return max(0, Int(pages))
     }
 
+    /// Returns the number of pages that this connection has written to the WAL since the last call.
+    func takeWrittenPageCount() -> Int {
+        var (pages, highWater): (Int32, Int32) = (0, 0)
+        unsafe sqlite3_db_status(handle, SQLITE_DBSTATUS_CACHE_WRITE, &pages, &highWater, 1)
+        return max(0, Int(pages))
+    }
+
     /// Whether a transaction is open.
     var isInTransaction: Bool { unsafe sqlite3_get_autocommit(handle) == 0 }
 
