@@ -200,6 +200,19 @@ struct KeyspaceTests {
         #expect(api.handler.counters.rememberedCreations == 0)
     }
 
+    @Test func createdIndicesOfExpiredKeysDoNotAccumulate() async throws {
+        let api = try EtcdFixture()
+        try await api.put("/permanent", "value=1")
+        try await api.put("/permanent", "value=2&prevExist=true")
+        for number in 0..<200 {
+            try await api.put("/\(number)", "value=1&ttl=1")
+            try await api.put("/\(number)", "ttl=1&refresh=true&prevExist=true")
+            api.wait(milliseconds: 2_000)
+        }
+        #expect((1...64).contains(api.handler.counters.rememberedCreations))
+        #expect(try await api.get("/permanent").text.contains("\"modifiedIndex\":3,\"createdIndex\":2}"))
+    }
+
     // MARK: HTTP handler
 
     @Test(arguments: [

@@ -2,9 +2,10 @@ import RegistryStore
 
 /// Remembers `createdIndex` across v2 updates, because the flat store does not preserve it.
 ///
-/// A key without a record was last written by a set, which recreates it. When the limit is reached, stale records are
-/// dropped. If that frees no room, new records are not recorded, and those keys report their `modifiedIndex` as
-/// `createdIndex`. With a data directory, records are persisted across restarts.
+/// A key without a record was last written by a set, which recreates it. A key that expires, or that another API
+/// or node changes, leaves a stale record. Those are dropped whenever the table has doubled or has reached its limit.
+/// If that frees no room, new records are not recorded, and those keys report their `modifiedIndex` as `createdIndex`.
+/// With a data directory, records are persisted across restarts.
 struct CreatedIndexTable: Sendable {
     /// The `createdIndex` of one key. It is stale once the key no longer has this `modifiedIndex`.
     struct Record: Sendable {
@@ -33,8 +34,12 @@ struct CreatedIndexTable: Sendable {
         }
     }
 
+    /// A smaller table is pruned only if it is full.
+    private static let minPruneCount = 64
+
     private(set) var records: [[UInt8]: Record] = [:]
     private var writesUntilPrune = 0
+    private var countAfterPrune = 0
     /// The number of records that were rejected or dropped because of the limit.
     private(set) var forgotten = 0
     let capacity: Int
@@ -49,16 +54,20 @@ struct CreatedIndexTable: Sendable {
 
     /// Whether stale records should be pruned to make room for a record on `key`.
     func needsPruning(for key: [UInt8]) -> Bool {
-        records[key] == nil && records.count >= capacity && writesUntilPrune <= 0
+        guard records[key] == nil else { return false }
+        if records.count >= capacity { return writesUntilPrune <= 0 }
+        return records.count >= max(Self.minPruneCount, 2 * countAfterPrune)
     }
 
     /// Replaces the records with those that are still valid, and returns the keys of the dropped ones.
     mutating func prune(to current: [[UInt8]: Record]) -> [[UInt8]] {
         let droppedKeys = records.keys.filter { current[$0] == nil }
-        forgotten += droppedKeys.count
-        records = current
-        // Avoid rescanning on every write when the table is full of valid records.
-        writesUntilPrune = capacity / 4
+        if records.count >= capacity {
+            forgotten += droppedKeys.count
+            // Avoid rescanning on every write when the table is full of valid records.
+            writesUntilPrune = capacity / 4
+        }
+        (records, countAfterPrune) = (current, current.count)
         return droppedKeys
     }
 
