@@ -310,7 +310,7 @@ extension ChangeIndex.State {
                 wake(topic)
             }
         }
-        if last.count > maxTopics { evictOlderHalf() }
+        if last.count > maxTopics, let median = last.removeOlderHalf(by: { $0 }) { floor = median }
     }
 
     /// Queues a deleted entry. If the queue is full, a full scan is requested instead.
@@ -320,12 +320,6 @@ extension ChangeIndex.State {
 
     fileprivate mutating func wake(_ topic: ChangeIndex.Topic) {
         for id in waiting[topic] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }
-    }
-
-    private mutating func evictOlderHalf() {
-        let revisions = last.values.sorted()
-        floor = revisions[revisions.count / 2]
-        last = last.filter { $0.value > floor }
     }
 }
 

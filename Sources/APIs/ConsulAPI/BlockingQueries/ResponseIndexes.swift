@@ -23,9 +23,7 @@ struct ResponseIndexes {
             // Members change without a revision, and revisions can decrease when an external store is reset.
             if !isExact { new.number = max(new.number, last.number + 1) }
         } else if known.count >= maxQueries {
-            let numbers = known.values.map(\.number).sorted()
-            let middle = numbers[numbers.count / 2]
-            known = known.filter { $0.value.number > middle }
+            known.removeOlderHalf(by: \.number)
         }
         known[query] = new
         return new
