@@ -1,3 +1,5 @@
+import DequeModule
+
 /// Tracks which names are reserved: by registered instances, and for an hour after the last of them is removed.
 ///
 /// A tag cannot take over a reserved name (see `Reservation`). A name without instances is called *retained*.
@@ -18,7 +20,7 @@ struct ReservedNames {
     /// One tenant's names without instances.
     private struct Queue {
         /// Oldest first. An item is obsolete unless `serials` has its serial.
-        var items: ArraySlice<Retained> = []
+        var items = Deque<Retained>()
         /// The serial of each retained name's current item, by reservation ID.
         var serials: [Int: UInt64] = [:]
 
@@ -35,7 +37,7 @@ struct ReservedNames {
 
         /// Drops obsolete items once they are the majority, so that a flapping service cannot grow the queue.
         mutating func compact() {
-            if items.count > 2 * serials.count + 64 { items = items.filter(isCurrent)[...] }
+            if items.count > 2 * serials.count + 64 { items = items.filter(isCurrent) }
         }
     }
 
