@@ -31,6 +31,18 @@ extension Registry {
         }
     }
 
+    /// Restricts this node's revisions to a lane, because other nodes have the same mark. Revisions outside the lane
+    /// are foreign from now on, including earlier ones of this node: their clients read the current state again.
+    package func setRevisionLane(_ lane: RevisionLane) {
+        guard state.withLock({ $0.core.revisionSequence.lane != lane }) else { return }
+        move { core, _ in
+            core.revisionSequence.lane = lane
+            let current = core.revision
+            guard core.revisionSequence.status(of: current, current: current) == .unknown else { return current }
+            return core.revisionSequence.leap(above: current, last: current)
+        }
+    }
+
     /// Advances the revision past one that this node did not issue, so that the rejected client can list again and
     /// resume here. Returns the current revision, which is unchanged if `foreign` is too far ahead.
     ///

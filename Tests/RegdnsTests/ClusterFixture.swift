@@ -35,12 +35,13 @@ struct ClusterNode: Sendable {
 
     /// Starts a node that joins `others`. The fast gossip profile detects failures within seconds.
     init(
-        _ name: String, join others: [ClusterNode] = [], _ flags: [String] = [], environment: [String: String] = [:]
+        _ name: String, join others: [ClusterNode] = [], _ flags: [String] = [], environment: [String: String] = [:],
+        profile: String = "fast"
     ) async throws {
         self.name = name
         let seeds = others.isEmpty ? [] : ["--join", others.map(\.gossip).joined(separator: ",")]
         server = try await RunningServer(
-            ["--node", name, "--gossip", "127.0.0.1:0", "--gossip-profile", "fast"] + seeds + flags,
+            ["--node", name, "--gossip", "127.0.0.1:0", "--gossip-profile", profile] + seeds + flags,
             environment: environment)
     }
 

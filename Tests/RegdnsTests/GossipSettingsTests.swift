@@ -308,11 +308,14 @@ struct GossipSettingsTests {
         var random = SeededRandom(seed: 1)
         #expect(RevisionMark.preferred(of: "n1") == RevisionMark.preferred(of: "n1"))
         #expect(Set((0..<5_000).map { RevisionMark.preferred(of: "n\($0)") }) == Set(RevisionMark.all))
-        #expect(RevisionMark.free(7, besides: [6, 8], random: &random) == 7)
+        #expect(RevisionMark.leastUsed(7, live: [6, 8], random: &random) == 7)
         var seen: Set<UInt8> = []
-        for _ in 0..<200 { seen.insert(RevisionMark.free(7, besides: [7, 8], random: &random)) }
+        for _ in 0..<200 { seen.insert(RevisionMark.leastUsed(7, live: [7], dead: [8], random: &random)) }
         #expect(seen.isDisjoint(with: [7, 8, 0]) && seen.count > 50)
-        #expect(RevisionMark.free(7, besides: Set(RevisionMark.all).subtracting([9]), random: &random) == 9)
-        #expect(RevisionMark.free(7, besides: Set(RevisionMark.all), random: &random) == 7)
+        let (all, allBut9) = (Array(RevisionMark.all), RevisionMark.all.filter { $0 != 9 })
+        #expect(RevisionMark.leastUsed(7, live: allBut9, random: &random) == 9)
+        #expect(RevisionMark.leastUsed(7, live: allBut9, dead: [9, 9], random: &random) == 9)
+        #expect(RevisionMark.leastUsed(7, live: all, random: &random) == 7)
+        #expect(RevisionMark.leastUsed(7, live: all + allBut9, random: &random) == 9)
     }
 }

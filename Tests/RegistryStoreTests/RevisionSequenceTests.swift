@@ -113,7 +113,7 @@ struct RevisionSequenceTests {
     @Test("A badly wrong clock does not exhaust the revision space", arguments: [Int64.min, -1, 0, 1 << 50, .max])
     func clocks(unixMilliseconds: Int64) throws {
         for mark in [0, 1, 255] as [UInt8] {
-            let revision = ClusterRevisions.next(after: 0, mark: mark, unixMilliseconds: unixMilliseconds)
+            let revision = ClusterRevisions.next(after: 0, mark: mark, lane: .whole, unixMilliseconds: unixMilliseconds)
             #expect(revision > 0 && revision < Self.exact && ClusterRevisions.mark(of: revision) == mark)
             let fixture = try Fixture()
             fixture.registry.beginRevisions(at: unixMilliseconds, mark: 0)
@@ -131,6 +131,38 @@ struct RevisionSequenceTests {
             #expect(node.registry.revision > before)
             #expect(node.registry.canFollow(fromRevision: before) && node.registry.canFollow(fromRevision: before + 1))
             #expect(try node.put(node.key("a"), "\(mark)").revision > before)
+        }
+    }
+
+    @Test("Nodes with the same mark in different lanes never accept each other's revisions", arguments: [2, 3, 17])
+    func lanes(count: Int) throws {
+        var random = SeededRandom(test: "revision lanes \(count)")
+        let clock = VirtualClock()
+        let nodes = try (0..<count).map { _ in try node(clock, mark: 9) }
+        // Without lanes, they issue the same numbers.
+        #expect(nodes[0].registry.revision == nodes[1].registry.revision)
+        for (index, node) in nodes.enumerated() { node.registry.setRevisionLane(RevisionLane(index: index, of: count)) }
+        var issued = nodes.map { [$0.registry.revision] }
+        for step in 0..<30 {
+            let writer = random.below(count)
+            // Some bursts do not fit in one second.
+            for change in 0..<random.below(step.isMultiple(of: 5) ? 150 : 4) {
+                issued[writer].append(try nodes[writer].put(nodes[writer].key("k"), "\(step) \(change)").revision)
+            }
+            clock.advance(milliseconds: Int64(random.below(1_500)))
+        }
+        for (issuer, revisions) in issued.enumerated() {
+            #expect(zip(revisions, revisions.dropFirst()).allSatisfy(<), "seed \(random.seed)")
+            for (index, node) in nodes.enumerated() {
+                let followed = revisions.count { node.registry.canFollow(fromRevision: $0 + 1) }
+                #expect(followed == (index == issuer ? revisions.count : 0), "seed \(random.seed)")
+            }
+        }
+        // A rejected client can list again and resume.
+        let foreign = try #require(issued.joined().max())
+        for node in nodes {
+            let revision = node.registry.revision(above: foreign + 1)
+            #expect(revision > foreign && node.registry.canFollow(fromRevision: revision + 1))
         }
     }
 }

@@ -50,6 +50,7 @@ extension GossipService {
                 // includes the peers that it found.
                 let isReady = notReady == nil
                 let view = try await node.view()
+                checkRevisionMarks(view)
                 monitor.take(view)
                 updateNodeMembership(view, isReady: isReady)
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
@@ -59,6 +60,20 @@ extension GossipService {
                 return
             }
         } while await pauseWatching()
+    }
+
+    private func checkRevisionMarks(_ view: GossipSnapshot) {
+        let usage = RevisionMarkUsage(view.members, node: node.name, mark: revisionMark)
+        let before = monitor.replaceMarkUsage(with: usage)
+        takeRevisionLane(usage)
+        if usage.isExhausted, !before.isExhausted {
+            logger.warning(
+                "the cluster has reached its node limit; use fewer nodes, or --store etcd",
+                metadata: ["limit": "\(RevisionMark.all.count)"])
+        }
+        for name in usage.sharers where !before.sharers.contains(name) {
+            logger.warning("another node uses this node's etcd revision marker", metadata: ["member": "\(name)"])
+        }
     }
 
     private func reportSize(_ present: Int) {
@@ -89,6 +104,7 @@ package final class ClusterMonitor: Sendable {
         var undecryptable = [0]
         var size: ClusterSizeMonitor
         var isolation: IsolationMonitor
+        var markUsage = RevisionMarkUsage()
     }
 
     /// The number of samples in one minute.
@@ -121,6 +137,13 @@ package final class ClusterMonitor: Sendable {
     /// Whether any undecryptable gossip arrived in the last minute.
     var isUndecryptableRising: Bool {
         state.withLock { ($0.undecryptable.last ?? 0) > ($0.undecryptable.first ?? 0) }
+    }
+
+    var markUsage: RevisionMarkUsage { state.withLock { $0.markUsage } }
+
+    /// Records the latest usage of the revision markers and returns the previous one.
+    func replaceMarkUsage(with usage: RevisionMarkUsage) -> RevisionMarkUsage {
+        state.withLock { exchange(&$0.markUsage, with: usage) }
     }
 
     var isolation: IsolationMonitor.Problem? { state.withLock { $0.isolation.problem } }

@@ -2,7 +2,7 @@ import Memberlist
 import Replication
 
 extension GossipService {
-    /// The marker that no other member uses (see `RevisionMark`). It is 0 until `chooseRevisionMark` has returned.
+    /// This node's marker (see `RevisionMark`). It is 0 until `chooseRevisionMark` has returned.
     package var revisionMark: UInt8 { localTags.current.revisionMark }
 
     /// Advertises this node's zone serials, which reach its peers within a second, and returns theirs. The values are

@@ -51,16 +51,12 @@ extension GossipService: ServerPart {
     }
 
     package var degradations: [Degradation] {
-        let (view, mark) = (view, localTags.current.revisionMark)
-        // A peer that chose the same revision marker (see `RevisionMark`).
-        let conflictingNode = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
+        let view = view
         var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
         if let problem = keyManager.problem { add(problem) }
-        if let conflictingNode {
-            add("\(conflictingNode) uses the same etcd revision marker as this node; restart one of them")
-        }
+        for why in monitor.markUsage.problems { add(why) }
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
             add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
         }
@@ -75,7 +71,9 @@ extension GossipService: ServerPart {
         return list
     }
 
-    package func metrics() -> [MetricFamily] { view.map(GossipMetrics.families) ?? [] }
+    package func metrics() -> [MetricFamily] {
+        view.map { GossipMetrics.families($0) + monitor.markUsage.metrics } ?? []
+    }
     package func add(to line: inout StartupLine) { line.gossip = boundAddress }
 }
 

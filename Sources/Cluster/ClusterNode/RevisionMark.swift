@@ -21,25 +21,34 @@ enum RevisionMark {
         return UInt8(hash.value() % UInt64(all.count)) + all.lowerBound
     }
 
-    /// Returns `preferred` if it is free, or else a random free marker, because other nodes may be choosing at the same
-    /// time. If all are taken, it returns `preferred` anyway.
-    static func free(
-        _ preferred: UInt8, besides taken: Set<UInt8>, random: inout some RandomNumberGenerator
+    /// Returns a marker with the fewest holders: `preferred` if it is one of those, or else a random one, because other
+    /// nodes may be choosing at the same time.
+    ///
+    /// - Parameters:
+    ///   - live: The marker of each live peer.
+    ///   - dead: The marker of each dead peer, which may only be behind a network partition.
+    static func leastUsed(
+        _ preferred: UInt8, live: [UInt8], dead: [UInt8] = [], random: inout some RandomNumberGenerator
     ) -> UInt8 {
-        guard taken.contains(preferred) else { return preferred }
-        return all.filter { !taken.contains($0) }.randomElement(using: &random) ?? preferred
+        var weights: [UInt8: Int] = [:]
+        for mark in live { weights[mark, default: 0] += dead.count + 1 }
+        for mark in dead { weights[mark, default: 0] += 1 }
+        let least = all.map { weights[$0] ?? 0 }.min()
+        let candidates = all.filter { weights[$0] ?? 0 == least }
+        return candidates.contains(preferred) ? preferred : candidates.randomElement(using: &random) ?? preferred
     }
 }
 
 extension GossipService {
     /// How long to wait for peer discovery before choosing a marker, and for each exchange that announces it.
     private static let peerTimeout: Duration = .milliseconds(1_500)
-    /// The maximum number of markers to try.
-    private static let maxAttempts = 8
+    /// The maximum number of markers to try. When hundreds of nodes start together, each round settles about half.
+    private static let maxAttempts = 16
     /// The number of members that must hear of a marker before it is final.
     private static let confirmingPeers = 3
 
-    /// Discovers the peers and chooses a marker that none of them uses. Call this once, before serving clients.
+    /// Discovers the peers and chooses a marker that none of them uses, or one that the fewest use if all are taken. Call
+    /// this once, before serving clients.
     ///
     /// Nodes that start together do not know each other's choice. Each therefore advertises its marker, exchanges
     /// member lists with the same few members, and checks again. If two chose the same marker, the later one to reach
@@ -54,26 +63,40 @@ extension GossipService {
             await node.shutdown()
             throw error
         }
-        var random = SystemRandomNumberGenerator()
         var mark = RevisionMark.preferred(of: replication.registry.node)
         for _ in 0..<Self.maxAttempts {
-            mark = RevisionMark.free(mark, besides: Set(await peers().compactMap(\.mark)), random: &random)
+            mark = await leastUsedMark(preferring: mark)
             await advertise(revisionMark: mark)
-            let confirmingPeers = await peers().prefix(Self.confirmingPeers).map(\.address)
+            let confirmingPeers = await others().filter { !$0.state.isDeadOrLeft }.prefix(Self.confirmingPeers).map(
+                \.address)
             guard !confirmingPeers.isEmpty else { break }
             await runWithTimeout { [node] in _ = try? await node.exchange(with: confirmingPeers) }
-            guard await peers().contains(where: { $0.mark == mark }) else { break }
+            if await leastUsedMark(preferring: mark) == mark { break }
+        }
+        if let view = try? await node.view() {
+            takeRevisionLane(RevisionMarkUsage(view.members, node: node.name, mark: mark))
         }
         return mark
     }
 
-    /// Returns the other current members, ordered by name.
-    private func peers() async -> [(address: GossipAddress, mark: UInt8?)] {
-        let members = (try? await node.members()) ?? []
-        return members.filter { $0.name != node.name && !$0.state.isDeadOrLeft }.map {
-            ($0.address, PeerTags($0).revisionMark)
-        }
+    /// Restricts this node's revisions while it shares its marker. The lane stays when the other holders disappear,
+    /// because they may only be behind a network partition.
+    func takeRevisionLane(_ usage: RevisionMarkUsage) {
+        if let lane = usage.lane { replication.registry.setRevisionLane(lane) }
     }
+
+    private func leastUsedMark(preferring mark: UInt8) async -> UInt8 {
+        let members = await others()
+        func marks(where isWanted: (NodeState) -> Bool) -> [UInt8] {
+            members.filter { isWanted($0.state) }.compactMap { PeerTags($0).revisionMark }
+        }
+        var random = SystemRandomNumberGenerator()
+        return RevisionMark.leastUsed(
+            mark, live: marks { !$0.isDeadOrLeft }, dead: marks { $0 == .dead }, random: &random)
+    }
+
+    /// Returns the other members, ordered by name.
+    private func others() async -> [Member] { ((try? await node.members()) ?? []).filter { $0.name != node.name } }
 
     /// Runs `body` and waits for it for at most `peerTimeout`. After that, it continues in the background.
     private func runWithTimeout(_ body: @escaping @Sendable () async -> Void) async {

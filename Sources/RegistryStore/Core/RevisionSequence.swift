@@ -39,6 +39,8 @@ struct RevisionSequence: Sendable {
     /// How many of the newest ranges were started for clients, and the limit on that number.
     private var clientRangeCount = 0
     private static let maxClientRanges = 4
+    /// The seconds that this node's cluster revisions use. It is not persisted, because it follows from the membership.
+    var lane = RevisionLane.whole
 
     /// Whether this node issues clock-based cluster revisions.
     var followsClock: Bool { unixMilliseconds != nil }
@@ -49,7 +51,7 @@ struct RevisionSequence: Sendable {
             // An external store may have reported the maximum revision. Reuse it instead of overflowing.
             return revision == .max ? .max : revision + 1
         }
-        return ClusterRevisions.next(after: revision, mark: mark, unixMilliseconds: unixMilliseconds())
+        return ClusterRevisions.next(after: revision, mark: mark, lane: lane, unixMilliseconds: unixMilliseconds())
     }
 
     /// Classifies a client's revision, given the store's `current` revision.
@@ -67,7 +69,7 @@ struct RevisionSequence: Sendable {
             return isLocal ? .future : .unknown
         }
         guard let range = revisionRanges.last(where: { $0.first <= number }), number <= range.last ?? current,
-            range.mark == 0 || ClusterRevisions.mark(of: number) == range.mark
+            range.mark == 0 || ClusterRevisions.isIssued(number, by: range.mark, in: lane)
         else { return .unknown }
         return .known
     }
@@ -185,11 +187,16 @@ enum ClusterRevisions {
         number >= base ? UInt8(truncatingIfNeeded: number >> countBits) : 0
     }
 
-    /// Returns the smallest revision with `mark` that is greater than `revision` and not earlier than the current
-    /// second.
-    static func next(after revision: Int64, mark: UInt8, unixMilliseconds: Int64) -> Int64 {
+    /// Returns whether a number is a cluster revision of the node with this mark and lane.
+    static func isIssued(_ number: Int64, by mark: UInt8, in lane: RevisionLane) -> Bool {
+        number >= base && self.mark(of: number) == mark && lane.contains(second: (number - base) >> secondBits)
+    }
+
+    /// Returns the smallest revision with `mark` in `lane` that is greater than `revision` and not earlier than the
+    /// current second.
+    static func next(after revision: Int64, mark: UInt8, lane: RevisionLane, unixMilliseconds: Int64) -> Int64 {
         let known = revision < base ? 0 : (revision - base) >> secondBits
-        let second = max(seconds(at: unixMilliseconds), known)
+        let second = max(min(lane.first(from: max(seconds(at: unixMilliseconds), known)), maxSeconds), known)
         let first = start(of: second, mark)
         if revision < first { return first }
         // Leave the last number of each second unused. A client that has seen the previous one watches from this
@@ -197,7 +204,7 @@ enum ClusterRevisions {
         let count = revision & (1 << countBits - 1)
         if revision >> countBits == first >> countBits, count < 1 << countBits - 2 { return revision + 1 }
         guard second < maxSeconds else { return revision == .max ? .max : revision + 1 }
-        return start(of: second + 1, mark)
+        return start(of: min(lane.first(from: second + 1), maxSeconds), mark)
     }
 
     /// Returns the highest foreign revision that is plausible: halfway between the clock and the end of the number

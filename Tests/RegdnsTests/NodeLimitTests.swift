@@ -1,0 +1,78 @@
+import Memberlist
+import NIOCore
+import NIOPosix
+import RegdnsTestKit
+import Testing
+
+@testable import ClusterNode
+
+/// A cluster at and beyond the 255 nodes that revision markers can distinguish.
+struct NodeLimitTests {
+    private static let limitText = "reached the limit of 255 nodes"
+
+    @Test("Nodes warn at the limit, and two that share a marker issue different revisions")
+    func beyondLimit() async throws {
+        // With this profile, the announced members stay alive for over a minute without responding.
+        let first = try await ClusterNode("n1", profile: "wan")
+        let mark = RevisionMark.preferred(of: "n1")
+        let otherMarks = RevisionMark.all.filter { $0 != mark }
+        try await announce(otherMarks.dropLast(), to: first, untilFree: 1)
+        #expect(try await !first.status().contains(Self.limitText))
+        try await announce(otherMarks.suffix(1), to: first, untilFree: 0)
+        #expect(try await first.status().contains(Self.limitText))
+
+        // The next node keeps its preferred marker, because every marker has one holder.
+        let name = try #require((2...).lazy.map { "n\($0)" }.first { RevisionMark.preferred(of: $0) == mark })
+        let second = try await ClusterNode(name, join: [first], profile: "wan")
+        for (node, other) in [(first, second), (second, first)] {
+            _ = try await eventually("\(node.name) reports the shared marker") {
+                try await node.metrics().contains("regdns_gossip_revision_marker_conflicts 1\n") ? true : nil
+            }
+            #expect(try await node.status().contains("\(other.name) uses the same etcd revision marker"))
+            _ = try await eventually("\(node.name) is ready") {
+                try await node.metrics().contains("regdns_replication_ready 1\n") ? true : nil
+            }
+        }
+        // The node with the lesser name has the even seconds.
+        #expect(try await revisionSecond(of: first) % 2 == 0)
+        #expect(try await revisionSecond(of: second) % 2 == 1)
+        _ = try await first.server.process.error(containing: "reached its node limit")
+        _ = try await first.server.process.error(containing: "uses this node's etcd revision marker")
+    }
+
+    /// Returns the seconds field of the node's current revision.
+    private func revisionSecond(of node: ClusterNode) async throws -> Int64 {
+        let line = try await node.metrics().split(separator: "\n").first { $0.hasPrefix("regdns_registry_revision ") }
+        return try #require(line?.split(separator: " ").last.flatMap { Double($0) }.map { Int64($0) }) >> 14
+    }
+
+    /// Gossips one member for each marker, until the node reports the given number of free markers.
+    private func announce(
+        _ marks: some Sequence<UInt8>, to node: ClusterNode, untilFree free: Int
+    ) async throws {
+        let port = try #require(node.gossip.split(separator: ":").last.flatMap { UInt16($0) })
+        // The members have the node's own address, so that its probes reach no other socket.
+        let messages = marks.map { mark in
+            let alive = Alive(
+                incarnation: 1, node: NodeName("x\(mark)"), address: [127, 0, 0, 1], port: port,
+                meta: MemberTags.encode(["role": "regdns", "c": "1", "m": "\(mark)"]), versions: .plain)
+            return Message.alive(alive).encoded
+        }
+        let target = try SocketAddress(ipAddress: "127.0.0.1", port: Int(port))
+        let channel = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .bind(host: "127.0.0.1", port: 0).get()
+        defer { channel.close(promise: nil) }
+        var random = SeededRandom(seed: 1)
+        let packets = try stride(from: 0, to: messages.count, by: 12).map { start in
+            try PacketCodec(compresses: false).encode(
+                Array(messages[start...].prefix(12)), checksum: false, random: &random)
+        }
+        _ = try await eventually("\(free) markers are free") { () -> Bool? in
+            for packet in packets {
+                try await channel.writeAndFlush(
+                    AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: packet)))
+            }
+            return try await node.metrics().contains("regdns_gossip_revision_markers_free \(free)\n") ? true : nil
+        }
+    }
+}
