@@ -60,6 +60,9 @@ package struct GossipSettings: Sendable {
         core.incarnation = incarnation
         core.admitted = networks
         core.limits = coreLimits
+        // Dead members are forgotten only after a whole pass of probes, which takes minutes in a large cluster. A node
+        // that restarts at another address must not wait for that.
+        core.reclaimAfter = timing.gossipToDead
         return core
     }
 }

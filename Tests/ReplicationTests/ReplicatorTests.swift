@@ -1,3 +1,4 @@
+import Memberlist
 import RegdnsTestKit
 import RegistryStore
 import Testing
@@ -303,5 +304,53 @@ struct ReplicatorTests {
         #expect(counters.unknownVersions == 1)
         #expect(counters.unknownKinds == 1)
         #expect(counters.strangers == 2)
+    }
+
+    @Test("A divergence is repaired however many packets a digest takes", arguments: [1, 34, 35, 68, 250])
+    func divergence(origins: Int) throws {
+        let net = try ReplicatorCluster(count: 2)
+        try net.put("a", at: 0, lease: .permanent)
+        // Both nodes know earlier processes, and n1 wrongly believes that it has seen the write.
+        let earlier = (1..<origins).map { SyncOrigin(origin: UInt64($0), head: 1, gaps: [], floor: 0) }
+        let unseen = SyncOrigin(origin: net.registry(0).origin, head: 1, gaps: [], floor: 0)
+        for number in 0...1 {
+            var session = net.registry(number).beginSession()
+            var page = SyncPage(number: 0)
+            page.opening = .delta
+            page.end = .complete(earlier + [unseen])
+            try net.registry(number).receive(page, in: &session)
+        }
+        #expect(net.registry(1).digest().origins.count == origins)
+        try net.run(milliseconds: 500)
+        #expect(!net.shows("a", at: 1))
+        #expect(try net.run(atMost: 5_000) { net.shows("a", at: 1) } != nil)
+        #expect(net[1].replicator.counters.repairs == 1 && net.areEqual)
+    }
+
+    @Test("A split digest is whole once every part has arrived, in any order and with duplicates")
+    func digestParts() {
+        let rows = (1...68).map { ReplicaDigest.Origin(origin: $0, head: 1, floor: 0, missing: 0, hash: 0) }
+        let summary = ReplicaSummary(context: 1, entries: 2)
+        let parts = DigestAssembler.split(rows).map {
+            DigestFrame(clock: 5, summary: summary, origins: $0, isPart: true)
+        }
+        func assemble(_ frames: [DigestFrame], rowCount: Int = 68) -> [ReplicaDigest?] {
+            var assembler = DigestAssembler()
+            return frames.map { assembler.add($0, from: "n1", rowCount: rowCount) }
+        }
+        let whole = ReplicaDigest(summary: summary, origins: rows)
+        #expect(assemble(parts) == [nil, nil, whole])
+        #expect(assemble([parts[2], parts[1], parts[1], parts[0]]) == [nil, nil, nil, whole])
+        #expect(assemble(parts, rowCount: 67) == [nil, nil, nil])
+        var later = parts[1]
+        later.clock += 500
+        #expect(assemble([parts[0], later, parts[2]]) == [nil, nil, nil])
+    }
+
+    @Test("A dead member's name is free for another address without waiting for a pass of probes")
+    func reclaim() {
+        let address = GossipAddress(127, 0, 0, 1, port: 7_946)
+        let core = GossipSettings(name: "n1", bind: address).core(at: address, overhead: 0)
+        #expect(core.reclaimAfter == core.timing.gossipToDead)
     }
 }

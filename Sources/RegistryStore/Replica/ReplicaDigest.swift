@@ -100,6 +100,8 @@ extension StoreCore {
             let mayLack = known.head < remote.head || known.missing > remote.missing
             if known.completeHead < remote.head, mayLack || known.head > remote.head { return .lacking }
         }
+        // A peer that lacks an origin is behind. This also spares each part of a split digest the work below.
+        guard digest.origins.count >= complete.origins.count else { return .covered }
         let own = summary(of: complete)
         guard digest.summary != own else { return .covered }
         let remoteOrigins = Dictionary(digest.origins.map { ($0.origin, $0) }) { first, _ in first }

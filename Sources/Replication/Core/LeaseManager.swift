@@ -119,7 +119,7 @@ package struct LeaseManager: Sendable {
     /// minimum grace period.
     private static let handoverValidity: Int64 = 10_000
 
-    func isAlive(_ name: String) -> Bool { members.contains { sameName($0, name) } }
+    func isAlive(_ name: String) -> Bool { members.containsSorted(name) }
 
     private mutating func setMembers(_ names: [String], now: Int64, _ leaseReader: some LeaseReader) -> [LeaseEffect] {
         var names = names
@@ -128,7 +128,7 @@ package struct LeaseManager: Sendable {
         members = names.sorted(by: precedes)
         if before.count == 1, members.count > 1 { hasLeft = false }
         let departed = before.filter { !isAlive($0) }
-        let returned = members.filter { name in !before.contains { sameName($0, name) } }
+        let returned = members.filter { !before.containsSorted($0) }
         preserver?.updateMembers(members, departed: departed, now: now)
         var effects: [LeaseEffect] = []
         for index in absent.indices where isAlive(absent[index].name) { effects += absent[index].forget() }

@@ -25,3 +25,16 @@ func sameName(_ a: String, _ b: String) -> Bool { a.utf8.elementsEqual(b.utf8) }
 
 /// Orders two node names bytewise.
 func precedes(_ a: String, _ b: String) -> Bool { a.utf8.lexicographicallyPrecedes(b.utf8) }
+
+extension [String] {
+    /// Returns whether these node names, which must be sorted by `precedes`, contain a name. O(log n), so that a
+    /// membership change does not take quadratic time.
+    func containsSorted(_ name: String) -> Bool {
+        var (low, high) = (0, count)
+        while low < high {
+            let middle = (low + high) / 2
+            if precedes(self[middle], name) { low = middle + 1 } else { high = middle }
+        }
+        return low < count && sameName(self[low], name)
+    }
+}

@@ -2,14 +2,14 @@
 struct BootstrapState: Sendable {
     /// The peers whose full state has been merged.
     var synced: [String] = []
-    /// The peers that advertise being ready. The others may be as new and empty as this node.
+    /// The peers that advertise being ready, sorted bytewise. The others may be as new and empty as this node.
     var readyPeers: [String] = []
     /// The number of failed pulls.
     var failures = 0
     /// Why the last pull did not complete.
     var problem: String?
 
-    func isReady(_ peer: String) -> Bool { readyPeers.contains { sameName($0, peer) } }
+    func isReady(_ peer: String) -> Bool { readyPeers.containsSorted(peer) }
     func isSynced(_ peer: String) -> Bool { synced.contains { sameName($0, peer) } }
 
     mutating func pullFinished(with peer: String, _ outcome: PullOutcome) {

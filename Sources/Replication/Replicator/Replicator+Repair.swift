@@ -15,6 +15,7 @@ struct RepairState: Sendable {
     var lastSession: UInt64 = 0
     /// The peers with the same causal context but different entries, and when that was first seen.
     var diverged: [String: Int64] = [:]
+    var assembler = DigestAssembler()
 
     struct PendingRepair: Sendable {
         let peer: String
@@ -30,8 +31,9 @@ struct RepairState: Sendable {
         var session: SyncSession
     }
 
+    /// - Parameter peers: The remaining peers, sorted bytewise.
     mutating func forget(but peers: [String]) {
-        func isPeer(_ name: String) -> Bool { peers.contains { sameName($0, name) } }
+        func isPeer(_ name: String) -> Bool { peers.containsSorted(name) }
         agreedAt = agreedAt.filter { isPeer($0.key) }
         longDigestSentAt = longDigestSentAt.filter { isPeer($0.key) }
         diverged = diverged.filter { isPeer($0.key) }
@@ -90,16 +92,18 @@ extension Replicator {
         speedUpDigests()
         guard let rows = digest.origins else { return sendLongDigest(to: peer) }
         let peerDigest = ReplicaDigest(summary: digest.summary, origins: rows)
+        let context = registry.context()
         switch registry.compare(with: peerDigest) {
         case .lacking: scheduleRepair(for: peerDigest, from: peer)
-        case .diverged where !digest.isPart && !isRejoining: handleDivergence(peer)
-        case .covered, .diverged: break
+        case _ where isRejoining: break
+        case _ where digest.isPart:
+            let whole = repair.assembler.add(digest, from: peer, rowCount: context.origins.count)
+            if let whole, registry.compare(with: whole) == .diverged { handleDivergence(peer) }
+        case .diverged: handleDivergence(peer)
+        case .covered: break
         }
-        if isPeerBehind(peerDigest, isPart: digest.isPart) { sendLongDigest(to: peer) }
+        if isPeerBehind(rows, isPart: digest.isPart, own: context) { sendLongDigest(to: peer) }
     }
-
-    /// The number of digest rows per packet. Each takes at most 34 bytes.
-    private static let rowsPerPacket = 34
 
     /// Sends a per-origin digest to a peer, subject to a rate limit.
     private mutating func sendLongDigest(to peer: String) {
@@ -108,23 +112,24 @@ extension Replicator {
         }
         repair.longDigestSentAt[peer] = now.monotonic
         let digest = registry.digest()
-        let isPart = digest.origins.count > Self.rowsPerPacket
-        for start in stride(from: 0, to: max(digest.origins.count, 1), by: Self.rowsPerPacket) {
-            let rows = Array(digest.origins[start..<min(start + Self.rowsPerPacket, digest.origins.count)])
-            let frame = DigestFrame(clock: now.unix, summary: digest.summary, origins: rows, isPart: isPart)
+        let parts = DigestAssembler.split(digest.origins)
+        for rows in parts {
+            let frame = DigestFrame(clock: now.unix, summary: digest.summary, origins: rows, isPart: parts.count > 1)
             send(.digest(frame), to: peer)
             counters.digestsSent += 1
         }
     }
 
     /// Returns whether the digest shows that the peer lacks operations that this node has.
-    private func isPeerBehind(_ peerDigest: ReplicaDigest, isPart: Bool) -> Bool {
-        let own = registry.digest()
-        let rows = Dictionary(peerDigest.origins.map { ($0.origin, $0) }) { first, _ in first }
-        return own.origins.contains { localRow in
-            guard let row = rows[localRow.origin] else { return !isPart }
-            return row.head < localRow.head || row.missing > localRow.missing
+    private func isPeerBehind(_ rows: [ReplicaDigest.Origin], isPart: Bool, own: CausalContext) -> Bool {
+        var sharedCount = 0
+        for row in rows {
+            guard let known = own.origins[row.origin] else { continue }
+            if row.head < known.head || row.missing > known.missing { return true }
+            sharedCount += 1
         }
+        // An origin that a part does not list may be in another part.
+        return !isPart && sharedCount < own.origins.count
     }
 
     private mutating func scheduleRepair(for digest: ReplicaDigest, from peer: String) {

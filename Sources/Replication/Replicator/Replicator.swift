@@ -127,7 +127,7 @@ package struct Replicator: Sendable {
 
     private mutating func setPeers(_ names: [String], ready: [String]) {
         let wasAlone = peers.isEmpty
-        bootstrap.readyPeers = ready
+        bootstrap.readyPeers = ready.sorted(by: precedes)
         let others = names.filter { !sameName($0, settings.node) }
         peers = others.sorted(by: precedes)
         repair.forget(but: peers)
@@ -148,7 +148,7 @@ package struct Replicator: Sendable {
         needsDigests = true
     }
 
-    func isPeer(_ name: String) -> Bool { peers.contains { sameName($0, name) } }
+    func isPeer(_ name: String) -> Bool { peers.containsSorted(name) }
 
     private mutating func checkClockSkew() {
         clockVerdict = clocks.verdict(now: now)
