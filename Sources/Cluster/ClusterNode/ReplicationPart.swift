@@ -75,6 +75,11 @@ extension ReplicationStatus {
         if counters.divergences > counters.repairs {
             add("this node's entries differ from those of a peer that has seen the same writes")
         }
+        if origins.count * 10 >= origins.limit * 9 {
+            add(
+                "\(origins.count) server processes have written to the registry recently, and at \(origins.limit) "
+                    + "replication slows down; restart nodes less often, or use --store etcd")
+        }
         if let rejoin = lastRejoin, rejoin.mayReviveEntries, now - rejoin.at < Self.dayMilliseconds {
             add(
                 "this node had not synced for \(rejoin.isolationMilliseconds / Self.dayMilliseconds) days and kept "

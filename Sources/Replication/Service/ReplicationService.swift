@@ -300,7 +300,8 @@ package final class ReplicationService: GossipApplication {
                 preserves: replicator.leaseManager.preserves, preservation: replicator.leaseManager.preservation,
                 preservedLeases: registry.deadlines.preservedCount,
                 clock: replicator.clockVerdict, queued: replicator.queued, messagesDropped: inbox.dropped,
-                sync: sync.counters, lastRejoin: replicator.lastRejoin)
+                sync: sync.counters, lastRejoin: replicator.lastRejoin,
+                origins: (registry.counts().origins, registry.limits.maxOrigins))
         }
     }
 }
@@ -327,4 +328,6 @@ package struct ReplicationStatus: Sendable {
     package let messagesDropped: Int
     package let sync: SyncCounters
     package var lastRejoin: Rejoin?
+    /// The number of other processes whose writes the causal context tracks, and the limit on that number.
+    package var origins: (count: Int, limit: Int)
 }

@@ -180,6 +180,7 @@ enum ReplicationMetrics {
             }
         return [
             gauge("peers", "Other nodes that this node replicates with.", status.peers.count),
+            gauge("origins", "Server processes whose writes this node tracks, at most 4096.", status.origins.count),
             gauge(
                 "ready", "1 if this node has completed its initial sync with the cluster, otherwise 0.",
                 status.phase == .ready ? 1 : 0),
