@@ -27,10 +27,11 @@ struct ClusterSimulationTests {
     /// Seeds 1 and up by default, so that every run gives the same result; `make sim` draws fresh ones.
     @Test("No generated scenario violates an invariant")
     func drawnScenarios() async throws {
-        if let text = Self.variable("REGDNS_SCENARIO") { return try await replay(text) }
         let given = SeededRandom.givenSeed
         let count = Self.variable("REGDNS_SIM_SEEDS").flatMap { UInt64($0) } ?? (given == nil ? 50 : 1)
         let base = given ?? (SeededRandom.usesFreshSeeds ? UInt64.random(in: 1...1 << 48) : 1)
+        if let text = Self.variable("REGDNS_SCENARIO") { return try await replay(text) }
+        if let nodes = Self.variable("REGDNS_SIM_NODES") { return try await runLarge(nodes: nodes, seed: base) }
         print("simulator: \(count) seeds from REGDNS_SEED=\(base) on")
         let start = ContinuousClock.now
         let (figures, failed) = try await ClusterRunner.run(seeds: base..<base + count, threads: 2)
@@ -55,12 +56,28 @@ struct ClusterSimulationTests {
         }
     }
 
+    /// Runs the scenario of a large cluster, and prints its convergence times and traffic.
+    private func runLarge(nodes: String, seed: UInt64) async throws {
+        let count = try #require(Int(nodes), "the number of nodes is not a number")
+        try #require(count >= ClusterScenario.minLargeNodes, "use at least \(ClusterScenario.minLargeNodes) nodes")
+        let changes = Self.variable("REGDNS_SIM_SET") ?? ""
+        let text = ClusterScenario.large(nodes: count, seed: seed).text + " " + changes
+        let scenario = try #require(ClusterScenario(text: text), "not a valid scenario: \(text)")
+        print("simulator: \(count) nodes with REGDNS_SEED=\(seed)")
+        let result = try await ClusterRunner.run(scenario)
+        print(result.figures.text)
+        print(result.timeline.report(of: scenario))
+        if let violation = result.violation { print("\(violation)\n  REGDNS_SCENARIO='\(scenario.text)'") }
+        #expect(result.violation == nil)
+    }
+
     /// Runs one scenario and prints its event log.
     private func replay(_ text: String) async throws {
         let scenario = try #require(ClusterScenario(text: text), "REGDNS_SCENARIO is no scenario")
         var hooks = Self.hooks
         hooks.tell = { line in print(line) }
         let bug = Self.variable("REGDNS_BUG").flatMap { ClusterBug(rawValue: $0) }
+        print("simulator: replaying REGDNS_SCENARIO")
         let result = try await ClusterRunner.run(scenario, bug: bug, hooks: hooks)
         print(result.figures.text)
         print(result.violation?.description ?? "nothing is wrong")
@@ -87,6 +104,10 @@ struct ClusterSimulationTests {
         var seeds = SeededRandom(test: "cluster texts")
         for _ in 0..<200 {
             let scenario = ClusterScenario.draw(seed: seeds.next())
+            #expect(ClusterScenario(text: scenario.text) == scenario)
+        }
+        for nodes in [ClusterScenario.minLargeNodes, 250, 1_000] {
+            let scenario = ClusterScenario.large(nodes: nodes, seed: seeds.next())
             #expect(ClusterScenario(text: scenario.text) == scenario)
         }
         for bad in ["nodes=0", "seed=x", "faults=cut@1", "faults=cut@1+2:9,9,9", "colour=red", "seed"] {

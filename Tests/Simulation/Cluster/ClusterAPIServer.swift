@@ -36,7 +36,7 @@ struct ClusterAPIServer {
             logger: Logger(label: node.name) { _ in SwiftLogNoOpLogHandler() })
 
         let numbers = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
-        let keyspace = Keyspace(registry: registry, numbers: numbers.tagged(UInt8(node.number + 1)), clock: clock)
+        let keyspace = Keyspace(registry: registry, numbers: numbers.tagged(UInt8(node.number % 255 + 1)), clock: clock)
         var configuration = EtcdV3Configuration()
         configuration.isGossipEnabled = true
         etcd = EtcdHTTPHandler(keyspace: keyspace, v3: EtcdV3(keyspace: keyspace, configuration: configuration))

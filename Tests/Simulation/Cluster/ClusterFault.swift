@@ -9,7 +9,8 @@ package struct ClusterFault: Hashable, Sendable {
         case flip
         /// All traffic from `node` to `other` is dropped.
         case cut
-        /// A network partition between the nodes whose bits are set in `amount` and the rest.
+        /// A network partition between the nodes whose bits are set in `amount` and the rest. The bits repeat after 63
+        /// nodes.
         case split
         /// Each node reaches only its two neighbours.
         case ring

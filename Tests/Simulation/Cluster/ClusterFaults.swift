@@ -71,10 +71,9 @@ extension ClusterWorld {
         switch fault.kind {
         case .cut: network.cut(fault.node, fault.other, count)
         case .split:
+            func side(_ node: Int) -> Int64 { fault.amount >> Int64(node % 63) & 1 }
             for a in nodes.indices {
-                for b in nodes.indices where (fault.amount >> Int64(a)) & 1 != (fault.amount >> Int64(b)) & 1 {
-                    network.cut(a, b, count)
-                }
+                for b in nodes.indices where side(a) != side(b) { network.cut(a, b, count) }
             }
         case .ring:
             for a in nodes.indices {

@@ -141,6 +141,7 @@ extension ClusterWorld {
             let bytes = try? StreamEncoder(security: process.member.security).encode(
                 message, side: .dialler, random: &coreRandom)
         else { return }
+        figures.streamBytes += bytes.count
         let time = latency(node.number, target) + latency(target, node.number) + streamLatency(node.number, target)
         heap.insert(.request(stream: lastStream, bytes), at: now + time)
     }
@@ -150,6 +151,7 @@ extension ClusterWorld {
             let bytes = try? StreamEncoder(security: process.member.security).encode(
                 message, side: .answerer, random: &coreRandom)
         else { return }
+        figures.streamBytes += bytes.count
         heap.insert(.reply(stream: stream, bytes), at: now + streamLatency(open.to, open.from))
     }
 

@@ -42,6 +42,7 @@ extension ClusterWorld {
         figures.pulls += 1
         let want = Frame(.want(WantFrame(session: lastStream, context: planted.asked(Self.rows(of: session.context)))))
             .encoded()
+        figures.streamBytes += want.count
         let time = latency(node.number, source.number) * 2 + streamLatency(node.number, source.number)
         heap.insert(.want(pull: lastStream, want), at: now + time)
         heap.insert(.pullStalls(pull: lastStream, since: now), at: now + Self.stallAfter)
@@ -97,6 +98,7 @@ extension ClusterWorld {
         let changed = planted.page(page, from: node)
         let bytes = Frame(.page(session: id, changed)).encoded()
         figures.pages += 1
+        figures.streamBytes += bytes.count
         if case .reset = page.opening { figures.resets += 1 }
         // The bandwidth is 100 Mbit/s.
         let time = streamLatency(pull.from, pull.to) + Int64(bytes.count * 8 / 100)

@@ -4,6 +4,7 @@ package struct ClusterResult: Sendable {
     package let violation: ClusterViolation?
     package let figures: ClusterStatistics
     package let trace: UInt64
+    package let timeline: ClusterTimeline
 }
 
 package enum ClusterRunner {
@@ -12,7 +13,9 @@ package enum ClusterRunner {
     ) async throws -> ClusterResult {
         let world = try ClusterWorld(scenario, bug: bug, hooks: hooks)
         let violation = await world.run()
-        return ClusterResult(scenario: scenario, violation: violation, figures: world.figures, trace: world.trace)
+        return ClusterResult(
+            scenario: scenario, violation: violation, figures: world.figures, trace: world.trace,
+            timeline: world.timeline)
     }
 
     /// Runs the seeds on several threads, each world on a single one.

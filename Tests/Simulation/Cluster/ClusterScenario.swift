@@ -18,6 +18,10 @@ package struct ClusterScenario: Hashable, Sendable {
 
     package var seed: UInt64
     package var nodes = 3
+    /// The number of nodes, from the first, that every node joins.
+    package var seeds = 64
+    /// The size in bytes of each node's gossip metadata, which affects only the traffic.
+    package var metadata = 0
     package var timing = Timing.fast
     package var isSerf = false
     package var isSealed = false
@@ -184,7 +188,7 @@ package struct ClusterScenario: Hashable, Sendable {
         sortFaults()
     }
 
-    private mutating func sortFaults() { faults.sort { ($0.at, $0.text) < ($1.at, $1.text) } }
+    mutating func sortFaults() { faults.sort { ($0.at, $0.text) < ($1.at, $1.text) } }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
         // One run in twelve has no faults, so the limits for a healthy cluster are checked from the start.
@@ -273,7 +277,8 @@ extension ClusterScenario {
             let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map { String($0) }
             guard parts.count == 2, read(parts[0], parts[1]) else { return nil }
         }
-        guard (2...64).contains(nodes), tick > 0, lease > 0, page > 0, latency > 0, chaos >= 0, warmUp >= 0,
+        guard (2...1_000).contains(nodes), seeds > 0, (0...CoreSettings.maxMetaBytes).contains(metadata), tick > 0,
+            lease > 0, page > 0, latency > 0, chaos >= 0, warmUp >= 0,
             writers >= 0, checked >= 0, preservation >= 0, preservedMax >= 0,
             faults.allSatisfy({ $0.node < nodes && $0.other < nodes })
         else { return nil }
@@ -309,7 +314,7 @@ extension ClusterScenario {
             ("putting", \.putting.wide), ("permanent", \.permanent.wide), ("granted", \.granted.wide),
             ("contested", \.contested.wide), ("lease", \.lease), ("actions", \.actions.wide),
             ("writers", \.writers.wide), ("preservation", \.preservation), ("preservedmax", \.preservedMax),
-            ("checked", \.checked.wide),
+            ("checked", \.checked.wide), ("seeds", \.seeds.wide), ("metadata", \.metadata.wide),
         ]
     }
 }

@@ -7,6 +7,8 @@ package struct ClusterStatistics: Sendable {
     package var events = 0
     package var packets = 0
     package var packetBytes = 0
+    /// The bytes of push/pulls and pulls, without the handshakes of pulls.
+    package var streamBytes = 0
     package var flipped = 0
     package var unreadable = 0
     package var babbled = 0
@@ -91,7 +93,7 @@ package struct ClusterStatistics: Sendable {
             \.pages, \.sessions, \.packetSessions, \.packetSessionsFailed, \.resets, \.repairs, \.divergences,
             \.rejoins, \.operations, \.lateKeys, \.adopted, \.expiredAsSuccessor, \.stickChecks, \.lostRegistrations,
             \.preservingRuns, \.preserved, \.preservationChecks, \.acknowledgedWrites, \.writeChecks,
-            \.amendments, \.healthChecks,
+            \.amendments, \.healthChecks, \.streamBytes,
         ]
     }
 

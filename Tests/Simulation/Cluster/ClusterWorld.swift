@@ -63,6 +63,7 @@ package final class ClusterWorld {
     /// The IDs of the checked instances whose backend is down.
     var failedBackends: Set<String> = []
     var watch = InvariantChecker()
+    var timeline = ClusterTimeline()
     package var figures = ClusterStatistics()
     /// A hash of everything that was delivered.
     package var trace: UInt64 { delivered.value }
@@ -199,8 +200,9 @@ package final class ClusterWorld {
         if let content { planted.restore(content, registry, now: node.moment.unix) }
         if scenario.hasDisk { registry.startJournal(maxCount: 100_000, isFullSnapshot: true) }
         var core = CoreSettings(
-            name: NodeName(node.name), address: node.address, dialect: scenario.isSerf ? .serf : .plain,
-            timing: scenario.timing.gossip)
+            name: NodeName(node.name), address: node.address, meta: metadata(origin: origin),
+            dialect: scenario.isSerf ? .serf : .plain, timing: scenario.timing.gossip)
+        core.reclaimAfter = core.timing.gossipToDead
         core.leaveTimeout = 2_000
         let member = SimulatedNode(settings: core, security: security)
         var settings = ReplicatorSettings(node: node.name, expectsPeers: true)
@@ -217,10 +219,16 @@ package final class ClusterWorld {
         registry.addObserver(observer)
         _ = observer.take()
         give(.start, to: node)
-        give(.join(nodes.filter { $0 !== node }.map(\.address)), to: node)
+        give(.join(nodes.prefix(scenario.seeds).filter { $0 !== node }.map(\.address)), to: node)
         heap.insert(
             .tick(node: node.number, boot: node.boots),
             at: now + Int64(coreRandom.below(Int(scenario.tick) * 1_000)))
+    }
+
+    /// Returns metadata of the scenario's size. Like a server's tags, it is different for each process.
+    private func metadata(origin: UInt64) -> [UInt8] {
+        let text = "o=\(String(origin, radix: 16)),role=regdns,rd=1-1,v=0.2.0,c=1,h=1,r=1,a=8080,m=128,k=5f3a9c01,"
+        return Array(repeatElement(text.utf8, count: CoreSettings.maxMetaBytes / 64).joined().prefix(scenario.metadata))
     }
 
     private var security: GossipSecurity {
@@ -290,7 +298,16 @@ package final class ClusterWorld {
         guard let process = node.running else { return }
         node.setClock(now)
         let effects = process.member.core.step(planted.heard(event, at: node), now: node.clock.now, random: &coreRandom)
-        for effect in effects where node.process === process { perform(effect, of: node, process) }
+        var hasSeenMembers = false
+        for effect in effects where node.process === process {
+            switch effect {
+            case .notify(.joined), .notify(.updated), .notify(.left), .notify(.failed):
+                // One push/pull can change hundreds of members, and the core already has all the changes.
+                if !hasSeenMembers { lookAtMembers(of: node, process) }
+                hasSeenMembers = true
+            default: perform(effect, of: node, process)
+            }
+        }
     }
 
     private func perform(_ effect: CoreEffect, of node: ClusterNode, _ process: ClusterProcess) {
@@ -312,7 +329,6 @@ package final class ClusterWorld {
 
     private func take(_ notice: CoreNotification, of node: ClusterNode, _ process: ClusterProcess) {
         switch notice {
-        case .joined, .updated, .left, .failed: lookAtMembers(of: node, process)
         case .userMessage(let bytes, _): receive(bytes, at: node)
         case .leaveDone: heap.insert(.left(node: node.number, boot: process.boot), at: now)
         default: break
@@ -321,8 +337,8 @@ package final class ClusterWorld {
 
     private func lookAtMembers(of node: ClusterNode, _ process: ClusterProcess) {
         var names: [String] = []
-        for member in process.member.core.members where !member.state.isDeadOrLeft && member.name != NodeName(node.name)
-        {
+        let own = NodeName(node.name)
+        for member in process.member.core.members where !member.state.isDeadOrLeft && member.name != own {
             names.append(member.name.description)
         }
         guard names != process.peers else { return }

@@ -52,6 +52,7 @@ extension ClusterWorld {
         updateCalmState()
         let live = live
         for (node, _) in live { node.setClock(now) }
+        defer { timeline.record(self) }
         checkClients(live)
         if watch.samples.isMultiple(of: 4) {
             for (node, process) in live {
@@ -66,9 +67,19 @@ extension ClusterWorld {
             checkEnd(live)
             watch.isOver = true
         } else if watch.calmSince == nil, now > scenario.calmAt * 1_000 + Self.healBound {
-            let views = live.map { "n\($0.node.number) sees \($0.process.peers.joined(separator: " "))" }
-            fail(.convergence, "views are not whole: " + views.joined(separator: ", "))
+            fail(.convergence, "member lists are not complete: " + wrongMemberLists(live))
         }
+    }
+
+    /// Describes the first few nodes that are not ready, lack a running peer or list a stopped one.
+    private func wrongMemberLists(_ live: [(node: ClusterNode, process: ClusterProcess)]) -> String {
+        let names = Set(live.map(\.node.name))
+        let problems = live.compactMap { node, process -> String? in
+            let wrong = names.symmetricDifference(process.peers + [node.name]).sorted()
+            if wrong.isEmpty { return process.isReady ? nil : "\(node.name) is not ready" }
+            return "\(node.name) is wrong about \(wrong.prefix(8).joined(separator: " "))"
+        }
+        return "\(problems.count) nodes, such as " + problems.prefix(8).joined(separator: ", ")
     }
 
     private func updateCalmState() {
@@ -77,11 +88,13 @@ extension ClusterWorld {
             let kind = scenario.faults[place].kind
             return !kind.isQuiet && kind != .loss && kind != .offset && kind != .gone
         }
-        let names = live.map(\.node.name)
-        let isWhole = live.allSatisfy { pair in
-            pair.process.isReady && Set(pair.process.peers) == Set(names.filter { $0 != pair.node.name })
-        }
-        guard !isTroubled, isWhole else {
+        let names = Set(live.map(\.node.name))
+        let isWhole =
+            !isTroubled
+            && live.allSatisfy { _, process in
+                process.isReady && process.peers.count == names.count - 1 && process.peers.allSatisfy(names.contains)
+            }
+        guard isWhole else {
             watch.calmSince = nil
             return
         }
