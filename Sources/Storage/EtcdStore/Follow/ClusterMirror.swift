@@ -54,8 +54,8 @@ struct ClusterMirror: Sendable {
         let changes = differences(to: values) { difference in
             switch difference {
             case .missing(let namespace, let value): deletions[namespace]?[value.key] ?? 0 <= value.modRevision
-            case .different(let entry, let value): entry.modRevision <= value.modRevision
-            case .surplus(let entry): entry.modRevision <= revision
+            // After a restore, the listed value can be older than the entry that it must replace.
+            case .different(let entry), .surplus(let entry): entry.modRevision <= revision
             }
         }
         return mirror(changes, revision: registry.revision, restarts: false)
@@ -85,7 +85,7 @@ struct ClusterMirror: Sendable {
     /// A key that differs between the registry and a list.
     private enum Difference {
         case missing(Namespace, MirroredValue)
-        case different(Entry, MirroredValue)
+        case different(Entry)
         /// The key is in the registry but not in the list.
         case surplus(Entry)
     }
@@ -132,7 +132,7 @@ struct ClusterMirror: Sendable {
                 if counts(.missing(namespace, value)) { puts.append(value) }
                 continue
             }
-            if !isSame(entries[index], value), counts(.different(entries[index], value)) { puts.append(value) }
+            if !isSame(entries[index], value), counts(.different(entries[index])) { puts.append(value) }
             index += 1
         }
         for entry in entries[index...] { surplus(entry) }

@@ -113,6 +113,9 @@ extension FollowerCore {
 
     // MARK: Audit
 
+    /// How many grace periods an audit waits for a watch that has not reached the listed writes.
+    private static let maxAuditGracePeriods: Int64 = 10
+
     mutating func scheduleAudit(now: Int64, random: inout some RandomNumberGenerator) {
         let tenth = timings.audit / 10
         nextAudit = now + timings.audit + Int64.random(in: -tenth...tenth, using: &random)
@@ -128,6 +131,9 @@ extension FollowerCore {
             return [.list(request(for: audit), isAudit: true, epoch: epoch)]
         }
         guard let completedAt = listing.completedAt, now - completedAt >= timings.auditGrace else { return [] }
+        // A resumed watch may still be delivering its backlog.
+        let isBehind = listing.values.contains { $0.modRevision > position }
+        if isBehind, now - completedAt < timings.auditGrace * Self.maxAuditGracePeriods { return [] }
         self.listing = nil
         scheduleAudit(now: now, random: &random)
         return [.repair(listing.values, revision: listing.revision, deletedSince: listing.deletions)]

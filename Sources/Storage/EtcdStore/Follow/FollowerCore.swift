@@ -11,8 +11,8 @@ import RegistryStore
 /// the epoch of the effect that caused it, and inputs from older epochs are ignored. The last listed content stays in
 /// use in every phase.
 ///
-/// A *list* is a paginated read of all mirrored keys. An *audit* is a periodic list that runs alongside the watch to
-/// find changes that the watch missed.
+/// A *list* is a paginated read of all mirrored keys. An *audit* is a list that runs alongside the watch to find
+/// changes that the watch missed. It runs periodically, and whenever a watch resumes on a new connection.
 struct FollowerCore {
     enum Phase: String, Sendable {
         case idle, connecting, listing, opening, watching, backingOff
@@ -224,7 +224,13 @@ struct FollowerCore {
             phase = .watching
             watchSince = now
             nextProgress = now + timings.progress
-            scheduleAudit(now: now, random: &random)
+            // A cluster that was restored while this node was disconnected may have passed `position` again. Only its
+            // content then shows that its history has changed.
+            if isConfirmed {
+                scheduleAudit(now: now, random: &random)
+            } else {
+                nextAudit = now + Int64.random(in: 0...timings.auditAfterResume, using: &random)
+            }
             effects.append(.note(.live))
         }
         fragments += response.events

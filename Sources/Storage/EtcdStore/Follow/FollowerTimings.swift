@@ -10,6 +10,8 @@ package struct FollowerTimings: Sendable {
     package var idleTimeout: Int64 = 45_000
     /// The interval between audits, with 10% jitter.
     package var audit: Int64 = 600_000
+    /// The longest delay of the audit that follows a resumed watch. It is random, to spread the nodes' lists.
+    package var auditAfterResume: Int64 = 2_000
     /// The delay between an audit's list and its comparison, so that in-flight events are not counted as missed.
     package var auditGrace: Int64 = 1_000
     /// The initial backoff limit. Each delay is random below the limit, which grows by a factor of 1.6 up to
