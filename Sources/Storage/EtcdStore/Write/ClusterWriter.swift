@@ -76,8 +76,10 @@ final class ClusterWriter: Sendable {
         var distrusted: Set<LeaseID> = []
         for _ in 0..<Self.maxAttempts {
             let plan = try registry.ifInstancesAreUnchanged(of: intents) { () throws(RegistryError) in
-                let steps = try registry.plan(intents.map { $0.addressingCurrentKey(in: registry) })
-                return try WritePlan(steps, in: registry, keys, distrusting: distrusted)
+                let addressed = intents.map { $0.addressingCurrentKey(in: registry) }
+                var plan = try WritePlan(try registry.plan(addressed), in: registry, keys, distrusting: distrusted)
+                plan.requireAbsence(ofUnseenKeysIn: addressed)
+                return plan
             }
             guard let plan else { continue }
             guard plan.operationCount <= WritePlan.maxOperations else {

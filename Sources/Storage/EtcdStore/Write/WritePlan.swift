@@ -105,6 +105,15 @@ struct WritePlan {
     /// The length of the transaction's longest list, which etcd limits.
     var operationCount: Int { max(order.count + ranges.count, guards.count + rangeGuards.count) }
 
+    /// Requires the absence of the keys that `intents` delete and the mirror lacks. A lagging mirror would otherwise
+    /// turn such a delete into a success without any effect.
+    mutating func requireAbsence(ofUnseenKeysIn intents: [Intent]) {
+        let seen = Set(changes.compactMap(\.previous).map(keys.remote))
+        for case .delete(let namespace, let key, _) in intents {
+            if let key = keys.remote(namespace, key), !seen.contains(key) { require(key, toHave: 0) }
+        }
+    }
+
     private mutating func require(_ read: ReadKeys) {
         if read.range.isOneKey {
             if let key = keys.remote(read.namespace, read.range.lower) { require(key, toHave: read.modRevision) }
