@@ -1,5 +1,6 @@
 package import Memberlist
 import RegdnsTestKit
+import RegistryStore
 package import Replication
 
 /// The complete input of a run. `draw` generates one from a seed, and `text` serialises it for replay.
@@ -36,6 +37,8 @@ package struct ClusterScenario: Hashable, Sendable {
     package var chaos: Int64 = 60_000
     /// The tombstone retention time in seconds.
     package var tombstones: Int64 = 86_400
+    /// The limit on the origins in a causal context.
+    package var origins = RegistryLimits().maxOrigins
     /// Whether nodes persist their state.
     package var hasDisk = true
     /// The number of operations per sync page.
@@ -277,7 +280,8 @@ extension ClusterScenario {
             let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map { String($0) }
             guard parts.count == 2, read(parts[0], parts[1]) else { return nil }
         }
-        guard (2...1_000).contains(nodes), seeds > 0, (0...CoreSettings.maxMetaBytes).contains(metadata), tick > 0,
+        guard (2...1_000).contains(nodes), seeds > 0, origins > 0, (0...CoreSettings.maxMetaBytes).contains(metadata),
+            tick > 0,
             lease > 0, page > 0, latency > 0, chaos >= 0, warmUp >= 0,
             writers >= 0, checked >= 0, preservation >= 0, preservedMax >= 0,
             faults.allSatisfy({ $0.node < nodes && $0.other < nodes })
@@ -315,6 +319,7 @@ extension ClusterScenario {
             ("contested", \.contested.wide), ("lease", \.lease), ("actions", \.actions.wide),
             ("writers", \.writers.wide), ("preservation", \.preservation), ("preservedmax", \.preservedMax),
             ("checked", \.checked.wide), ("seeds", \.seeds.wide), ("metadata", \.metadata.wide),
+            ("origins", \.origins.wide),
         ]
     }
 }

@@ -93,6 +93,7 @@ package final class ClusterWorld {
         var limits = RegistryLimits()
         limits.maxLeases = 1_000
         limits.feedEvents = 1_000
+        limits.maxOrigins = scenario.origins
         limits.tombstoneMilliseconds = scenario.tombstones * 1_000
         if scenario.hasShortRetention { limits.permanentTombstoneMilliseconds = limits.tombstoneMilliseconds }
         self.limits = limits
