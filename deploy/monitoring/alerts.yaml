@@ -83,6 +83,24 @@ groups:
           description: The members failed or are unreachable and have not returned. Run `regdns members`.
           runbook: docs/guides/monitoring.md#regdnsmemberslost
 
+      - alert: RegdnsClusterFull
+        expr: min by (job) (regdns_gossip_revision_markers_free) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The regdns cluster of job {{ $labels.job }} has reached its limit of 255 nodes
+          description: Further nodes have to share a revision marker. Run fewer nodes, or move to `--store etcd`.
+          runbook: docs/guides/monitoring.md#regdnsclusterfull
+
+      - alert: RegdnsOrigins
+        expr: max by (job) (regdns_replication_origins) > 0.9 * 4096
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The regdns cluster of job {{ $labels.job }} tracks {{ $value }} of at most 4096 origins
+          description: Each restart of a node adds an origin. Look for a node that restarts in a loop.
+          runbook: docs/guides/monitoring.md#regdnsorigins
+
       - alert: RegdnsGossipKeys
         expr: sum by (job, instance) (increase(regdns_gossip_decrypt_failures_total[10m])) > 2
         labels: {severity: warning}

@@ -119,6 +119,33 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsMembersLost", alertstate="firing", job="regdns", instance="a", state="alive", severity="warning"}', value: 1}
 
+  - name: the cluster grows to its node limit
+    interval: 1m
+    input_series:
+      - {series: 'regdns_gossip_revision_markers_free{job="regdns", instance="a"}', values: 1x15 0x15}
+      - {series: 'regdns_gossip_revision_markers_free{job="regdns", instance="b"}', values: 1x15 0x15}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 30m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsClusterFull", alertstate="firing", job="regdns", severity="warning"}', value: 1}
+
+  - name: restarts use up the origins
+    interval: 1m
+    input_series:
+      - {series: 'regdns_replication_origins{job="regdns", instance="a"}', values: 3500+10x40}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 18m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 35m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsOrigins", alertstate="firing", job="regdns", severity="warning"}', value: 1}
+
   - name: gossip with another key
     interval: 1m
     input_series:
