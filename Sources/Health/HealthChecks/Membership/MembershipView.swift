@@ -61,6 +61,8 @@ package struct MembershipView: Hashable, Sendable {
             var random = SplitMix64(seed: hash.value)
             return (random.next(), node)
         }
-        return (successors.max { rank($0) < rank($1) } ?? localNode) == localNode
+        // Stopping at the first node that ranks higher takes a few steps on average, however large the cluster is.
+        let own = rank(localNode)
+        return !successors.contains { rank($0) > own } && (successors.isEmpty || successors.contains(localNode))
     }
 }
