@@ -23,7 +23,7 @@ package struct ConsulAPI: Sendable {
     let memberMonitor: MemberMonitor
     let targetPolicy: TargetPolicy
     private let writer: any RegistryWriter
-    private let consistentReads: ConsistentReads?
+    let consistentReads: ConsistentReads?
     let dialect: ConsulDialect
     let roundTrips: @Sendable () async -> [String: Int64]
 

@@ -22,6 +22,19 @@ package struct ConsistentReads: Sendable {
         }
     }
 
+    /// Waits for every committed registration, before a request that deregisters whatever the registry shows.
+    func catchUpWithCatalog(of namespace: Namespace) async throws(APIError) {
+        do throws(RegistryError) {
+            for (range, namespace) in Self.catalogRanges(of: namespace) { try await barrier(range, namespace) }
+        } catch {
+            throw APIError(error, failing: "The change was rejected")
+        }
+    }
+
+    private static func catalogRanges(of namespace: Namespace) -> [(KeyRange, Namespace)] {
+        [(.all, namespace), (NodeRecord.keys, namespace.with(.consul))]
+    }
+
     private static func ranges(of request: ConsulRequest, at pattern: String) -> [(KeyRange, Namespace)] {
         let consul = request.namespace.with(.consul)
         switch pattern.split(separator: "/").dropFirst().first {
@@ -32,7 +45,7 @@ package struct ConsistentReads: Sendable {
             }
         case "txn": return [(.all, consul)]
         case "session": return [(Session.keys, consul)]
-        case "catalog", "health": return [(.all, request.namespace), (NodeRecord.keys, consul)]
+        case "catalog", "health": return catalogRanges(of: request.namespace)
         default: return []
         }
     }

@@ -59,6 +59,11 @@ extension ConsulAPI {
         try BodyFields.catalogDeregistration.validate(body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
         guard let name = try body.nonEmptyString("Node") else { throw NodeRecord.missingName }
+        // The response is a success even if there is nothing to remove, so a lagging mirror must not decide that.
+        let known = try body.nonEmptyString("ServiceID").flatMap {
+            changes.record(ofService: ServiceRecord.storeID(node: name, id: $0), in: namespace)
+        }
+        if known == nil { try await consistentReads?.catchUpWithCatalog(of: namespace) }
         // Earlier versions stored each service under the spelling that it was registered with.
         let spellings = Set([name, existingNode(named: name, in: namespace)?.name ?? name])
         for node in spellings.sorted() {

@@ -32,8 +32,8 @@ extension ConsulChanges {
                 .put(
                     namespace: namespace, key: key, value: .registration(registration), lease: lease,
                     preconditions: intents.isEmpty ? [condition] : []))
-        } else if let entry, registry.isReplicating {
-            intents.append(.reassert(namespace: namespace, key: entry.key))
+        } else if let intent = entry.flatMap(intent(repeating:)) {
+            intents.append(intent)
         }
         return intents
             + heartbeatIntents(
@@ -54,7 +54,7 @@ extension ConsulChanges {
         service storeID: String, in namespace: Namespace, cause: Cause, heartbeats: [String] = [],
         updatesTTL: Bool = false, by body: (inout ServiceRecord, Entry) throws(APIError) -> Void = { _, _ in }
     ) async throws(APIError) -> Bool {
-        if cause != .health { try await seek(storeID, in: namespace) }
+        if cause != .health { try await refresh(storeID, in: namespace) }
         var exists = false
         try await applyWithRetry { () throws(APIError) in
             exists = false
@@ -81,13 +81,19 @@ extension ConsulChanges {
     /// - Parameter value: Nil if the value is unchanged.
     func intent(writing value: PutValue?, over entry: Entry, cause: Cause, lease: LeaseRequest) -> Intent? {
         let (namespace, key, revision) = (entry.namespace, entry.key, entry.modRevision)
-        guard let value else {
-            return cause == .request && registry.isReplicating ? .reassert(namespace: namespace, key: key) : nil
-        }
+        guard let value else { return cause == .request ? intent(repeating: entry) : nil }
         let isRawService = entry.storedValue != nil && entry.instance != nil
         return cause != .request && !isRawService
             ? .amend(namespace: namespace, key: key, value: value, modRevision: revision, lease: lease)
             : .put(namespace: namespace, key: key, value: value, lease: lease, preconditions: [.modRevision(revision)])
+    }
+
+    /// Returns the intent for a client's request that leaves this node's copy of an entry unchanged. The request must
+    /// still override another node's change that has not arrived yet. With Redis, `refresh` has just read the entry.
+    private func intent(repeating entry: Entry) -> Intent? {
+        if registry.isReplicating { return .reassert(namespace: entry.namespace, key: entry.key) }
+        guard registry.isMirror, !writer.takesSingleWrites else { return nil }
+        return .require(ReadKeys(namespace: entry.namespace, key: entry.key, entry: entry))
     }
 
     /// Returns the entry's registration with the record's checks and health, or nil if they are unchanged. What other

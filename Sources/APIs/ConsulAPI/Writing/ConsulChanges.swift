@@ -39,7 +39,7 @@ struct ConsulChanges: Sendable {
     func register(
         _ record: ServiceRecord, replacesChecks: Bool, preservesStatus: Bool = true, in namespace: Namespace
     ) async throws(APIError) {
-        try await seek(record.storeID, in: namespace)
+        try await refresh(record.storeID, in: namespace)
         let heartbeats = record.checks.map(\.id)
         try await applyWithRetry {
             var record = record
@@ -223,7 +223,11 @@ struct ConsulChanges: Sendable {
 
     /// Fetches a service from the external store, if there is one, when the local registry does not have it.
     func seek(_ storeID: String, in namespace: Namespace) async throws(APIError) {
-        guard registry.entry(namespace: namespace, id: storeID) == nil else { return }
+        if registry.entry(namespace: namespace, id: storeID) == nil { try await refresh(storeID, in: namespace) }
+    }
+
+    /// Like `seek`, but also replaces an outdated copy, which could make a request look like a repetition.
+    func refresh(_ storeID: String, in namespace: Namespace) async throws(APIError) {
         try await writer.seek([storeID], in: namespace, failing: Self.failure)
     }
 
