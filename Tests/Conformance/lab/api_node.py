@@ -18,6 +18,8 @@ TIMEOUT_SECONDS = 30
 
 
 class Node:
+    request_timeout_seconds = TIMEOUT_SECONDS
+
     def __init__(self, lab, number, options, folder):
         self.lab, self.number, self.options = lab, number, options
         self.address = lab.address(number)
@@ -29,13 +31,21 @@ class Node:
         """Starts the server with its wall clock set back by `days_ago`, and does not wait for it."""
         clock = self.folder / "clock"
         clock.write_bytes(struct.pack("q", -days_ago * 86_400 * 10**9))
-        peers = [f"{self.lab.address(other)}:{GOSSIP_PORT}" for other in self.lab.nodes if other != self.number]
-        settings = {
+        environment = {"LD_PRELOAD": self.options.wall_clock, "LAB_WALL_CLOCK": str(clock)}
+        self.serve(self.options.regdns, {**self.listener_settings(), **self.cluster_settings()}, flags, environment)
+
+    def listener_settings(self):
+        return {
             "node": f"n{self.number}",
             "dns": f"{self.address}:53",
             "http": f"{self.address}:{HTTP_PORT}",
             "etcd": f"{self.address}:{ETCD_PORT}",
             "forward": "off",
+        }
+
+    def cluster_settings(self):
+        peers = [f"{self.lab.address(other)}:{GOSSIP_PORT}" for other in self.lab.nodes if other != self.number]
+        return {
             "data-dir": self.folder / "data",
             "gossip": f"{self.address}:{GOSSIP_PORT}",
             "gossip-key": self.options.key,
@@ -43,9 +53,13 @@ class Node:
             "join": ",".join(peers),
             "join-timeout": "1s",
         }
-        command = [self.options.regdns, "serve", "--insecure", *flags]
-        command += [f"--{name}={value}" for name, value in settings.items()]
-        environment = {**os.environ, "LD_PRELOAD": self.options.wall_clock, "LAB_WALL_CLOCK": str(clock)}
+
+    def serve(self, binary, settings, flags=(), environment=None):
+        command = [binary, "serve", "--insecure", *flags]
+        self.spawn(command + [f"--{name}={value}" for name, value in settings.items()], environment)
+
+    def spawn(self, command, environment=None):
+        environment = {**os.environ, **(environment or {})}
         with open(self.folder / "log", "a") as log:
             self.process = self.lab.popen(
                 self.number, command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment
@@ -71,6 +85,13 @@ class Node:
         """
         if self.process.poll() is not None:
             raise SystemExit(f"n{self.number} exited with status {self.process.returncode}; see {self.folder}")
+        try:
+            return self.exchange(request, source)
+        except (OSError, http.client.HTTPException):
+            return NO_RESPONSE, b""
+
+    def exchange(self, request, source=None):
+        """Like `send`, but raises the error if there is no response."""
         connection = http.client.HTTPConnection(self.address, request.port)
         connection.sock = self.new_socket()
         headers = {"Accept": "application/json", "Content-Type": request.content_type}
@@ -81,19 +102,17 @@ class Node:
             connection.request(request.method, request.path, request.body, headers)
             response = connection.getresponse()
             return response.status, response.read()
-        except (OSError, http.client.HTTPException):
-            return NO_RESPONSE, b""
         finally:
             connection.close()
 
-    def new_socket(self):
-        with open("/proc/self/ns/net") as own_namespace:
+    def new_socket(self, kind=socket.SOCK_STREAM):
+        with open("/proc/thread-self/ns/net") as own_namespace:
             enter(self.lab.namespaces[self.number])
             try:
-                result = socket.socket()
+                result = socket.socket(type=kind)
             finally:
                 enter(own_namespace.fileno())
-        result.settimeout(TIMEOUT_SECONDS)
+        result.settimeout(self.request_timeout_seconds)
         return result
 
     def is_listening(self):
