@@ -277,6 +277,36 @@ struct ClusterTests {
         await fixture.stop()
     }
 
+    @Test("The mirror follows a restored cluster that has passed its revision again")
+    func restoreAndOvertake() async throws {
+        let cluster = try await EtcdCluster(1)
+        let member = cluster.members[0]
+        let probe = EtcdProbe(member)
+        try await fill(probe, 50)
+        let backup = cluster.directory.appending(path: "backup.db").path()
+        try await cluster.control(["snapshot", "save", backup])
+        try await probe.put(path(1), "will be lost")
+        try await probe.put(path(60), "will be removed")
+        try await probe.delete(path(2))
+        let gate = NetworkSwitch()
+        let fixture = try StoreFixture([member.endpoint]) { $0.client.configureTransport = { try gate.pass($0) } }
+        try await fixture.untilLive()
+        gate.shut()
+        try await member.kill()
+        try FileManager.default.removeItem(at: member.directory)
+        try await cluster.control([
+            "snapshot", "restore", backup, "--data-dir", member.directory.path(), "--name", member.name,
+            "--initial-cluster", cluster.text, "--initial-advertise-peer-urls", member.peerURL,
+        ])
+        try await cluster.start(member)
+        try await probe.untilServing()
+        for number in 10..<15 { try await probe.put(path(number), "in the new history") }
+        gate.open()
+        try await fixture.untilEqual(probe)
+        #expect(fixture.count("lists") == 1, "the revision did not show the restore")
+        await fixture.stop()
+    }
+
     @Test("Expired and invalidated tokens are replaced", arguments: EtcdRelease.allCases)
     func tokens(on release: EtcdRelease) async throws {
         let cluster = try await EtcdCluster(1, release: release, flags: ["--auth-token-ttl", "1"])

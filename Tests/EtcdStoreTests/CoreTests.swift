@@ -336,6 +336,26 @@ struct CoreTests {
         #expect(script.wait(600).contains("repair by 2 at 50, 1 deleted since"))
     }
 
+    @Test(
+        "A resumed watch is audited once it has delivered its backlog, or after ten seconds", arguments: [true, false])
+    func auditAfterResume(deliversBacklog: Bool) {
+        var script = Script()
+        script.follow(from: 40)
+        #expect(script.wait(2_000) == [])
+        script.hand(.failed(Self.lost, epoch: script.core.epoch))
+        _ = script.wait(5_000)
+        script.hand(.connected(epoch: script.core.epoch))
+        script.hand(.watched(Script.created(60), epoch: script.core.epoch))
+        #expect(script.wait(2_000) == ["audit /p/ of 1000 at 0"])
+        script.hand(.page(Script.page(60, [Script.kv("/p/a", 55)]), isAudit: true, epoch: script.core.epoch))
+        #expect(script.wait(2_000) == [])
+        if deliversBacklog {
+            let events = Script.events([(key: "/p/a", revision: 55, isDelete: false)])
+            script.hand(.watched(events, epoch: script.core.epoch))
+        }
+        #expect(script.wait(deliversBacklog ? 250 : 8_000) == ["repair by 1 at 60, 0 deleted since"])
+    }
+
     @Test("The follower's invariants hold for random inputs", arguments: 0..<50 * SeededRandom.effort)
     func random(round: Int) {
         var dice = SeededRandom(seed: UInt64(round))

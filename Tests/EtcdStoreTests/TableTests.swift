@@ -71,6 +71,14 @@ struct TableTests {
         #expect(table.repair(list, revision: 12, deletedSince: [Array("/p/deleted".utf8): 15]).changed == 0)
     }
 
+    @Test("A repair takes a key back to an earlier value if the cluster was restored")
+    func repairAfterRestore() {
+        _ = table.replace([value("changed", 8), value("created", 9)], revision: 10, restarts: true)
+        #expect(table.repair([value("changed", 3), value("deleted", 4)], revision: 12, deletedSince: [:]).changed == 3)
+        #expect(content == ["changed@3", "deleted@4"])
+        #expect(table.registry.inconsistency == nil)
+    }
+
     @Test("Any random list replaces any earlier content", arguments: 0..<20)
     func random(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
