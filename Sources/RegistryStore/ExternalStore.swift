@@ -40,10 +40,12 @@ package struct ExternalStoreStatus: Sendable {
     package var problem: String?
     /// The store revision that the mirror has reached.
     package var revision: Int64
+    /// Whether the mirror lacks keys because it had no room for them. The store reads them again until they fit.
+    package var lacksRoom: Bool
 
     package init(
         phase: String, endpoint: String, hasContent: Bool, staleSeconds: Double? = nil, problem: String? = nil,
-        revision: Int64 = 0
+        revision: Int64 = 0, lacksRoom: Bool = false
     ) {
         self.phase = phase
         self.endpoint = endpoint
@@ -51,6 +53,7 @@ package struct ExternalStoreStatus: Sendable {
         self.staleSeconds = staleSeconds
         self.problem = problem
         self.revision = revision
+        self.lacksRoom = lacksRoom
     }
 }
 

@@ -25,7 +25,7 @@ extension Registry {
     ///   - isFullSnapshot: Whether the first group is a full snapshot.
     package func startJournal(maxCount: Int, isFullSnapshot: Bool) {
         state.withLock { state in
-            var journal = StoreJournal(position: position, maxCount: maxCount)
+            var journal = StoreJournal(position: position, maxCount: maxCount, maxBytes: limits.journalBytes)
             if isFullSnapshot { journal.overflow() }
             state.journal = journal
             _ = state.core.feed.takeUnpersistedPuts(persistedThrough: state.core.revision)

@@ -13,12 +13,14 @@ extension Registry {
     @discardableResult
     package func mirror(spaces: [MirroredSpace], revision: Int64, restarts: Bool = false) -> MirrorReceipt {
         let (notifications, receipt) = locked { state in
+            let beyondLimit = state.core.counters.remoteBeyondLimit
             let result = state.core.mirror(spaces, revision: revision, restarts: restarts, now: clock.now)
             var notifications = state.publish([result.outcome])
             // Wake all waiters, because the revisions that they are waiting for belong to the old history.
             if restarts { notifications.waiters += state.waiters.takeAll() }
             let receipt = MirrorReceipt(
-                receipt: result.outcome.receipt, newLeases: result.newLeases, refused: result.refused)
+                receipt: result.outcome.receipt, newLeases: result.newLeases, refused: result.refused,
+                lacksRoom: state.core.counters.remoteBeyondLimit > beyondLimit)
             return (notifications, receipt)
         }
         finish(notifications)

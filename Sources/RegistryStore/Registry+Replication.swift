@@ -139,12 +139,13 @@ extension Registry {
             progress.state = .void
             return progress
         }
-        guard session.refused == 0 else {
-            progress.state = .refused(session.refused)
-            return progress
-        }
+        // Discard even if operations were rejected: the stale entries may be what leaves no room for them.
         if let context = session.resetContext, !discard(seenIn: context, live: DotSet(session.live), &progress) {
             progress.state = .void
+            return progress
+        }
+        guard session.refused == 0 else {
+            progress.state = .refused(session.refused)
             return progress
         }
         let isReset = session.resetContext != nil

@@ -12,6 +12,8 @@ package struct RegistryCounts: Hashable, Sendable {
     package var services = 0
     /// Estimated bytes of the entries.
     package var entryBytes = 0
+    /// The estimate that `MemoryCeilings` limit: `entryBytes` plus services, granted leases, tags and checks.
+    package var usedBytes = 0
     package var leases = 0
     package var tombstones = 0
     package var tombstoneBytes = 0
@@ -38,7 +40,7 @@ package struct RegistryCounts: Hashable, Sendable {
     package var refusals = 0
     /// Remote operations that were rejected as malformed or over a limit.
     package var remoteRefused = 0
-    /// The subset of `remoteRefused` that exceeded the entry, memory or lease limit.
+    /// Writes from peers or an external store that exceeded the entry, memory or lease limit.
     package var remoteBeyondLimit = 0
     /// Tombstones evicted early because of the memory limit.
     package var tombstonesEvicted = 0

@@ -7,6 +7,12 @@ package struct RegistryLimits: Sendable {
     package var maxEntries = 4_194_304
     /// `memory_bytes`: sum of the entries' estimated sizes.
     package var maxMemoryBytes = 1 << 30
+    /// `memory_limit`: the store's part of the process's memory limit, or nil if there is no such limit.
+    package var ceilings: MemoryCeilings?
+    /// The estimated size of the entries that an empty store buffers from a sync session before it loads them.
+    package var bulkLoadBytes = 256 << 20
+    /// The estimated size of the replaced and deleted entries that the journal may retain, or nil for no limit.
+    package var journalBytes: Int?
     /// `key_bytes`: length of one key.
     package var maxKeyBytes = 512
     /// `value_bytes`: the size of a raw value. The default of 1.5 MiB matches etcd's request limit.

@@ -24,6 +24,7 @@ extension StoreCore {
         let growth = current.cost - previous.cost
         let maxBytes = isMirror ? limits.maxMemoryBytes : limits.remoteMemoryBytes
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, maxBytes) }
+        try checkCeiling(for: current, over: previous, usesReserve: true)
         let before = batch.changes.count
         replace(previous, by: current, in: index, &batch)
         if let reason = draft.skipReason {

@@ -195,6 +195,7 @@ extension StoreCore {
             putCount: (previous?.putCount ?? 0) &+ 1,
             registeredAt: draft.isSame ? previous?.registeredAt ?? now.unix : now.unix,
             derivedIdentity: resolution.identity)
+        try checkCeiling(for: current, over: previous, usesReserve: batch.usesReserve)
         try checkRoom(for: current, over: previous, in: index)
         replace(previous, by: current, beside: neighbor, isFree: resolution.isFree, in: index, &batch)
         if let reason = draft.skipReason {

@@ -107,7 +107,10 @@ extension StoreCore {
         guard let value = operation.value else { return true }
         if current == nil, entryCount >= limits.remoteEntries { return false }
         let growth = Entry.cost(of: value, key: operation.key) - (current?.cost ?? 0)
-        return growth <= 0 || growth <= limits.remoteMemoryBytes - entryBytes
+        guard growth <= 0 || growth <= limits.remoteMemoryBytes - entryBytes else { return false }
+        // That bound counts a raw value twice, which would reject a large one long before the ceiling.
+        let likelyGrowth = growth - (value.bytes?.count ?? 0)
+        return fitsCeiling(replicated: likelyGrowth, in: operation.namespace, isNew: current == nil)
     }
 
     /// Applies a remote delete or expiry to an entry.
@@ -220,6 +223,7 @@ extension StoreCore {
         let maxCost = limits.maxKeyBytes + maxValueCost + 1_024
         return operations.count >= limits.minBulkInsertCount && operations.count <= limits.remoteEntries - entryCount
             && operations.count <= (limits.remoteMemoryBytes - entryBytes) / maxCost
+            && limits.ceilings.map { operations.count <= ($0.replicatedBytes - usedBytes) / maxCost } ?? true
     }
 
     /// The largest raw (etcd) value that is buffered for bulk insertion.

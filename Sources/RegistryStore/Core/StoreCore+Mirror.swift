@@ -56,6 +56,7 @@ extension StoreCore {
         var draft = mirroredDraft(value, over: previous, in: index.namespace)
         if !draft.isSame { draft.shareStrings(in: index) }
         guard let lease = acquireMirroredLease(value.lease, in: index, &mirror, of: previous) else {
+            counters.remoteBeyondLimit += 1
             return refuse(previous, &mirror, &batch, now: now)
         }
         let isEqual = draft.isSame && previous?.lease == lease.id && previous != nil
@@ -79,6 +80,7 @@ extension StoreCore {
                 in: index))
         guard hasRoom(for: current, over: previous) else {
             if lease.slot != LeaseDeadlines.none { mirror.touched.insert(lease.slot) }
+            counters.remoteBeyondLimit += 1
             return refuse(previous, &mirror, &batch, now: now)
         }
         replace(previous, by: current, in: index, &batch)
@@ -125,8 +127,12 @@ extension StoreCore {
 
     private func hasRoom(for current: Entry, over previous: Entry?) -> Bool {
         let growth = current.cost - (previous?.cost ?? 0)
-        return entryBytes + growth <= limits.maxMemoryBytes
-            && (previous != nil || entryCount < limits.maxEntries)
+        guard entryBytes + growth <= limits.maxMemoryBytes, previous != nil || entryCount < limits.maxEntries else {
+            return false
+        }
+        return limits.ceilings == nil
+            || fitsCeiling(
+                replicated: self.growth(from: previous, to: current), in: current.namespace, isNew: previous == nil)
     }
 
     /// Counts a put that cannot be stored, and removes the previous entry, which no longer matches the external store.
@@ -202,6 +208,7 @@ extension StoreCore {
         let countersBefore = counters
         var batch = beginBatch()
         batch.isDryRun = true
+        batch.usesReserve = usesReserve(intents)
         var plan: [PlannedWrite] = []
         var failure: RegistryError?
         do throws(RegistryError) {

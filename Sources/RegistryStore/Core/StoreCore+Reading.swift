@@ -107,6 +107,7 @@ extension StoreCore {
         counts.instances = instanceCount
         counts.services = serviceCount
         counts.entryBytes = entryBytes
+        counts.usedBytes = usedBytes
         counts.leases = leases.count
         counts.tombstones = tombstones.count
         counts.tombstoneBytes = tombstones.bytes

@@ -67,6 +67,10 @@ struct StoreCore: ~Copyable {
     var revisionSequence = RevisionSequence()
     private(set) var entryCount = 0
     private(set) var entryBytes = 0
+    /// Stays empty without `RegistryLimits.ceilings`.
+    private(set) var overhead = EntryOverhead()
+    /// The value of `usedBytes` after the persisted state was restored.
+    var restoredBytes = 0
     private(set) var instanceCount = 0
     /// The number of instances that etcd clients wrote.
     private(set) var rawInstanceCount = 0
@@ -149,6 +153,8 @@ struct StoreCore: ~Copyable {
         var isDryRun = false
         /// Whether this is a health update that is accepted although persistence is failing.
         var ignoresPersistenceFailure = false
+        /// Whether the batch's puts may use `MemoryCeilings.reserveBytes`.
+        var usesReserve = false
         /// The number of changes made by `Intent.amend` and `Intent.expire`, whose versions do not use the clock.
         var clocklessChanges = 0
         /// The greatest timestamp of an `Intent.expire`, which a later put of the same key must exceed.
@@ -178,6 +184,7 @@ struct StoreCore: ~Copyable {
     func beginBatch(of intents: [Intent]) -> Batch {
         var batch = beginBatch()
         batch.ignoresPersistenceFailure = persistenceFailure != nil && acceptsHealthUpdates && intents.isHealthUpdate
+        batch.usesReserve = usesReserve(intents)
         return batch
     }
 
@@ -328,12 +335,14 @@ struct StoreCore: ~Copyable {
         if let previous {
             entryCount -= 1
             entryBytes -= previous.cost
+            if limits.ceilings != nil { overhead.remove(previous) }
             if previous.isVisibleInstance { instanceCount -= 1 } else { drains.remove(previous) }
             if previous.isRawInstance { rawInstanceCount -= 1 }
         }
         if let current {
             entryCount += 1
             entryBytes += current.cost
+            if limits.ceilings != nil { overhead.add(current) }
             if current.isVisibleInstance { instanceCount += 1 } else { drains.insert(current) }
             if current.isRawInstance { rawInstanceCount += 1 }
         }

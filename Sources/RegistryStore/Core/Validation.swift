@@ -79,7 +79,7 @@ extension Registration {
 
 extension Entry {
     /// The estimated bytes for the object, its registration and its index slots.
-    private static let fixedCost = 600
+    package static let fixedCost = 600
 
     /// The estimated memory use of the entry and its index slots, in bytes. Used for limits; not exact.
     package var cost: Int {

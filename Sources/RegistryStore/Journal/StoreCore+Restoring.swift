@@ -39,6 +39,7 @@ extension StoreCore {
             }
             leases.release(slot)
         }
+        restoredBytes = usedBytes
         return (finishRestore(batch), content.entries.count - restoredCount)
     }
 

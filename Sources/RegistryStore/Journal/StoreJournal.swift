@@ -13,10 +13,14 @@ struct StoreJournal {
     /// Whether the journal overflowed, so that a full snapshot must be persisted.
     private(set) var hasOverflowed = false
     let maxCount: Int
+    private let maxBytes: Int?
+    /// The size of the replaced and deleted entries, which the records may retain. Zero without `maxBytes`.
+    private var bytes = 0
 
     /// - Parameter maxCount: The maximum number of records. API writes get backpressure long before this, but expiries
     ///   and remote operations do not.
-    init(position: JournalPosition, maxCount: Int) {
+    init(position: JournalPosition, maxCount: Int, maxBytes: Int? = nil) {
+        self.maxBytes = maxBytes
         self.position = position
         self.maxCount = maxCount
     }
@@ -27,6 +31,10 @@ struct StoreJournal {
         for change in changes where change.hasNewVersion {
             isChanged = true
             if records.count >= maxCount { overflow() }
+            if let maxBytes, !hasOverflowed {
+                bytes += change.previous?.cost ?? 0
+                if bytes > maxBytes { overflow() }
+            }
             guard !hasOverflowed else { continue }
             if let entry = change.current {
                 records.append(.put(entry, ownLease: leases.ownLease(of: entry)))
@@ -53,6 +61,7 @@ struct StoreJournal {
     mutating func take() -> [JournalRecord] {
         defer {
             records = []
+            bytes = 0
             hasOverflowed = false
         }
         return records

@@ -70,6 +70,8 @@ package struct MirrorReceipt: Sendable {
     package var newLeases: [LeaseID]
     /// The number of puts rejected by a local limit. The previous entries under their keys have been removed.
     package var refused: Int
+    /// Whether any of those puts was rejected for lack of room, so that it may succeed later.
+    package var lacksRoom = false
 }
 
 /// What one intent would write to an external store.

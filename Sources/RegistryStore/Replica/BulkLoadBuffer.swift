@@ -5,10 +5,9 @@ import Basics
 ///
 /// The store's lock is held only for the final step (`StoreCore.fill`).
 struct BulkLoadBuffer: Sendable {
-    /// The most entries, and approximate bytes, to buffer. The rest of the session is merged normally. At this size,
-    /// the final step takes about a second.
+    /// The most entries to buffer; `RegistryLimits.bulkLoadBytes` limits their size. The rest of the session is merged
+    /// normally. At this size, the final step takes about a second.
     static let maxEntries = 1 << 18
-    static let maxBytes = 256 << 20
     /// The number of entries from which building the indexes in parallel is faster.
     private static let longCount = 10_000
 
@@ -68,7 +67,7 @@ struct BulkLoadBuffer: Sendable {
         context = CausalContext(limits: core.limits)
     }
 
-    var isFull: Bool { count >= Self.maxEntries || estimatedEntryBytes >= Self.maxBytes }
+    var isFull: Bool { count >= Self.maxEntries || estimatedEntryBytes >= limits.bulkLoadBytes }
 
     // MARK: Buffering
 
@@ -327,7 +326,7 @@ extension StoreCore {
         guard isBlank, revision == bulkContent.revisionBefore, clock.origin == bulkContent.origin,
             (replica == nil) == (bulkContent.replica == nil), bulkContent.leases.count <= leases.maxSlots,
             bulkContent.changes.count + bulkContent.contested.count <= limits.remoteEntries,
-            bulkContent.bytes <= limits.remoteMemoryBytes
+            bulkContent.bytes <= min(limits.remoteMemoryBytes, limits.ceilings?.replicatedBytes ?? .max)
         else { return nil }
         for buffered in bulkContent.leases {
             let lease = buffered.lease

@@ -1,0 +1,88 @@
+/// The memory that entries take beyond `Entry.cost`: their decoded fields, their names in the DNS view and the state of
+/// their checks. The store tracks it only if it has `MemoryCeilings`.
+///
+/// The sizes are rounded up from the growth of a server's resident memory, and
+/// `Tests/Conformance/memory/test_estimate.py` compares the two.
+struct EntryOverhead {
+    /// A service's nodes in the DNS view and the store's indexes.
+    static let serviceBytes = 450
+    /// A granted lease's columns, and its slots in the ID table and the timer wheel.
+    static let grantedLeaseBytes = 200
+    /// The nodes of one `SERVICE.TAG` name, which the instances with that tag share.
+    private static let tagNameBytes = 350
+    /// An instance's leaf below one of its tags.
+    private static let tagBytes = 120
+    /// The box for `RareFields` and the headers of its arrays.
+    private static let rareFieldsBytes = 160
+    /// A decoded check and result, and the health monitor's timer and state for them.
+    private static let checkBytes = 700
+    /// The nodes of a name that comes from a key: a raw service value or a dynamic record.
+    private static let keyNameBytes = 300
+    /// Each label of such a name beyond the usual depth, because other names may not share its node.
+    private static let labelBytes = 520
+
+    private(set) var bytes = 0
+    /// The number of instances under each `SERVICE.TAG` name, by the hash of that name.
+    private var tagNames: [Int: Int] = [:]
+
+    mutating func add(_ entry: Entry) {
+        bytes += Self.ownBytes(of: entry)
+        Self.forEachTagName(of: entry) { name in
+            let count = tagNames[name, default: 0]
+            if count == 0 { bytes += Self.tagNameBytes }
+            tagNames[name] = count + 1
+        }
+    }
+
+    mutating func remove(_ entry: Entry) {
+        bytes -= Self.ownBytes(of: entry)
+        Self.forEachTagName(of: entry) { name in
+            guard let count = tagNames[name] else { return }
+            if count == 1 { bytes -= Self.tagNameBytes }
+            tagNames[name] = count == 1 ? nil : count - 1
+        }
+    }
+
+    /// Returns an upper bound on the growth of `bytes` when `current` replaces `previous`.
+    func growth(from previous: Entry?, to current: Entry) -> Int {
+        var growth = Self.ownBytes(of: current) - (previous.map(Self.ownBytes) ?? 0)
+        Self.forEachTagName(of: current) { if tagNames[$0] == nil { growth += Self.tagNameBytes } }
+        return growth
+    }
+
+    /// The overhead that an entry does not share with others.
+    private static func ownBytes(of entry: Entry) -> Int {
+        var bytes = entry.common.tags.count * tagBytes
+        guard let rare = entry.rare else { return bytes }
+        bytes += rareFieldsBytes + unusedBytes(of: rare.metadata) + unusedBytes(of: rare.extra)
+        bytes += unusedBytes(of: rare.storedValue)
+        if let health = rare.health {
+            // The cost has the document, but not the decoded copy of its strings.
+            bytes += health.document.capacity + max(health.value.checks.count, health.value.results.count) * checkBytes
+        }
+        guard rare.storedValue != nil else { return bytes }
+        // The usual depths are those of `/skydns/local/skydns/web/1` and `local.skydns.laptop`.
+        if entry.isService { return bytes + nameBytes(of: entry.key, separator: "/", usualCount: 5) }
+        return entry.namespace.kind == .records
+            ? bytes + nameBytes(of: entry.key, separator: ".", usualCount: 2) : bytes
+    }
+
+    /// An array that was built by appending can have twice the capacity that it needs.
+    private static func unusedBytes(of array: [UInt8]?) -> Int { array.map { $0.capacity - $0.count } ?? 0 }
+
+    private static func nameBytes(of key: [UInt8], separator: Unicode.Scalar, usualCount: Int) -> Int {
+        keyNameBytes + max(0, key.count { $0 == UInt8(ascii: separator) } - usualCount) * labelBytes
+    }
+
+    private static func forEachTagName(of entry: Entry, _ body: (Int) -> Void) {
+        guard !entry.common.tags.isEmpty else { return }
+        var service = Hasher()
+        service.combine(entry.namespace)
+        service.combine(entry.common.service)
+        for tag in entry.common.tags {
+            var name = service
+            name.combine(tag)
+            body(name.finalize())
+        }
+    }
+}
