@@ -365,7 +365,7 @@ extension Keyspace {
             V2Error(
                 ["key_bytes", "value_bytes", "namespace_bytes", "lease_milliseconds", "intents"].contains(limit)
                     ? .tooLarge : .storeFull,
-                cause: "\(limit): \(value), at most \(maximum)", index: index)
+                cause: error.memoryLimitText ?? "\(limit): \(value), at most \(maximum)", index: index)
         case .invalid(let field, let value, let expected):
             V2Error(.invalidForm, cause: "\(field): \(value): expected \(expected)", index: index)
         case .unavailable(let reason, _):

@@ -1,3 +1,4 @@
+import DNSServer
 import Logging
 package import Memberlist
 package import Replication
@@ -52,6 +53,7 @@ extension GossipService {
                 let view = try await node.view()
                 checkRevisionMarks(view)
                 monitor.take(view)
+                dns.setLacksEntries(replication.lacksRoom)
                 updateNodeMembership(view, isReady: isReady)
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
                 try await follow(view)

@@ -21,9 +21,11 @@ extension GossipService {
         var environment = SyncEnvironment()
         environment.clock = clock
         environment.logger = logger
+        var settings = configuration.replicatorSettings(
+            node: context.node, knowsPeers: GossipFiles(dataDirectory)?.knowsPeers ?? false)
+        settings.maxQueuedBytes = context.memory.scaled(settings.maxQueuedBytes, like: .sync, minimum: 512 << 10)
         let replication = ReplicationService(
-            configuration.replicatorSettings(
-                node: context.node, knowsPeers: GossipFiles(dataDirectory)?.knowsPeers ?? false),
+            settings,
             registry: registry, clock: clock,
             sync: SyncStreams(registry: registry, node: context.node, environment: environment), logger: logger,
             markCurrent: { view.markCurrent(until: $0) })

@@ -31,6 +31,8 @@ extension GossipService: SourceCluster {
     /// Also advertises this node's own `hasSource`, which reaches peers within a second.
     package func sharers(of source: String, hasSource: Bool) -> [String] {
         let sourceID = GossipTags.short(source: source)
+        // A node without room cannot write the source's entries, so it leaves that to another node.
+        let hasSource = hasSource && !replication.lacksRoom
         localTags.change { $0.sources[sourceID] = hasSource }
         guard membership.phase == .joined, let view else { return [] }
         let others = peers(view).compactMap { peer in
@@ -69,6 +71,7 @@ extension GossipService: SourceCluster {
         localTags.change { tags in
             tags.take(chain)
             tags.isReady = isReady
+            tags.isFull = replication.lacksRoom
         }
         guard membership.phase == .joined, let update = localTags.takeUpdate() else { return }
         try await node.update(meta: update.meta)

@@ -15,6 +15,8 @@ struct GossipTags: Hashable, Sendable {
     /// The HTTP port, or nil if it is disabled or not yet bound.
     var adminPort: Int?
     var isReady = false
+    /// Whether the replicated state does not fit in this node's memory.
+    var isFull = false
     /// The shortened fingerprints of the gossip keys, with the primary key first.
     var keys: [String] = []
     /// The key epoch, or nil if there is no passphrase.
@@ -57,6 +59,7 @@ struct GossipTags: Hashable, Sendable {
         tags[Self.commonRevisionsTag] = "1"
         tags[Self.healthChecksTag] = "1"
         tags[ReplicationTags.readyTag] = isReady ? "1" : "0"
+        if isFull { tags[ReplicationTags.fullTag] = "1" }
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
         if revisionMark != 0 { tags["m"] = "\(revisionMark)" }

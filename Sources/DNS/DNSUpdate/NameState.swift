@@ -180,7 +180,8 @@ extension RegistryError {
     var reason: String {
         switch self {
         case .invalid(let field, let value, let expected): "the \(field) is \(value); expected \(expected)"
-        case .limitExceeded(let limit, let value, let bound): "\(limit) would be \(value); the limit is \(bound)"
+        case .limitExceeded(let limit, let value, let bound):
+            memoryLimitText ?? "\(limit) would be \(value); the limit is \(bound)"
         case .unavailable(let reason, _): reason
         default: "\(self)"
         }

@@ -43,26 +43,30 @@ final class UpdateHandler: MessageHandler {
     func respond(to request: HandlerRequest, on responses: inout ResponseStream) async throws {
         var rcode = RCODE.refused
         var extendedError: ExtendedErrorCode? = .prohibited
+        var text: String?
         switch try await keyring.authenticate(request, on: &responses) {
         case .rejected: return
         case .unsigned:
             unsignedLog.warning(
                 "DNS update rejected",
                 metadata: Self.metadata(request, key: nil, UpdateRejection(rcode, "the update has no TSIG signature")))
-        case .signed(let session): (rcode, extendedError) = await process(request, session)
+        case .signed(let session): (rcode, extendedError, text) = await process(request, session)
         }
         counts.withLock { [rcode] in $0.responses[rcode, default: 0] += 1 }
-        try await responses.send(request.emptyResponse(rcode, extended: extendedError))
+        try await responses.send(
+            request.emptyResponse(rcode, extended: extendedError, text: text, maxSize: responses.maxMessageSize))
     }
 
-    private func process(_ request: HandlerRequest, _ session: TSIGSession) async -> (RCODE, ExtendedErrorCode?) {
+    private func process(_ request: HandlerRequest, _ session: TSIGSession) async -> (
+        RCODE, ExtendedErrorCode?, text: String?
+    ) {
         let key = session.keyName
         do {
             switch try await processor.process(session, policy: policy.withLock { $0 }) {
             case .replayed(let rcode):
                 counts.withLock { $0.replays += 1 }
                 logger.debug("DNS update repeated", metadata: Self.metadata(request, key: key))
-                return (rcode, nil)
+                return (rcode, nil, nil)
             case .applied(let written, let removed):
                 counts.withLock {
                     $0.written += written.count
@@ -70,7 +74,7 @@ final class UpdateHandler: MessageHandler {
                 }
                 let changes: Logger.Metadata = ["added": "\(Self.list(written))", "removed": "\(Self.list(removed))"]
                 logger.info("DNS update applied", metadata: Self.metadata(request, key: key).merging(changes) { $1 })
-                return (.noError, nil)
+                return (.noError, nil, nil)
             }
         } catch {
             let metadata = Self.metadata(request, key: key, error)
@@ -79,7 +83,7 @@ final class UpdateHandler: MessageHandler {
             } else {
                 rejectionLog.warning("DNS update rejected", metadata: metadata)
             }
-            return (error.rcode, error.extendedError)
+            return (error.rcode, error.extendedError, error.extraText)
         }
     }
 

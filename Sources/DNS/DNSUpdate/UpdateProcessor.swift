@@ -143,7 +143,11 @@ struct UpdateProcessor: Sendable {
             return true
         } catch {
             if case .preconditionFailed = error { return false }
-            throw UpdateRejection(.servFail, "cannot store the update: \(error.reason)")
+            var rejection = UpdateRejection(
+                .servFail, "cannot store the update: \(error.reason)",
+                extendedError: error.memoryLimitText == nil ? nil : .other)
+            rejection.extraText = error.memoryLimitText
+            throw rejection
         }
     }
 }

@@ -6,6 +6,8 @@ struct UpdateRejection: Error, Equatable {
     /// The explanation for the log.
     let reason: String
     let extendedError: ExtendedErrorCode?
+    /// The explanation for the client, sent with `extendedError`.
+    var extraText: String?
 
     init(_ rcode: RCODE, _ reason: String, extendedError: ExtendedErrorCode? = nil) {
         self.rcode = rcode

@@ -430,7 +430,8 @@ extension RegistryError {
     package var shortText: String {
         switch self {
         case .invalid(let field, let value, let expected): "\(field) is \"\(value)\", expected \(expected)"
-        case .limitExceeded(let limit, let value, let bound): "\(limit) would be \(value), over the limit of \(bound)"
+        case .limitExceeded(let limit, let value, let bound):
+            memoryLimitText ?? "\(limit) would be \(value), over the limit of \(bound)"
         default: "\(self)"
         }
     }

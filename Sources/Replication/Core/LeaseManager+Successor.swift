@@ -14,9 +14,18 @@ extension LeaseManager {
         guard !hasLeft else { return [] }
         return absent.indices.flatMap { index in
             let name = absent[index].name
-            guard sameName(responsibleNode(for: name), settings.node) else { return [LeaseEffect]() }
+            guard tracksLeases(of: name) else { return [LeaseEffect]() }
             return trackLeases(ofOwnerAt: index, for: leaseReader.leases(ownedBy: name), now: now)
         }
+    }
+
+    /// Returns whether this node is the successor of an absent owner, or replaces a successor that is full. A full
+    /// node may not have all of the owner's leases, and those would never expire.
+    private func tracksLeases(of ownerNode: String) -> Bool {
+        let successor = responsibleNode(for: ownerNode)
+        guard fullMembers.containsSorted(successor) else { return sameName(successor, settings.node) }
+        let substitute = Rendezvous.successor(of: ownerNode, among: members.filter { !fullMembers.containsSorted($0) })
+        return substitute.map { sameName($0, settings.node) } ?? false
     }
 
     /// Sets a deadline for each newly seen lease and drops the deadlines of removed ones. A lease gets its full

@@ -10,6 +10,8 @@ package struct LeaseManager: Sendable {
     let settings: LeaseManagerSettings
     /// The live members, including this node, sorted bytewise.
     var members: [String]
+    /// The other members that lack entries because their memory is full, sorted bytewise.
+    var fullMembers: [String] = []
     var outbox = HeartbeatOutbox()
     /// The absent owners, sorted bytewise by name.
     var absent: [AbsentOwner] = []

@@ -1,3 +1,5 @@
+import RegistryStore
+
 /// The progress of a node's initial sync.
 struct BootstrapState: Sendable {
     /// The peers whose full state has been merged.
@@ -28,7 +30,8 @@ struct BootstrapState: Sendable {
 extension Replicator {
     /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? {
-        switch phase {
+        if lacksRoom { return "gossip: " + MemoryCeilings.lacksRoomText(for: "the cluster") }
+        return switch phase {
         case .ready: nil
         case .joining:
             settings.minPeers > 0

@@ -21,6 +21,8 @@ struct PullState: Sendable {
         let id: UInt64
         let peer: String
         let purpose: Purpose
+        /// In monotonic milliseconds.
+        let startedAt: Int64
     }
 
     var lastID: UInt64 = 0
@@ -38,12 +40,12 @@ struct PullState: Sendable {
 extension Replicator {
     /// Starts a pull unless a limit or the peer's backoff prevents it, and returns whether it started.
     mutating func pull(from peer: String, for purpose: PullState.Purpose) -> Bool {
-        guard isPeer(peer), pulls.running.count < ReplicatorSettings.maxPulls,
+        guard isPeer(peer), pulls.running.count < ReplicatorSettings.maxPulls, overflowAllowsPull(for: purpose),
             !pulls.running.contains(where: { sameName($0.peer, peer) }),
             pulls.notBefore[peer].map({ $0 <= now.monotonic }) ?? true
         else { return false }
         pulls.lastID += 1
-        pulls.running.append(PullState.Pull(id: pulls.lastID, peer: peer, purpose: purpose))
+        pulls.running.append(PullState.Pull(id: pulls.lastID, peer: peer, purpose: purpose, startedAt: now.monotonic))
         counters.pulls += 1
         let isRepair =
             switch purpose {
@@ -68,6 +70,7 @@ extension Replicator {
             pulls.notBefore[pull.peer] = now.monotonic &+ min(max(time, 50), 10_000)
         case .failed:
             counters.pullsFailed += 1
+            pauseAfterFailedPull(startedAt: pull.startedAt)
             pulls.notBefore[pull.peer] = now.monotonic &+ ReplicatorSettings.pullBackoff
         }
         switch pull.purpose {

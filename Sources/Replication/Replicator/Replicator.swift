@@ -42,6 +42,7 @@ package struct Replicator: Sendable {
     private var hasLeft = false
     var bootstrap = BootstrapState()
     var stall = StallState()
+    var overflow = OverflowState()
     /// When the once-a-second work (the clock skew check and tombstone cleanup) is due next.
     private var nextSecond: Int64
 
@@ -89,6 +90,7 @@ package struct Replicator: Sendable {
         case .peers(let names, let ready):
             setPeers(names, ready: ready)
             advancePhase()
+        case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
         case .tick: tick()
         case .message(let bytes): receive(bytes)
         case .pulled(let id, let outcome):
@@ -109,6 +111,7 @@ package struct Replicator: Sendable {
         tickLeases()
         collectLocalChanges()
         announce()
+        tickOverflow()
         tickRepair()
         tickPulls()
         recoverFromStall()

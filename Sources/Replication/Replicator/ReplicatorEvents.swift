@@ -4,6 +4,8 @@ import RegistryStore
 package enum ReplicatorEvent: Sendable {
     /// The live peers that speak this protocol, and those of them that advertise being ready.
     case peers([String], ready: [String] = [])
+    /// The peers that advertise that the replicated state does not fit in their memory.
+    case fullPeers([String])
     /// Sent about every 50 ms, and before any other event after a stall.
     case tick
     /// A message from a peer.

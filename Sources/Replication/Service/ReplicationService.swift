@@ -32,6 +32,7 @@ package final class ReplicationService: GossipApplication {
         /// Whether the node has left the cluster. It then has no peers, even if it still knows members.
         var hasLeft = false
         var hasLoggedFence = false
+        var hasLoggedOverflow = false
         var loggedRejoin: Rejoin?
     }
 
@@ -124,12 +125,18 @@ package final class ReplicationService: GossipApplication {
         guard let members = try? await node.members() else { return }
         var addresses: [String: GossipAddress] = [:]
         var ready: [String] = []
+        var full: [String] = []
         for member in members where !member.state.isDeadOrLeft && member.name != node.name {
             guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
-            if ReplicationTags.isReady(member) { ready.append(name) }
+            if ReplicationTags.isReady(member) {
+                ready.append(name)
+            } else if ReplicationTags.isFull(member) {
+                full.append(name)
+            }
         }
+        step([.fullPeers(full)], node)
         setPeers(addresses, ready: ready, node)
     }
 
@@ -170,6 +177,18 @@ package final class ReplicationService: GossipApplication {
         if !messages.isEmpty { node.post(messages) }
         logClockFence()
         logRejoin()
+        logOverflow()
+    }
+
+    private func logOverflow() {
+        let lacksRoom: Bool? = state.withLock { state in
+            guard state.replicator.lacksRoom != state.hasLoggedOverflow else { return nil }
+            state.hasLoggedOverflow.toggle()
+            return state.hasLoggedOverflow
+        }
+        guard let lacksRoom else { return }
+        guard lacksRoom else { return logger.notice("the cluster's data fits in this node's memory again") }
+        logger.error("not ready: \(MemoryCeilings.lacksRoomText(for: "the cluster"))")
     }
 
     private func logRejoin() {
@@ -289,6 +308,9 @@ package final class ReplicationService: GossipApplication {
 
     /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? { state.withLock { $0.replicator.notReady } }
+
+    /// Whether the node lacks writes of its peers that did not fit in its memory.
+    package var lacksRoom: Bool { state.withLock { $0.replicator.lacksRoom } }
 
     package var status: ReplicationStatus {
         state.withLock { state in

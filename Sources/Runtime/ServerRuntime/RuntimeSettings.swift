@@ -17,6 +17,9 @@ package enum RuntimeSettings {
         "lame-duck", "DURATION", .duration, default: "0s",
         reloadable: true,
         help: "How long to continue serving after SIGTERM while reporting not ready.")
+    package static let memoryLimit = Setting(
+        "memory-limit", "SIZE", .memoryLimit, note: "90% of the cgroup's limit", canBeOff: true,
+        help: "Memory for the registry, caches and buffers together, such as 256MiB, or off.")
     package static let insecure = Setting(
         "insecure", nil, .boolean, default: "false",
         help: "Allow unauthenticated HTTP on non-loopback addresses, and unencrypted gossip on public addresses.")

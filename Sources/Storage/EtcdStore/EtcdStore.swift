@@ -93,7 +93,7 @@ package final class EtcdStore: Sendable {
         return ExternalStoreStatus(
             phase: status.phase, endpoint: status.endpoint, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
-            revision: status.position)
+            revision: status.position, lacksRoom: status.lacksRoom)
     }
 
     package var extraMetrics: [ExternalStoreMetric] {

@@ -46,7 +46,7 @@ package final class RedisStore: Sendable {
         return ExternalStoreStatus(
             phase: status.phase, endpoint: client.server, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
-            revision: registry.revision)
+            revision: registry.revision, lacksRoom: table.lacksRoom)
     }
 
     package var extraMetrics: [ExternalStoreMetric] {

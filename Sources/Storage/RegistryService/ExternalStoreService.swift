@@ -41,6 +41,9 @@ package struct ExternalStoreService: Service, ServerPart {
                 await waitUntilReady()
                 view.setHasContent(store.status.hasContent)
                 warnAboutUnreadSettings()
+                repeat {
+                    view.setLacksEntries(store.status.lacksRoom)
+                } while (try? await Task.sleep(for: .milliseconds(250))) != nil
             }
         }
     }
@@ -63,9 +66,11 @@ package struct ExternalStoreService: Service, ServerPart {
         }
     }
 
-    /// The node is not ready until it has loaded the store. After that, it serves cached data during outages.
+    /// The node is not ready until it has loaded the store, and while the store's data does not fit. It stays ready
+    /// during outages, and serves cached data.
     package var notReady: String? {
         let status = store.status
+        if status.lacksRoom { return "store: " + MemoryCeilings.lacksRoomText(for: noun) }
         if status.hasContent { return nil }
         return "store: not loaded yet from \(status.endpoint)" + (status.problem.map { ": \($0)" } ?? "")
     }

@@ -59,8 +59,11 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
         let (values, settings) = try await ServeSettings.load(options)
         let fileWarnings = try Self.checkFiles(settings, values)
         let notes = try await settings.gossip?.keys.fingerprints() ?? [:]
+        let derived = [RuntimeSettings.memoryLimit.spec.name: settings.runtime.memoryLimit.text]
         let rows = SettingTable.server.all.map { spec -> SettingReport.Row in
-            SettingReport.row(spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name])
+            SettingReport.row(
+                spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name],
+                derived: derived[spec.name])
         }
         for warning in settings.warnings + fileWarnings {
             StandardStreams.printError(PlainText.oneLine("regdns: warning: \(warning)"))

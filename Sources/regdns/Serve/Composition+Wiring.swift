@@ -21,7 +21,7 @@ import Settings
 /// connected here.
 extension Composition {
     func makeRegistry() -> Registry {
-        var limits = RegistryLimits()
+        var limits = RegistryLimits(context.memory)
         limits.namespaceCapacity = settings.registry.namespaceCapacity
         limits.hasTenants = !settings.access.isOpen
         return Registry(
@@ -31,7 +31,13 @@ extension Composition {
 
     func makeData(_ registry: Registry) throws(UserError) -> DataService? {
         guard let data = settings.data else { return nil }
-        return try DataService(data, registry: registry, clock: clock, logger: logs.logger("data"))
+        return try DataService(
+            data, registry: registry, memory: context.memory, clock: clock, logger: logs.logger("data"))
+    }
+
+    func makeMemoryReport(_ registry: Registry) -> MemoryReport {
+        MemoryReport(
+            settings.runtime.memoryLimit, plan: context.memory, registry: registry, logger: logs.logger("store"))
     }
 
     func makeDNS(

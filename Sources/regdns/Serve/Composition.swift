@@ -67,7 +67,7 @@ struct Composition: Sendable {
             connectionLimiter: ConnectionLimiter(
                 maxOutgoingSockets: ForwardingPart.maxOutgoingSockets + settings.health.probeSlots,
                 logger: logs.loggerForEventLoops("listeners")),
-            sockets: settings.sockets)
+            sockets: settings.sockets, memory: settings.memoryPlan)
         self.context = context
         leases = LeasePolicy(settings.registry.leaseBounds)
         activeSettings = ActiveSettings(
@@ -156,6 +156,7 @@ struct Composition: Sendable {
         parts.add(consul)
         parts.add(MembersPart(api: consul.api, context: context))
         parts.add(report)
+        parts.add(makeMemoryReport(registry))
         parts.add(access)
         parts.add(guards)
         parts.add(rate)

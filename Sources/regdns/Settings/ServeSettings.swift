@@ -109,6 +109,7 @@ struct ServeSettings: Sendable {
         warnings += AccessConfiguration.openListenerWarnings(["http": http.endpoints, "etcd": etcd.endpoints], values)
         warnings += discovery.lateWarnings + traceWarnings
         warnings += gossip?.keys.warnings ?? []
+        warnings += [runtime.memoryLimit.warning].compactMap(\.self)
     }
 
     /// The name of this node.

@@ -12,10 +12,14 @@ enum SettingReport {
         let origin: String
     }
 
-    /// - Parameter note: Appended to the value in parentheses, such as the fingerprint of a hidden key.
-    static func row(_ spec: SettingSpec, entry: SettingValues.Entry?, node: String, note: String? = nil) -> Row {
+    /// - Parameters:
+    ///   - note: Appended to the value in parentheses, such as the fingerprint of a hidden key.
+    ///   - derived: The value that applies if the setting is not set, when it depends on the machine.
+    static func row(
+        _ spec: SettingSpec, entry: SettingValues.Entry?, node: String, note: String? = nil, derived: String? = nil
+    ) -> Row {
         guard let entry else {
-            let text = spec.name == "node" ? node : spec.defaultNote ?? "-"
+            let text = spec.name == "node" ? node : derived ?? spec.defaultNote ?? "-"
             return Row(name: spec.name, text: text, origin: SettingOrigin.byDefault.description)
         }
         let text = (spec.isSecret ? "(hidden)" : entry.text) + (note.map { " (\($0))" } ?? "")

@@ -84,5 +84,5 @@ enum OperationSection: SettingSection {
     static let title = "Logging and operations"
     static let settings: [SettingSpec] =
         [RuntimeSettings.node.spec, RuntimeSettings.logLevel.spec, RuntimeSettings.logFormat.spec]
-        + TelemetrySettings.all + [RuntimeSettings.lameDuck.spec] + TraceSettings.all
+        + TelemetrySettings.all + [RuntimeSettings.lameDuck.spec, RuntimeSettings.memoryLimit.spec] + TraceSettings.all
 }

@@ -28,7 +28,7 @@ extension APIError {
             self.init(.conflict, message, detail: "the entry was modified concurrently; read it again and retry")
         case .limitExceeded(let limit, let value, let maximum):
             // An oversized request is 400. A full namespace is 403, and a full node is 503.
-            let detail = "\(limit): \(value) exceeds the limit of \(maximum)"
+            let detail = error.memoryLimitText ?? "\(limit): \(value) exceeds the limit of \(maximum)"
             switch limit {
             case "key_bytes", "value_bytes", "registration_bytes", "tags", "namespace_bytes", "lease_milliseconds":
                 self.init(.badRequest, message, detail: detail)

@@ -39,6 +39,8 @@ extension GRPCStatus {
         case .futureRevision: self = .futureRevision
         case .limitExceeded("value_bytes", _, _), .limitExceeded("intents", _, _): self = .requestTooLarge
         case .limitExceeded("memory_bytes", _, _), .limitExceeded("entries", _, _): self = .noSpace
+        case .limitExceeded(MemoryCeilings.limitName, _, _):
+            self.init(.resourceExhausted, "\(Self.noSpace.message): \(error.memoryLimitText ?? "")")
         case .limitExceeded("lease_milliseconds", _, _): self = .leaseTooLong
         case .limitExceeded("key_bytes", let value, let maximum):
             self.init(.invalidArgument, "regdns: the key is \(value) bytes long; the limit is \(maximum)")

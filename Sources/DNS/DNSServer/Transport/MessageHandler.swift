@@ -51,4 +51,20 @@ package struct HandlerRequest: Sendable {
             parsed, message: bytes.span.octets, rcode: rcode, extendedError: extended, into: &output)
         return Array(buffer.prefix(length))
     }
+
+    /// Like `emptyResponse(_:extended:)`, with `text` as the extended error's EXTRA-TEXT (RFC 8914 §2). The text is
+    /// omitted if the response would exceed `maxSize` bytes.
+    package func emptyResponse(_ rcode: RCODE, extended: ExtendedErrorCode?, text: String?, maxSize: Int) -> [UInt8] {
+        var response = emptyResponse(rcode, extended: extended)
+        // The additional section is empty unless the client uses EDNS.
+        guard let text, extended != nil, response[11] == 1, response.count + text.utf8.count <= maxSize else {
+            return response
+        }
+        // The response ends with RDLENGTH and the option's code, length and error code, of two bytes each.
+        for (offset, length) in [(response.count - 8, 6 + text.utf8.count), (response.count - 4, 2 + text.utf8.count)] {
+            response[offset] = UInt8(truncatingIfNeeded: length >> 8)
+            response[offset + 1] = UInt8(truncatingIfNeeded: length)
+        }
+        return response + text.utf8
+    }
 }

@@ -33,8 +33,9 @@ package final class DNSView: RegistryObserver, Sendable {
     private let changes = Atomic<UInt64>(0)
     private let zonesAddress: Atomic<UInt>
     private let filled = Atomic<Bool>(true)
-    private let sourcePending = Atomic<Bool>(false)
-    /// `filled` and not `sourcePending`, so that the fast path needs only one load.
+    /// The reasons why names may be missing although the registry has been loaded, as bits.
+    let gaps = Atomic<UInt8>(0)
+    /// `filled` and no `gaps`, so that the fast path needs only one load.
     private let complete = Atomic<Bool>(true)
     private let currentUntil = Atomic<Int64>(.max)
     /// Held while the zones are replaced.
@@ -399,20 +400,11 @@ package final class DNSView: RegistryObserver, Sendable {
         updateComplete()
     }
 
-    /// Sets whether a source of the default namespace has yet to be loaded. While it has, missing names of that
-    /// namespace get SERVFAIL instead of NXDOMAIN, and existing names resolve as usual.
-    package func setAwaitsSource(_ awaitsSource: Bool) {
-        sourcePending.store(awaitsSource, ordering: .releasing)
-        updateComplete()
-    }
-
-    private func updateComplete() {
+    func updateComplete() {
         state.withLock { _ in complete.store(isFilled && !awaitsSource, ordering: .releasing) }
     }
 
     var hasDynamicRecords: Bool { dynamicRecordsExist.load(ordering: .acquiring) }
-
-    var awaitsSource: Bool { sourcePending.load(ordering: .acquiring) }
 
     /// Whether a name that is missing from the view is known not to exist.
     @inline(__always)

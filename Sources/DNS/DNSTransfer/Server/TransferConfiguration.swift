@@ -49,7 +49,7 @@ package struct TransferConfiguration: Sendable {
         return values.noEffectWarnings(specs, because: "--transfer is not set")
     }
 
-    var isEnabled: Bool { !rules.isEmpty }
+    package var isEnabled: Bool { !rules.isEmpty }
 
     /// The SOA retry interval in seconds.
     var retry: UInt32 { max(1, refresh / 4) }

@@ -84,7 +84,7 @@ final class HealthStatistics: Sendable {
             switch error {
             case .unavailable(let reason, _): reason
             case .limitExceeded(let limit, let value, let maximum):
-                "\(limit) would be \(value); the limit is \(maximum)"
+                error.memoryLimitText ?? "\(limit) would be \(value); the limit is \(maximum)"
             case .invalid(let field, let value, let expected): "\(field) is \"\(value)\"; expected \(expected)"
             default: "\(error)"
             }

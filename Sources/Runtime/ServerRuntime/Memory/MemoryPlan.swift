@@ -7,6 +7,26 @@ package struct MemoryPlan: Equatable, Sendable {
     package let limit: Int?
     /// The shares of the features that are turned off. Their memory goes to the registry.
     package let unused: Set<MemoryShare>
+    private let copies: Set<RegistryCopy>
+
+    /// Data that a feature holds for each entry. It comes out of the registry's memory.
+    package enum RegistryCopy: Sendable {
+        /// The second index and the packed zones of `--transfer`.
+        case zoneSnapshots
+        /// The full list of etcd's keys, which is compared with the mirror periodically.
+        case etcdList
+        /// The table of Redis keys and their deadlines.
+        case redisKeys
+
+        /// The size of the copy relative to the registry.
+        fileprivate var percent: Int {
+            switch self {
+            case .zoneSnapshots: 70
+            case .etcdList: 80
+            case .redisKeys: 40
+            }
+        }
+    }
 
     package static let unlimited = MemoryPlan(limit: nil)
     /// The smallest limit with which a server can run.
@@ -16,12 +36,12 @@ package struct MemoryPlan: Equatable, Sendable {
     private static let fixedReserve = 32 << 20
     /// The allocator's free lists and fragmentation take one part in this many of the limit.
     private static let slackDivisor = 10
-    private static let maxRegistryBytes = 1 << 30
 
     /// - Parameter limit: Raised to `minLimit` if it is lower.
-    package init(limit: Int?, unused: Set<MemoryShare> = []) {
+    package init(limit: Int?, unused: Set<MemoryShare> = [], copies: Set<RegistryCopy> = []) {
         self.limit = limit.map { max($0, Self.minLimit) }
         self.unused = unused
+        self.copies = copies
     }
 
     /// Returns the size of a share in bytes.
@@ -39,16 +59,13 @@ package struct MemoryPlan: Equatable, Sendable {
         return min(value, max(minimum, Int(Double(value) * Double(bytes) / Double(maxBytes))))
     }
 
-    /// The estimated size of the entries, in bytes, at which client writes are rejected.
+    /// The memory for the registry's entries, with their indexes and DNS names, in bytes; `Int.max` without a limit.
     ///
-    /// It is below `replicatedBytes`, because writes that other nodes accepted concurrently must still fit.
-    package var registryBytes: Int { min(Self.maxRegistryBytes, replicatedBytes / 5 * 4) }
-
-    /// The estimated size of the entries, in bytes, up to which replicated writes and health changes are accepted.
-    package var replicatedBytes: Int {
-        guard let divisibleBytes else { return 2 * Self.maxRegistryBytes }
+    /// The store's own limits still apply if they are lower.
+    package var registryBytes: Int {
+        guard let divisibleBytes else { return .max }
         let shares = MemoryShare.allCases.filter { !unused.contains($0) }.map(bytes(for:))
-        return min(2 * Self.maxRegistryBytes, divisibleBytes - shares.reduce(0, +))
+        return (divisibleBytes - shares.reduce(0, +)) / copies.reduce(100) { $0 + $1.percent } * 100
     }
 
     /// The limit without the reserve.

@@ -10,6 +10,8 @@ struct ClusterMirror: Sendable {
         var newLeases: [LeaseID] = []
         /// The number of keys skipped because of a size or capacity limit.
         var refused = 0
+        /// Whether any of them was skipped for lack of room.
+        var lacksRoom = false
         /// The number of changes applied.
         var changed = 0
     }
@@ -68,7 +70,7 @@ struct ClusterMirror: Sendable {
         }
         let result = registry.mirror(spaces: spaces, revision: revision, restarts: restarts)
         return Outcome(
-            newLeases: result.newLeases, refused: result.refused,
+            newLeases: result.newLeases, refused: result.refused, lacksRoom: result.lacksRoom,
             changed: spaces.reduce(0) { $0 + $1.changes.count } - result.refused)
     }
 

@@ -103,6 +103,7 @@ actor Follower {
         case .wake(let milliseconds): newJobs.yield(.tick(after: milliseconds))
         case .replace(let values, let revision, let restarts):
             counters.lists.count()
+            core.storedList(revision: revision, restarts: restarts)
             didApply(table.replace(values, revision: revision, restarts: restarts))
             applied.advance(to: revision)
         case .apply(let batches):
@@ -114,8 +115,10 @@ actor Follower {
         case .repair(let values, let revision, let deletedSince):
             counters.audits.count()
             let outcome = table.repair(values, revision: revision, deletedSince: deletedSince)
+            let wasComplete = core.lackedRoomAt == nil
+            core.storedList(revision: revision)
             didApply(outcome)
-            guard outcome.changed > 0 else { return }
+            guard outcome.changed > 0, wasComplete else { return }
             counters.repairs.count(outcome.changed)
             logger.error(
                 "etcd watch missed changes; repaired by a full resync",
@@ -128,6 +131,9 @@ actor Follower {
         leases.fetch(for: outcome.newLeases)
         guard outcome.refused > 0 else { return }
         counters.refusedKeys.count(outcome.refused)
+        if outcome.lacksRoom { core.lackRoom(now: clock.monotonicMilliseconds()) }
+        // Every further write would be logged too while there is no room.
+        guard !outcome.lacksRoom || !currentStatus.lacksRoom else { return }
         logger.error(
             "skipped etcd keys that exceed this node's size or capacity limits",
             metadata: ["count": "\(outcome.refused)"])
@@ -210,6 +216,7 @@ actor Follower {
         status.withLock { status in
             status.phase = core.phase.rawValue
             status.hasContent = core.hasContent
+            status.lacksRoom = core.lackedRoomAt != nil
             status.position = core.position
             status.clusterID = core.clusterID
             status.endpoint = endpoints[core.endpoint].description
@@ -253,6 +260,7 @@ actor Follower {
 struct FollowerStatus: Sendable {
     var phase = FollowerCore.Phase.idle.rawValue
     var hasContent = false
+    var lacksRoom = false
     var position: Int64 = 0
     var clusterID: UInt64 = 0
     var endpoint = ""

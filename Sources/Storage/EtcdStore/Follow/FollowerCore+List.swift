@@ -54,6 +54,9 @@ extension FollowerCore {
         listing.bytes += page.kvs.reduce(0) { $0 + $1.key.count + $1.value.count }
         if page.count > maxKeys || listing.values.count > maxKeys || listing.bytes > maxBytes {
             let status = GRPCStatus(.resourceExhausted, "more than \(maxKeys) keys or \(maxBytes) bytes")
+            lackRoom(now: now)
+            // The watch continues after a failed audit, so that deletes still make room.
+            guard !isAudit else { return [.note(.sizeLimitExceeded)] + abandonAudit(status, now: now) }
             return [.note(.sizeLimitExceeded)] + fail(status, now: now, random: &random)
         }
         if page.more, let last = page.kvs.last {
@@ -99,11 +102,7 @@ extension FollowerCore {
             pageLimit /= 2
             return [.list(request(for: listing), isAudit: isAudit, epoch: epoch)]
         }
-        if isAudit {
-            self.listing = nil
-            nextAudit = now + timings.audit / 10
-            return [.note(.auditFailed("\(status)"))]
-        }
+        if isAudit { return abandonAudit(status, now: now) }
         if status.code == .outOfRange {
             // The first page's revision was compacted in the meantime.
             return [.note(.relisting("\(status)"))] + startList(now: now)
@@ -119,6 +118,29 @@ extension FollowerCore {
     mutating func scheduleAudit(now: Int64, random: inout some RandomNumberGenerator) {
         let tenth = timings.audit / 10
         nextAudit = now + timings.audit + Int64.random(in: -tenth...tenth, using: &random)
+        hastenAudit(now: now)
+    }
+
+    private mutating func abandonAudit(_ status: GRPCStatus, now: Int64) -> [Effect] {
+        listing = nil
+        nextAudit = now + timings.audit / 10
+        hastenAudit(now: now)
+        return [.note(.auditFailed("\(status)"))]
+    }
+
+    /// Records that keys were skipped for lack of room. Frequent audits then fetch them until they fit.
+    mutating func lackRoom(now: Int64) {
+        lackedRoomAt = position
+        hastenAudit(now: now)
+    }
+
+    /// Records that all keys of a list have been stored. Keys that were skipped after its revision are still missing.
+    mutating func storedList(revision: Int64, restarts: Bool = false) {
+        if restarts || lackedRoomAt ?? 0 <= revision { lackedRoomAt = nil }
+    }
+
+    private mutating func hastenAudit(now: Int64) {
+        if lackedRoomAt != nil { nextAudit = min(nextAudit, now + timings.auditWithoutRoom) }
     }
 
     /// Periodically lists all keys while the watch runs, because some etcd versions lose events on compaction.

@@ -107,6 +107,8 @@ struct FollowerCore {
     private var lastMessage: Int64 = 0
     private var nextProgress: Int64 = 0
     var nextAudit: Int64 = 0
+    /// The latest revision at which a key or a list did not fit, or nil if the mirror is complete.
+    var lackedRoomAt: Int64?
     /// The events of a fragmented response that is not complete yet.
     private var fragments: [EtcdEvent] = []
 

@@ -10,6 +10,8 @@ package struct FollowerTimings: Sendable {
     package var idleTimeout: Int64 = 45_000
     /// The interval between audits, with 10% jitter.
     package var audit: Int64 = 600_000
+    /// The interval between audits while the mirror lacks keys that did not fit.
+    package var auditWithoutRoom: Int64 = 5_000
     /// The longest delay of the audit that follows a resumed watch. It is random, to spread the nodes' lists.
     package var auditAfterResume: Int64 = 2_000
     /// The delay between an audit's list and its comparison, so that in-flight events are not counted as missed.

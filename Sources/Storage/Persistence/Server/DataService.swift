@@ -16,14 +16,18 @@ package struct DataService: Service, ServerPart {
     private let logger: Logger
 
     /// Loads the data directory into `registry`, which must be empty.
-    package init(_ settings: DataConfiguration, registry: Registry, clock: RegistryClock, logger: Logger)
-        throws(UserError)
-    {
+    package init(
+        _ settings: DataConfiguration, registry: Registry, memory: MemoryPlan, clock: RegistryClock, logger: Logger
+    ) throws(UserError) {
+        var limits = RegistryPersister.Settings(sync: settings.sync)
+        limits.maxJournalEntries = memory.scaled(limits.maxJournalEntries, like: .journal)
+        // API writes must start to wait well before the journal overflows.
+        limits.maxPendingEntries = min(limits.maxPendingEntries, limits.maxJournalEntries / 2)
         do throws(DataDirectoryError) {
             let startedAt = clock.monotonicMilliseconds()
             (persister, start) = try RegistryPersister.open(
                 try DataDirectory(path: settings.directory), registry: registry, layout: Self.layout(of: registry),
-                settings: .init(sync: settings.sync), logger: logger)
+                settings: limits, logger: logger)
             try persister.reserve()
             self.settings = settings
             self.logger = logger

@@ -66,6 +66,8 @@ final class InstanceTable: Sendable {
     private let clock: RegistryClock
     private let address: StoredInstance.Address
     private let state = Mutex(State())
+    /// The serial of the latest reply with a value that did not fit, or 0 if the mirror is complete.
+    private let lackedRoomAt = Atomic<UInt64>(0)
 
     private static let maxDeletedSerials = 100_000
     /// The difference, in milliseconds, below which two readings of a deadline are considered equal.
@@ -79,6 +81,16 @@ final class InstanceTable: Sendable {
 
     /// The number of values that the registry had no room for.
     var refused: Int { state.withLock { $0.refused } }
+
+    /// Whether the registry lacks values that did not fit.
+    var lacksRoom: Bool { lackedRoomAt.load(ordering: .relaxed) != 0 }
+
+    /// Records that a scan that started at this serial has read every key.
+    func finishScan(startedAt serial: UInt64) {
+        state.withLock { _ in
+            if lackedRoomAt.load(ordering: .relaxed) < serial { lackedRoomAt.store(0, ordering: .relaxed) }
+        }
+    }
 
     /// Starts a new revision history at the current time, so that it does not overlap an earlier process's.
     func begin() { registry.mirror([], revision: clock.unixMilliseconds(), restarts: true) }
@@ -119,9 +131,22 @@ final class InstanceTable: Sendable {
                 let mirrored = registry.mirror(spaces: spaces, revision: batch.revision)
                 state.refused += mirrored.refused
                 receipt = mirrored.receipt
+                if mirrored.lacksRoom { forgetUnstored(readings, serial: serial, &state) }
+            }
+            for reading in readings {
+                if let row = state.rows[reading.key] { state.deadlines.add(reading.key, at: row.deadline) }
             }
             for (lease, remaining) in batch.leases { updateLease(lease, remaining) }
             return receipt
+        }
+    }
+
+    /// Drops the rows of the values that did not fit, so that they take no memory and the next scan stores them.
+    private func forgetUnstored(_ readings: [Reading], serial: UInt64, _ state: inout State) {
+        lackedRoomAt.max(serial, ordering: .relaxed)
+        for reading in readings {
+            guard let (namespace, key) = state.rows[reading.key]?.entryKey else { continue }
+            if registry.entry(namespace: namespace, key: key) == nil { state.rows[reading.key] = nil }
         }
     }
 
@@ -146,7 +171,6 @@ final class InstanceTable: Sendable {
         }
         row.deadline = deadline
         state.rows[reading.key] = row
-        state.deadlines.add(reading.key, at: deadline)
     }
 
     /// Updates a row for a new or changed value.

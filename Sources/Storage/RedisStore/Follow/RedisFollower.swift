@@ -109,6 +109,8 @@ final class RedisFollower: Sendable {
                 nextScan = clock.monotonicMilliseconds() + Int64.random(in: pause / 10 * 9...pause)
             }
             if try await !readChangedKeys(over: connection) { nextScan = 0 }
+            // Only a scan finds the values that did not fit.
+            if table.lacksRoom { nextScan = min(nextScan, clock.monotonicMilliseconds() + configuration.timings.scan) }
             try await connection.checkOpen()
             guard subscriber.isOpen else { throw .lost("the connection for keyspace events was closed") }
             // Cancellation ends the sleep early, and the loop then exits.
@@ -152,6 +154,7 @@ final class RedisFollower: Sendable {
             if try await !readChangedKeys(over: connection) { isComplete = false }
         } while cursor != Array("0".utf8)
         try await read(table.keys(olderThan: start), over: connection)
+        table.finishScan(startedAt: start)
         return isComplete
     }
 
