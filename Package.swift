@@ -29,7 +29,7 @@ let runtime: [Target] = [
     module(
         "Runtime/ServerRuntime",
         [
-            "Basics", "JSON", "Metrics", "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "Basics", "CDatagram", "JSON", "Metrics", "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
             "SystemPackage", "UnixSignals",
         ]),
     module("Runtime/Settings", ["Basics", "DNSWire", "Files", "TLS", "YAML", "Logging", "NIOCore"]),

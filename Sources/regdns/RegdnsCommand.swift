@@ -57,10 +57,14 @@ enum Main {
     }
 
     /// Runs a command line and returns its exit status. Errors are reported as one line on standard error.
+    @MainActor
     static func run(_ arguments: [String]) async -> Int32 {
         do {
             var command = try RegdnsCommand.parseAsRoot(arguments)
-            if var asynchronous = command as? any AsyncParsableCommand {
+            if let serve = command as? ServeCommand {
+                // A call through the protocol could leave the main thread.
+                try await serve.run()
+            } else if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {
                 try command.run()

@@ -27,11 +27,16 @@ struct ServeCommand: AsyncParsableCommand, CustomReflectable {
     init(from decoder: any Decoder) throws { options = try SettingOptions(from: decoder) }
     var customMirror: Mirror { Mirror(reflecting: options) }
 
+    /// Starts on the main thread, so that the allocator is configured before there is any other thread.
+    @MainActor
     func run() async throws {
         ProcessLimits.exitOnStopSignals()
         let manager = try ServiceManager.takeOver()
+        let environment = ProcessEnvironment.environment
+        let values = try options.resolve(environment: environment)
+        if try MemoryLimit(values).bytes != nil { Allocator.preferSmallFootprint(environment: environment) }
         let hangups = await UnixSignalsSequence(trapping: .sighup)
-        let loaded = try await ServeSettings.load(options, manager)
+        let loaded = try await ServeSettings.load(resolved: values, manager)
         let settings = loaded.settings
         ProcessLimits.raiseOpenFiles()
         ProcessLimits.ignoreBrokenPipes()

@@ -113,7 +113,14 @@ extension ServeSettings {
     static func load(
         _ options: SettingOptions, _ manager: ServiceManager? = nil
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
-        var values = try options.resolve(environment: ProcessEnvironment.environment).withSkyDNSDenialDefault()
+        try await load(resolved: options.resolve(environment: ProcessEnvironment.environment), manager)
+    }
+
+    /// The same, for options that have been merged with the environment and the configuration file.
+    static func load(
+        resolved: SettingValues, _ manager: ServiceManager?
+    ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
+        var values = resolved.withSkyDNSDenialDefault()
         let sockets = try InheritedSockets(manager?.sockets ?? [], &values)
         for warning in manager?.warnings ?? [] { values.note(warning) }
         var (found, settings) = try await load(values)
