@@ -79,9 +79,13 @@ package final class HTTPListener: Service {
         return HTTPListener(addresses, sockets, setup, queue, eventLoopGroup)
     }
 
+    /// Linux's TCP_USER_TIMEOUT, in milliseconds. Keepalive is suspended while data is unacknowledged, so without it a
+    /// stream to an unreachable client would stay open for the 15 minutes that retransmissions take.
+    private static let userTimeout: (name: Int32, value: Int) = (18, 60_000)
+
     private static func bootstrap(_ group: any EventLoopGroup, onlyIPv6: Bool) -> ServerBootstrap {
-        // Accepted connections inherit the listening socket's TCP keepalive options.
-        let keepAliveBootstrap = TCPKeepAlive.options.reduce(
+        // Accepted connections inherit the listening socket's TCP options.
+        let keepAliveBootstrap = (TCPKeepAlive.options + [userTimeout]).reduce(
             ServerBootstrap(group: group).serverChannelOption(.socketOption(.so_keepalive), value: 1)
         ) { $0.serverChannelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value) }
         let bootstrap =
