@@ -34,9 +34,9 @@ struct HostsParser {
     private var warnings: [String] = []
 
     /// - Parameter byteCount: The size of the file, if it is known.
-    init(path: String, byteCount: Int = 0) {
+    init(path: String, byteCount: Int = 0, maxNames: Int = HostsIndex.Builder.defaultMaxNames) {
         self.path = path
-        builder = HostsIndex.Builder(path: path, byteCount: byteCount)
+        builder = HostsIndex.Builder(path: path, byteCount: byteCount, maxNames: maxNames)
     }
 
     /// Parses the next chunk of UTF-8 text with LF line endings. A chunk may end anywhere.
@@ -125,7 +125,7 @@ struct HostsParser {
         } catch {
             let limit =
                 switch error {
-                case .tooManyNames: "at most \(HostsIndex.Builder.maxNames) names in a file"
+                case .tooManyNames: "at most \(builder.maxNames) names in a file"
                 case .tooManyAddresses: "at most \(HostsIndex.Builder.maxAddressesPerName) addresses for a name"
                 }
             warnAboutField("exceeds a limit", expected: limit)

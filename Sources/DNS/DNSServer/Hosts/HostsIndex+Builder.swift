@@ -7,8 +7,8 @@ extension HostsIndex {
             case tooManyAddresses
         }
 
-        /// The maximum number of names in one file. As many of their ancestors are recorded.
-        package static let maxNames = 10_000_000
+        /// The limit on names that applies to every hosts file.
+        package static let defaultMaxNames = 10_000_000
         /// The maximum number of addresses of one name in one file.
         package static let maxAddressesPerName = 64
         /// A loopback address with more names than this belongs to a blocklist and gets no PTR record.
@@ -16,13 +16,16 @@ extension HostsIndex {
         /// How many of the latest links are candidates for sharing. Blocklists alternate between a few addresses.
         private static let sharedLinkWindow = 4
 
+        /// The maximum number of names in one file. As many of their ancestors are recorded.
+        package let maxNames: Int
         private var index: HostsIndex
         private var ancestorCount = 0
         /// The address of the latest PTR candidate. Further names of that address need none.
         private var lastPointerAddress: HostsAddress?
 
         /// - Parameter byteCount: The size of the file, which is an upper estimate of the size of its names.
-        package init(path: String, byteCount: Int = 0) {
+        package init(path: String, byteCount: Int = 0, maxNames: Int = defaultMaxNames) {
+            self.maxNames = maxNames
             index = HostsIndex(path: path)
             // Growing the array would copy it, whereas unused capacity is never touched and takes no memory.
             index.names.reserveCapacity(byteCount)
@@ -93,7 +96,7 @@ extension HostsIndex {
         /// Adds the names above a name, which must not get NXDOMAIN in our zones (RFC 8020).
         private mutating func addAncestors(of name: [UInt8], at offset: Int) {
             var start = 1 + Int(name[0])
-            while name[start] != 0, ancestorCount < Self.maxNames {
+            while name[start] != 0, ancestorCount < maxNames {
                 if ancestorCount >= index.ancestors.count / 4 * 3 { growAncestors() }
                 let ancestor = name.span.extracting(start..<name.count)
                 let slot = index.ancestorSlot(for: ancestor, hash: HostsIndex.hash(ancestor))
@@ -117,7 +120,7 @@ extension HostsIndex {
 
         /// Creates an entry without addresses and returns its index.
         private mutating func append(_ name: [UInt8], hash: UInt64) throws(LimitError) -> Int {
-            guard index.entries.count < Self.maxNames else { throw .tooManyNames }
+            guard index.entries.count < maxNames else { throw .tooManyNames }
             if index.entries.count >= index.slots.count / 4 * 3 { growSlots() }
             index.entries.append(Entry(name: UInt32(index.names.count)))
             index.names.append(contentsOf: name)

@@ -15,6 +15,7 @@ struct SnapshotBuilder {
     private let registry: Registry
     private let stubs: StubMatcher?
     private let clock: RegistryClock
+    private let maxQueuedChanges: Int
     private let onChange: @Sendable () -> Void
     private var replica: ViewReplica?
     /// By apex.
@@ -27,12 +28,13 @@ struct SnapshotBuilder {
 
     init(
         view: DNSView, registry: Registry, stubs: StubMatcher?, clock: RegistryClock,
-        onChange: @escaping @Sendable () -> Void
+        maxQueuedChanges: Int = ChangeQueue.defaultLimit, onChange: @escaping @Sendable () -> Void
     ) {
         original = view
         self.registry = registry
         self.stubs = stubs
         self.clock = clock
+        self.maxQueuedChanges = maxQueuedChanges
         self.onChange = onChange
     }
 
@@ -46,7 +48,8 @@ struct SnapshotBuilder {
         var changes = replica?.catchUp()
         if changes == nil {
             replica = nil
-            replica = ViewReplica(of: original, registry: registry, clock: clock, queue: .init(onChange: onChange))
+            let queue = ChangeQueue(limit: maxQueuedChanges, onChange: onChange)
+            replica = ViewReplica(of: original, registry: registry, clock: clock, queue: queue)
             changes = replica?.catchUp()
         }
         guard let view = replica?.view, var changes else { return nil }

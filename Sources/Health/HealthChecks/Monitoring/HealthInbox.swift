@@ -22,13 +22,14 @@ final class HealthInbox: RegistryObserver {
     }
 
     private struct State {
+        let maxKeys: Int
         var work = Work(needsFullScan: true)
         /// The targets of the drain records, by registrations namespace.
         var drained: [Namespace: Set<DrainRecord.Target>] = [:]
         var overflows = 0
 
         mutating func enqueue(_ key: EntryKey) {
-            if work.keys.count < HealthInbox.maxKeys {
+            if work.keys.count < maxKeys {
                 work.keys.insert(key)
             } else if !work.needsFullScan {
                 work.needsFullScan = true
@@ -38,7 +39,7 @@ final class HealthInbox: RegistryObserver {
 
         /// Records the transitions for which the etcd store moved an instance to or from its hidden key.
         mutating func addMoves(of batch: ChangeBatch) {
-            for change in batch.changesJoiningMoves where work.moves.count < HealthInbox.maxKeys {
+            for change in batch.changesJoiningMoves where work.moves.count < maxKeys {
                 guard let old = change.previous, let new = change.current, old.key != new.key else { continue }
                 let previous = old.health?.state ?? .passing
                 if previous != new.health?.state ?? .passing { work.moves.append((new, previous)) }
@@ -54,15 +55,16 @@ final class HealthInbox: RegistryObserver {
         }
     }
 
-    /// The most changed keys to queue. Beyond it, the monitor scans the store instead.
-    static let maxKeys = 65_536
-
     /// Yields when there is new work.
     let signals: AsyncStream<Void>
     private let continuation: AsyncStream<Void>.Continuation
-    private let state = Mutex(State())
+    private let state: Mutex<State>
 
-    init() { (signals, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1)) }
+    /// - Parameter maxKeys: The most changed keys to queue. Beyond it, the monitor scans the store instead.
+    init(maxKeys: Int = 65_536) {
+        state = Mutex(State(maxKeys: maxKeys))
+        (signals, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
 
     var readsContent: Bool { false }
 
@@ -129,8 +131,7 @@ final class HealthInbox: RegistryObserver {
 
     /// Returns the entries that have health or match a drain.
     func relevant(among entries: [Entry]) -> [Entry] {
-        let drained = state.withLock { $0.drained }
-        return entries.filter(State(drained: drained).isRelevant)
+        entries.filter(state.withLock { State(maxKeys: $0.maxKeys, drained: $0.drained) }.isRelevant)
     }
 }
 
