@@ -11,4 +11,9 @@ package struct Parser: Sendable {
         self.paths = paths
         self.minimumCoveragePercent = minimumCoveragePercent
     }
+
+    /// Returns the paths of Swift files in a folder of `Sources`.
+    static func files(in folder: String, _ names: String...) -> [String] {
+        names.map { "Sources/\(folder)/\($0).swift" }
+    }
 }

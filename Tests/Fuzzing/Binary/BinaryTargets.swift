@@ -58,8 +58,4 @@ extension Parser {
         paths: ["Sources/APIs/Transfer/Entries"]
             + files(in: "Storage/Backup", "BackupDecoder", "BackupHeader", "EntryID", "RestoreMessages")
             + files(in: "RegistryStore", "Health/HealthCheck+JSON"))
-
-    private static func files(in folder: String, _ names: String...) -> [String] {
-        names.map { "Sources/\(folder)/\($0).swift" }
-    }
 }
