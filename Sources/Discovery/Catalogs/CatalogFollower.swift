@@ -1,3 +1,4 @@
+import Basics
 import CDatagram
 package import Logging
 package import RegistryStore
@@ -20,7 +21,7 @@ package final class CatalogFollower: Sendable {
 
         package static func system(_ clock: RegistryClock) -> Time {
             // Only cancellation throws, and every caller checks for it.
-            Time(clock: clock) { try? await Task.sleep(for: .milliseconds($0)) }
+            Time(clock: clock) { try? await ContinuousClock().sleepInSteps(for: .milliseconds($0)) }
         }
     }
 

@@ -113,11 +113,11 @@ package final class Publisher: Sendable {
             group.addTask {
                 if let failure = await self.follow(self) { return failure }
                 // The source finished its listing and has no event stream.
-                try? await Task.sleep(for: time)
+                try? await ContinuousClock().sleepInSteps(for: time)
                 return nil
             }
             group.addTask {
-                try? await Task.sleep(for: time)
+                try? await ContinuousClock().sleepInSteps(for: time)
                 return nil
             }
             defer { group.cancelAll() }

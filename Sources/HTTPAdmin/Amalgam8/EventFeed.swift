@@ -1,4 +1,5 @@
 import APISupport
+import Basics
 package import HTTPServer
 import JSON
 package import RegistryStore
@@ -111,7 +112,7 @@ package struct EventFeed: Sendable {
                     try? await Task.sleep(for: settings.heartbeat)
                 }
             }
-            group.addTask { try? await Task.sleep(until: lastSent + settings.heartbeat) }
+            group.addTask { try? await ContinuousClock().sleepInSteps(until: lastSent + settings.heartbeat) }
             await group.next()
             group.cancelAll()
         }

@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 import RegistryStore
 
@@ -108,7 +109,7 @@ extension ChangeIndex {
         let wasAdmitted = await withTaskGroup(of: Bool.self) { group in
             group.addTask { await self.wait(for: topics, after: state) }
             group.addTask {
-                try? await Task.sleep(until: deadline)
+                try? await ContinuousClock().sleepInSteps(until: deadline)
                 return true
             }
             defer { group.cancelAll() }

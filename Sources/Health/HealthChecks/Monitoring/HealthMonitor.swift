@@ -56,7 +56,8 @@ struct HealthMonitor {
             timer?.task.cancel()
             let task = Task {
                 // One more millisecond covers the rounding of `now`.
-                if (try? await Task.sleep(for: .milliseconds(deadline - now + 1))) != nil { inbox.wake() }
+                let delay = Duration.milliseconds(deadline - now + 1)
+                if (try? await ContinuousClock().sleepInSteps(for: delay)) != nil { inbox.wake() }
             }
             timer = (deadline, task)
         }
