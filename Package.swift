@@ -400,7 +400,12 @@ let testTargets: [Target] = [
     tests(
         "EncryptedDNSTests", ["DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "TLS", "NIOCore", "NIOEmbedded"]),
     tests("DNSSECTests", ["DNSSEC", "DNSServer", "DNSWire", "Settings"]),
-    tests("DNSTransferTests", ["Basics", "DNSTransfer", "DNSWire", "RegistryStore"]),
+    tests(
+        "DNSTransferTests",
+        [
+            "Basics", "DNSForwarder", "DNSServer", "DNSTransfer", "DNSWire", "RegistryStore", "Settings", "TSIG",
+            "Logging", "NIOPosix",
+        ]),
     tests(
         "DNSUpdateTests",
         ["Cryptography", "DNSServer", "DNSUpdate", "DNSWire", "Persistence", "RegistryStore", "TSIG", "Logging"]),
