@@ -334,7 +334,7 @@ let testTargets: [Target] = [
         "ConsulAPITests",
         [
             "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "RE2",
-            "RegdnsTestKit", "RegistryStore", "Settings", "Logging",
+            "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Settings", "Logging",
         ]),
     tests("CryptographyTests", ["Cryptography", "RegdnsTestKit"]),
     tests(
