@@ -7,7 +7,7 @@ import Testing
 
 extension ViewHarness {
     /// Serves one hosts file for each text, and allows recursion for the default client.
-    fileprivate func serveHosts(_ texts: String...) {
+    func serveHosts(_ texts: String...) {
         engine.value.forwardedAnswers.clients = [IPNetwork.parse("192.0.2.0/24")].compactMap(\.self)
         view.setHosts(texts.isEmpty ? nil : HostsTable(files: texts.map { HostsFile(text: $0).index }, ttl: 7))
     }

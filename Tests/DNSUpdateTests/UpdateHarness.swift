@@ -11,17 +11,22 @@ import TSIG
 
 /// An update handler with a real registry and view. The key `dhcp` may update `lan.test` and `10.in-addr.arpa`.
 final class UpdateHarness: Sendable {
-    /// Persists every write immediately, unless it is failing.
+    /// Persists every write immediately, unless it is failing or stalled.
     final class Disk: RegistryDurability {
         let isFailing = Atomic(false)
         let position = 0
         let hasRoom = true
+        /// The writers that wait for `resume`, or nil if the disk is not stalled.
+        let stalled = Mutex<[@Sendable (RegistryError?) -> Void]?>(nil)
 
-        var isSettled: Bool { !isFailing.load(ordering: .relaxed) }
+        var isSettled: Bool { !isFailing.load(ordering: .relaxed) && stalled.withLock { $0 == nil } }
+
+        func resume() { for done in stalled.withLock({ $0.take() }) ?? [] { done(nil) } }
 
         func waitForRoom() {}
 
         func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void) {
+            guard stalled.withLock({ $0?.append(done) == nil }) else { return }
             done(isSettled ? nil : .unavailable(reason: "the disk is full", retryAfterSeconds: 1))
         }
     }
@@ -35,8 +40,12 @@ final class UpdateHarness: Sendable {
     private let key: TSIGKey
     private let lastID = Atomic<UInt16>(0)
 
-    init(capacity: Int = UpdateLog.defaultCapacity, limits: RegistryLimits = RegistryLimits()) throws {
-        let clock = RegistryClock(monotonicMilliseconds: { 1000 }, unixMilliseconds: { Self.unixSeconds * 1000 })
+    init(
+        capacity: Int = UpdateLog.defaultCapacity, limits: RegistryLimits = RegistryLimits(),
+        monotonicMilliseconds: @escaping @Sendable () -> Int64 = { 1000 }
+    ) throws {
+        let clock = RegistryClock(
+            monotonicMilliseconds: monotonicMilliseconds, unixMilliseconds: { Self.unixSeconds * 1000 })
         let (domain, nested) = (try OwnerName("test"), try OwnerName("team.lan.test"))
         let tenants = [Tenant(.default, domain: domain), Tenant(Namespace("team"), domain: nested)]
         let layout = KeyLayout(prefix: "skydns", domain: domain, tenants: tenants.map { ($0.namespace, $0.domains) })
