@@ -16,6 +16,9 @@ struct EntryOverhead {
     private static let rareFieldsBytes = 160
     /// A decoded check and result, and the health monitor's timer and state for them.
     private static let checkBytes = 700
+    /// The Consul API's indexes of a service, and of a node, check or session. The latter also have a decoded copy.
+    private static let consulServiceBytes = 600
+    private static let consulRecordBytes = 300
     /// The nodes of a name that comes from a key: a raw service value or a dynamic record.
     private static let keyNameBytes = 300
     /// Each label of such a name beyond the usual depth, because other names may not share its node.
@@ -60,7 +63,10 @@ struct EntryOverhead {
             // The cost has the document, but not the decoded copy of its strings.
             bytes += health.document.capacity + max(health.value.checks.count, health.value.results.count) * checkBytes
         }
-        guard rare.storedValue != nil else { return bytes }
+        guard let value = rare.storedValue else {
+            return entry.common.origin == "consul" ? bytes + consulServiceBytes : bytes
+        }
+        if entry.isConsulRecord { return bytes + consulRecordBytes + value.count }
         // The usual depths are those of `/skydns/local/skydns/web/1` and `local.skydns.laptop`.
         if entry.isService { return bytes + nameBytes(of: entry.key, separator: "/", usualCount: 5) }
         return entry.namespace.kind == .records
@@ -85,4 +91,9 @@ struct EntryOverhead {
             body(name.finalize())
         }
     }
+}
+
+extension Entry {
+    /// Whether this is one of Consul's records, such as a node or a check. Only KV keys begin with a slash.
+    var isConsulRecord: Bool { namespace.kind == .consul && key.first != UInt8(ascii: "/") }
 }

@@ -59,8 +59,7 @@ extension StoreCore {
     /// Whether a put changes an instance's status or one of Consul's records other than a KV key, such as a TTL check.
     private static func changesStatus(_ current: Entry, of previous: Entry?) -> Bool {
         guard let previous else { return false }
-        if current.namespace.kind == .consul { return current.key.first != UInt8(ascii: "/") }
-        return current.instance?.status != previous.instance?.status
+        return current.isConsulRecord || current.instance?.status != previous.instance?.status
     }
 }
 
