@@ -6,6 +6,13 @@ import Testing
 struct JSONTests {
     private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
+    @Test("A limit on values counts nested ones, and stops at the first that is too many")
+    func valueLimit() throws {
+        let bytes = Array(#"{"a":[1,[]],"b":null}"#.utf8)
+        #expect(try JSONValue.parse(bytes, maxValues: 5) == JSONValue.parse(bytes))
+        #expect(throws: JSONError(offset: 16, expected: "fewer values")) { try JSONValue.parse(bytes, maxValues: 4) }
+    }
+
     @Test(
         "Parsing preserves number text, field order and duplicate fields",
         arguments: [

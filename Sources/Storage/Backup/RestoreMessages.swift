@@ -24,8 +24,8 @@ package enum RestoreOperation: Hashable, Sendable {
 
     /// Nil if the body is malformed or has more than `batchLimit` operations.
     package static func decode(_ body: [UInt8]) -> [RestoreOperation]? {
-        guard let items = (try? JSONValue.parse(body))?.member("operations")?.arrayValue, items.count <= batchLimit
-        else { return nil }
+        let document = try? JSONValue.parse(body, maxValues: 64 * batchLimit)
+        guard let items = document?.member("operations")?.arrayValue, items.count <= batchLimit else { return nil }
         let operations = items.compactMap { item -> RestoreOperation? in
             switch (item.member("put"), item.member("delete")) {
             case (.string(let line)?, nil): .put(line: Array(line.utf8))

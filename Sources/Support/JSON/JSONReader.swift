@@ -10,6 +10,8 @@ package struct JSONReader {
     private let bytes: [UInt8]
     /// The offset of the next byte to read.
     package private(set) var offset = 0
+    /// How many more values `readValue` may build, including nested ones.
+    var remainingValues = Int.max
 
     /// - Parameter skipsByteOrderMark: Whether to skip a leading byte order mark, which some editors write (RFC 8259
     ///   §8.1). Go rejects it, so it is not allowed in SkyDNS values.
@@ -51,6 +53,8 @@ package struct JSONReader {
     package mutating func readValue() throws(JSONError) -> JSONValue { try readValue(depth: 0) }
 
     private mutating func readValue(depth: Int) throws(JSONError) -> JSONValue {
+        guard remainingValues > 0 else { throw fail("fewer values") }
+        remainingValues -= 1
         switch peek() {
         case UInt8(ascii: "{"):
             var fields: [(String, JSONValue)] = []

@@ -11,7 +11,14 @@ public enum JSONValue: Sendable {
 
     /// Parses one document. Throws on malformed input, trailing text or nesting deeper than 512 levels.
     public static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSONValue {
+        try parse(bytes, maxValues: .max)
+    }
+
+    /// Also throws if the document has more than `maxValues` values, including nested ones. Use it for large untrusted
+    /// input, because a value of two bytes takes over ten times as much memory.
+    package static func parse(_ bytes: [UInt8], maxValues: Int) throws(JSONError) -> JSONValue {
         var reader = JSONReader(bytes)
+        reader.remainingValues = maxValues
         let value = try reader.readValue()
         try reader.finish()
         return value

@@ -17,13 +17,16 @@ extension TransferEntry {
         }
     }
 
+    /// The largest entry is a definition of 1 MiB, in which a value takes at least two bytes.
+    private static let maxValues = 550_000
+
     package init(line: [UInt8]) throws(ParseError) {
         guard String(validating: line, as: UTF8.self) != nil else {
             throw ParseError(why: "is not valid UTF-8; save the file as UTF-8")
         }
         let json: JSONValue
         do throws(JSONError) {
-            json = try JSONValue.parse(line)
+            json = try JSONValue.parse(line, maxValues: Self.maxValues)
         } catch {
             throw ParseError(why: "is not valid JSON at column \(error.offset + 1): expected \(error.expected)")
         }
