@@ -68,6 +68,25 @@ struct EventFeedTests {
         #expect(events[3].contains(#""transition":{"from":"critical","to":"maintenance"}"#))
     }
 
+    @Test("A large batch is sent in chunks, and only its last event has an ID")
+    func largeBatch() async throws {
+        let fixture = try APIFixture()
+        let tags = #","ttl":10,"tags":["\#(String(repeating: "x", count: 30_000))"]"#
+        for number in 0..<10 { _ = try await fixture.register("web", "host\(number)", tags) }
+        fixture.clock.advance(milliseconds: 11_000)
+        _ = fixture.registry.expireDue()
+        let response = await resume(fixture, from: 10)
+        let events = await events(response, count: 10)
+        #expect(events.map { $0.contains("\nid: ") } == Array(repeating: false, count: 9) + [true])
+        guard case .stream(let produce) = response.body else { return }
+        await #expect(throws: CancellationError.self) {
+            try await produce { chunk in
+                #expect(chunk.count < 100_000)
+                throw CancellationError()
+            }
+        }
+    }
+
     @Test func newStreamsStartNow() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "a")

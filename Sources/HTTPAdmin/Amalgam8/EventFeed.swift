@@ -26,6 +26,8 @@ package struct EventFeed: Sendable {
         package init() {}
     }
 
+    private static let chunkBytes = 64 << 10
+
     private let registry: Registry
     private let counters: HTTPCounters
     private let settings: Settings
@@ -82,7 +84,7 @@ package struct EventFeed: Sendable {
         while !Task.isCancelled {
             var text: [UInt8] = []
             if let update = try? registry.changesAndRevision(after: revision, limit: settings.batches) {
-                for batch in update.batches { text += events(of: batch, namespace, service) }
+                for batch in update.batches { try await append(batch, namespace, service, to: &text, send: send) }
                 // The revision can advance without any events.
                 let hasMoved = update.through > revision
                 revision = update.through
@@ -127,15 +129,24 @@ package struct EventFeed: Sendable {
         var previousState: HealthState?
     }
 
-    private func events(of batch: ChangeBatch, _ namespace: Namespace, _ service: String?) -> [UInt8] {
-        let visible = batch.changesJoiningMoves.compactMap { change -> Event? in
+    /// Appends the events of a batch to `text`. A full chunk is sent first, so that a large batch or a long backlog is
+    /// never in memory as a whole.
+    private func append(
+        _ batch: ChangeBatch, _ namespace: Namespace, _ service: String?, to text: inout [UInt8],
+        send: HTTPResponse.Send
+    ) async throws {
+        var visible = batch.changesJoiningMoves.lazy.compactMap { change -> Event? in
             guard change.namespace == namespace, change.contentChanged, let event = describe(change) else { return nil }
             return service.map(event.instance.service.isExactly) ?? true ? event : nil
-        }
-        var text: [UInt8] = []
-        for (index, event) in visible.enumerated() {
-            let id = index == visible.count - 1 ? batch.revision : nil
-            text += EventEncoder.event(event.name, id: id) { json in
+        }.makeIterator()
+        var next = visible.next()
+        while let event = next {
+            if text.count >= Self.chunkBytes {
+                try await send(text)
+                text = []
+            }
+            next = visible.next()
+            text += EventEncoder.event(event.name, id: next == nil ? batch.revision : nil) { json in
                 json.member("revision", batch.revision)
                 json.name("instance")
                 event.instance.write(.standard, into: &json)
@@ -147,7 +158,6 @@ package struct EventFeed: Sendable {
                 }
             }
         }
-        return text
     }
 
     /// Returns the event for a change, or nil if the key is not a service instance.

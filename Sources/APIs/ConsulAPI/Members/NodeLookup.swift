@@ -12,17 +12,12 @@ struct NodeLookup: Sendable {
         return Self.combined(entry.flatMap { NodeRecord($0) }, members.server(named: name))
     }
 
-    /// Returns the registered nodes and the members, by lowercase name.
-    func nodes(in tenant: Namespace) -> [String: NodeRecord] {
+    /// Returns the lowercase names of the registered nodes and the members.
+    func names(in tenant: Namespace) -> Set<String> {
         let range = registry.range(
             namespace: tenant.with(.consul), lower: NodeRecord.keys.lower, upper: NodeRecord.keys.upper)
-        var nodes: [String: NodeRecord] = [:]
-        for node in range.entries.compactMap({ NodeRecord($0) }) { nodes[node.name.lowercased()] = node }
-        for member in members.servers {
-            let name = member.name.lowercased()
-            nodes[name] = Self.combined(nodes[name], members.server(named: name))
-        }
-        return nodes
+        return Set(range.entries.lazy.compactMap { NodeRecord.name(ofKey: $0.key) })
+            .union(members.servers.map { $0.name.lowercased() })
     }
 
     private static func combined(_ registered: NodeRecord?, _ member: ConsulMember?) -> NodeRecord? {

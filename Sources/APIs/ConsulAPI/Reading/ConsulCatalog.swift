@@ -12,21 +12,26 @@ struct ConsulCatalog: Sendable {
 
     // MARK: Nodes
 
-    /// Returns all nodes by lowercase name: the members, the registered nodes, and the nodes that services refer to.
-    private func nodes(_ tenant: Namespace) -> [String: NodeRecord] {
-        var nodes = lookup.nodes(in: tenant)
-        for entry in registry.instances(namespace: tenant) {
-            let name = ServiceRecord.node(of: entry).lowercased()
-            guard nodes[name] == nil, let record = ServiceRecord(entry) else { continue }
-            nodes[name] = CatalogInstance(record, entry: entry, on: nil).node
+    /// Returns the members, the registered nodes and the nodes that services refer to, in order. They are parsed
+    /// lazily.
+    private func nodes(_ tenant: Namespace) -> AnySequence<NodeRecord> {
+        var firstInstances: [String: Entry] = [:]
+        for entry in registry.instances(namespace: tenant).reversed() {
+            firstInstances[ServiceRecord.node(of: entry).lowercased()] = entry
         }
-        return nodes
+        let names = AnySequence(lookup.names(in: tenant).union(firstInstances.keys).sorted())
+        let nodes = names.lazy.compactMap { [firstInstances] name -> NodeRecord? in
+            if let node = lookup.node(named: name, in: tenant) { return node }
+            guard let entry = firstInstances[name], let record = ServiceRecord(entry) else { return nil }
+            return CatalogInstance(record, entry: entry, on: nil).node
+        }
+        return AnySequence(nodes)
     }
 
     func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let meta = request.nodeMeta
-        let nodes = nodes(request.namespace).filter { $0.value.has(meta) }.sorted { $0.key < $1.key }
-        return try respond(nodes.lazy.map { $0.value.rendered(agent.datacenter) }, .node, request)
+        let nodes = nodes(request.namespace).lazy.filter { $0.has(meta) }
+        return try respond(nodes.map { $0.rendered(agent.datacenter) }, .node, request)
     }
 
     /// Responds with one node and its services, or `null` if it does not exist.
@@ -94,10 +99,10 @@ struct ConsulCatalog: Sendable {
         if let found = find(node: text, tenant) { return found }
         guard Self.mayBeNodeID(text) else { return nil }
         let prefix = text.lowercased()
-        let names = lookup.nodes(in: tenant).filter {
-            $0.value.shownID.stringValue?.lowercased().hasPrefix(prefix) == true
+        let names = lookup.names(in: tenant).filter {
+            lookup.node(named: $0, in: tenant)?.shownID.stringValue?.lowercased().hasPrefix(prefix) == true
         }
-        return names.count == 1 ? names.first.flatMap { find(node: $0.key, tenant) } : nil
+        return names.count == 1 ? names.first.flatMap { find(node: $0, tenant) } : nil
     }
 
     static func mayBeNodeID(_ text: String) -> Bool {
@@ -226,7 +231,7 @@ struct ConsulCatalog: Sendable {
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let (tenant, meta, wanted) = (request.namespace, request.nodeMeta, request.name)
         let nodes = nodeContents(
-            registry.instances(namespace: tenant), adding: Array(lookup.nodes(in: tenant).keys), tenant)
+            registry.instances(namespace: tenant), adding: Array(lookup.names(in: tenant)), tenant)
         let checks = nodes.lazy.filter { $0.node.has(meta) }
             .flatMap { CatalogInstance.checks(of: $0.instances, andOf: $0.node) }
             .filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }

@@ -79,10 +79,10 @@ struct Session: Sendable {
         entry.key.starts(with: keyStart) && entry.namespace.kind == .consul
     }
 
-    /// Returns a tenant's sessions, ordered by ID.
-    static func all(in registry: Registry, of tenant: Namespace) -> [Session] {
+    /// Returns a tenant's sessions, ordered by ID. They are parsed lazily.
+    static func all(in registry: Registry, of tenant: Namespace) -> some Sequence<Session> {
         registry.range(namespace: tenant.with(.consul), lower: keys.lower, upper: keys.upper).entries
-            .compactMap { Session($0) }
+            .lazy.compactMap { Session($0) }
     }
 
     init?(_ entry: Entry) {

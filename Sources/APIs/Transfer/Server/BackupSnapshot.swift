@@ -45,14 +45,14 @@ struct BackupSnapshot: Sendable {
             snapshot.entries(in: namespace).filter { $0.lease == nil && !$0.isFromCatalog && !expires($0.key) }
         }
 
-        for definition in snapshot.entries(in: tenant.with(.definitions)).compactMap(export.definition) {
+        for definition in snapshot.entries(in: tenant.with(.definitions)).lazy.compactMap(export.definition) {
             try await body(definition)
         }
-        for node in snapshot.entries(in: tenant.with(.consul)).compactMap(consul.exportedNode) {
+        for node in snapshot.entries(in: tenant.with(.consul)).lazy.compactMap(consul.exportedNode) {
             try await body(TransferEntry(kind: .consulNode(node)))
         }
         let records = [Namespace.Kind.health, .policies, .records].flatMap { snapshot.entries(in: tenant.with($0)) }
-        for record in records.compactMap(TransferEntry.init(record:)) { try await body(record) }
+        for record in records.lazy.compactMap(TransferEntry.init(record:)) { try await body(record) }
         for directory in directories where !expires(directory.path) {
             try await body(TransferEntry(kind: .directory(directory.path)))
         }

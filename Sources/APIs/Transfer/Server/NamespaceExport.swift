@@ -35,14 +35,15 @@ struct NamespaceExport {
         let outsideKeys = outsideKeyspace.map { Self.entries($0, namespace) } ?? []
         let directories = Keyspace.explicitDirectories(in: outsideKeyspace ?? registry, of: namespace)
 
-        for entry in definitions.compactMap(definition) { try await emit(entry) }
-        for node in consulEntries.compactMap(consul.exportedNode) {
+        // Entries are decoded one at a time, because all of them together are as large as the registry.
+        for entry in definitions.lazy.compactMap(definition) { try await emit(entry) }
+        for node in consulEntries.lazy.compactMap(consul.exportedNode) {
             try await emit(TransferEntry(kind: .consulNode(node)))
         }
-        for session in consulEntries.compactMap(consul.exportedSession) {
+        for session in consulEntries.lazy.compactMap(consul.exportedSession) {
             try await emit(TransferEntry(kind: .consulSession(session)))
         }
-        for entry in records.compactMap(TransferEntry.init(record:)) { try await emit(entry) }
+        for entry in records.lazy.compactMap(TransferEntry.init(record:)) { try await emit(entry) }
         // When entries share an instance ID, the last one written owns it, so export the others first.
         try await instancesAndKeys(registrations.filter(\.isIDOwnedByAnotherEntry), emit)
         try await instancesAndKeys(registrations.filter { !$0.isIDOwnedByAnotherEntry }, emit)
