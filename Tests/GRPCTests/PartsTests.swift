@@ -1,5 +1,6 @@
 import Basics
 import NIOCore
+import NIOEmbedded
 import RegdnsTestKit
 import Testing
 
@@ -31,6 +32,18 @@ struct PartsTests {
     @Test func handlersSeeTheTimeoutThatIsEnforced() {
         let call = GRPCCall(path: "/a/b", metadata: [("grpc-timeout", "-1S"), ("grpc-timeout", "2S")])
         #expect(call.timeout == .seconds(2))
+    }
+
+    @Test func emptyMessagesFillTheClientsBuffer() {
+        let (loop, configuration) = (EmbeddedEventLoop(), GRPCClientConfiguration())
+        let connection = ClientConnection(configuration, handshake: loop.makePromise())
+        defer { connection.disconnected() }
+        let call = GRPCClientStream(
+            connection: NIOLoopBound(connection, eventLoop: loop), eventLoop: loop,
+            head: ClientCallHead(path: "/a/b", metadata: [], timeout: nil, configuration: configuration),
+            configuration: configuration)
+        for _ in 0...configuration.streamWindow / 2 / MessageFraming.prefixBytes { call.received(ByteBuffer()) }
+        #expect(!call.hasBufferSpace)
     }
 
     @Test func statusTextRoundTrips() {

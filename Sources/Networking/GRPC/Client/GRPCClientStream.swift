@@ -29,7 +29,7 @@ package final class GRPCClientStream: Sendable {
     private struct State {
         var messages = CircularBuffer<ByteBuffer>()
         var messagesRead = 0
-        /// The total size of the unread `messages`.
+        /// The total size of the unread `messages`, with their prefixes so that empty ones count too.
         var waitingBytes = 0
         var end: GRPCStatus?
         var reader: CheckedContinuation<Void, Never>?
@@ -125,7 +125,7 @@ package final class GRPCClientStream: Sendable {
             }
             state.messagesRead += 1
             let before = state.waitingBytes
-            state.waitingBytes -= message.readableBytes
+            state.waitingBytes -= MessageFraming.prefixBytes + message.readableBytes
             return (message, before >= window / 2 && state.waitingBytes < window / 2, state.messagesRead)
         }
         if refill { onLoop { stream, connection in connection.refill(stream) } }
@@ -147,7 +147,7 @@ package final class GRPCClientStream: Sendable {
     func received(_ message: ByteBuffer) {
         let reader = state.withLock { state in
             state.messages.append(message)
-            state.waitingBytes += message.readableBytes
+            state.waitingBytes += MessageFraming.prefixBytes + message.readableBytes
             return state.reader.take()
         }
         reader?.resume()
