@@ -64,6 +64,7 @@ struct SSDPTests {
                 "a u 86400"
             ),
             ("HTTP/1.1 200\r\nST: u\r\nst: v\r\nUSN: uuid:a::u\r\n\r\nNT: v\r\n", "a u 1800"),
+            ("HTTP/1.1 200\r\nST: u\r\nUSN: uuid:a:\u{301}:u\r\n\r\n", "a u 1800"),
             ("HTTP/1.1 404 Not Found\r\nST: u\r\nUSN: uuid:a::u\r\n\r\n", "unusable"),
             ("M-SEARCH * HTTP/1.1\r\nST: ssdp:all\r\n\r\n", "search"),
             ("NOTIFY * HTTP/1.1\r\nNT: u\r\nNTS: ssdp:gone\r\nUSN: uuid:a::u\r\n\r\n", "unusable"),

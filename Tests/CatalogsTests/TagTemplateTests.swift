@@ -42,6 +42,7 @@ struct TagTemplateTests {
             ),
             (#"{{matchFirstElement "^x" .Config.Cmd}}"#, ""),
             (#"{{replace 0 "a" "b" "aa"}}{{replace 9 "aa" "b" "aaaaa"}}{{replace -1 "a" "b" ""}}"#, "aabba"),
+            (#"{{splitIndex 1 "\n" "a\r\nb"}}{{replace -1 "\r" "" "c\r\n"}}"#, "bc\n"),
             // A backtracking matcher would take exponential time.
             (#"{{split "," "\#(String(repeating: "a", count: 99))" | matchFirstElement "(a*)*b"}}"#, ""),
             (#"{{jsonParse .Config.Labels.json "a::b"}}{{jsonParse .Config.Labels.json "a"}}"#, #"c{"b":"c"}"#),

@@ -86,22 +86,26 @@ extension TagTemplate {
             return index > -list.count ? list[list.count + index] : first
         }
 
-        private func parts(_ value: JSONValue, by separator: JSONValue) throws(Problem) -> [String] {
+        /// Splits on bytes, as Go does. Swift's characters would hide the LF of a CRLF, for example.
+        private func parts(_ value: JSONValue, by separator: JSONValue, maxSplits: Int = .max) throws(Problem)
+            -> [String]
+        {
             let (whole, separator) = (try text(value), try text(separator))
-            if separator.isEmpty { return whole.map { String($0) } }
-            return whole.split(separator: separator, omittingEmptySubsequences: false).map { String($0) }
+            if separator.isEmpty { return whole.unicodeScalars.map { String($0) } }
+            return Array(whole.utf8).split(
+                separator: Array(separator.utf8), maxSplits: maxSplits, omittingEmptySubsequences: false
+            )
+            .map { String(decoding: $0, as: UTF8.self) }
         }
 
         /// A negative count replaces all occurrences.
         private func replace(_ arguments: [JSONValue]) throws(Problem) -> String {
             let (count, old, new) = (try number(arguments[0]), try text(arguments[1]), try text(arguments[2]))
             guard !old.isEmpty else { throw argumentError("an empty search string") }
-            let parts = try text(arguments[3])
-                .split(separator: old, maxSplits: count < 0 ? .max : count, omittingEmptySubsequences: false)
-            return try joined(parts, by: new)
+            return try joined(parts(arguments[3], by: arguments[1], maxSplits: count < 0 ? .max : count), by: new)
         }
 
-        private func joined(_ parts: [some StringProtocol], by separator: String) throws(Problem) -> String {
+        private func joined(_ parts: [String], by separator: String) throws(Problem) -> String {
             let length = parts.reduce(0) { $0 + $1.utf8.count } + (parts.count - 1) * separator.utf8.count
             guard length <= Self.maxResultBytes else {
                 throw argumentError("values that produce more than \(Self.maxResultBytes) bytes")

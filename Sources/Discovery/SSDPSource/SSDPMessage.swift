@@ -57,8 +57,9 @@ struct SSDPMessage: Hashable, Sendable {
         let fields = Self.fields(lines)
         kind = isNotify ? try Self.kind(fields) : .alive
         urn = fields[isNotify ? "nt" : "st"] ?? ""
-        let parts = (fields["usn"] ?? "").split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-        device = parts.count > 1 ? String(parts[1]) : ""
+        let parts = (fields["usn"] ?? "").utf8.split(
+            separator: UInt8(ascii: ":"), maxSplits: 2, omittingEmptySubsequences: false)
+        device = parts.count > 1 ? String(decoding: parts[1], as: UTF8.self) : ""
         location = fields["location"] ?? ""
         maxAge = fields["cache-control"].flatMap(Self.maxAge) ?? Self.maxAgeDefault
         bootID = fields["bootid.upnp.org"].flatMap { Int64($0) }
