@@ -500,10 +500,10 @@ if Context.environment["REGDNS_BENCHMARKS"] != nil { package.targets += benchmar
 let fuzzing = testSupport(
     "Fuzzing",
     [
-        "Backup", "Basics", "Cryptography", "DNSHosts", "DNSServer", "DNSUpdate", "DNSWire", "DNSZones", "Files",
-        "JSON",
-        "Memberlist", "Persistence", "RegistryStore", "Replication", "TSIG", "Transfer", "Logging", "NIOCore",
-        "NIOEmbedded",
+        "AccessControl", "Backup", "Basics", "Catalogs", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer",
+        "DNSUpdate", "DNSWire", "DNSZones", "DockerSource", "Files", "GRPC", "HTTPServer", "JSON", "Memberlist",
+        "Persistence", "RE2", "RESP", "RegistryStore", "Replication", "SSDPSource", "TSIG", "Transfer", "XML",
+        "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
     ],
     exclude: ["README.md", "Regressions"])
 

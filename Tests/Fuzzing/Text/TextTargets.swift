@@ -1,2 +1,51 @@
 /// The targets for the protocols and formats of the APIs and discovery sources.
-let textTargets: [any FuzzTarget] = []
+let textTargets: [any FuzzTarget] = [
+    TargetGroup(name: "http1", parsers: [.http1], parts: [HTTP1RequestPart(), HeaderValuePart()]),
+    TargetGroup(
+        name: "grpc", parsers: [.grpcFraming, .http2Framing],
+        parts: [GRPCServerPart(), GRPCClientPart(), GRPCMessagePart(), GRPCHeaderPart()]),
+    TargetGroup(name: "json-xml", parsers: [.json, .xml], parts: [JSONPart(), XMLPart()]),
+    TargetGroup(name: "jwt", parsers: [.jwt], parts: [TokenPart(), SignedClaimsPart(), TokenKeyFilePart()]),
+    TargetGroup(name: "consul-filter", parsers: [.consulFilters, .patterns], parts: [FilterPart(), PatternPart()]),
+    TargetGroup(
+        name: "template-resp-ssdp", parsers: [.tagTemplates, .resp, .ssdp],
+        parts: [TagTemplatePart(), RESPPart(), SSDPPart()]),
+]
+
+extension Parser {
+    fileprivate static let http1 = Parser(
+        "HTTP/1",
+        paths: files(
+            in: "Networking/HTTPServer/Listener", "BodyReader", "ChunkLine", "HeadReader", "HostSyntax", "RequestReader"
+        )
+            + files(in: "Networking/HTTPServer/Message", "Credentials", "HTTPFields", "HeaderText", "URLText"))
+
+    fileprivate static let grpcFraming = Parser(
+        "gRPC-framing", paths: files(in: "Networking/GRPC", "CallHeaders", "Client/ClientStatus", "MessageFraming"))
+
+    fileprivate static let http2Framing = Parser("HTTP/2-framing", paths: ["Sources/Networking/GRPC/HTTP2"])
+
+    fileprivate static let json = Parser("JSON", paths: ["Sources/Support/JSON"])
+
+    fileprivate static let xml = Parser("XML", paths: ["Sources/Support/XML"])
+
+    fileprivate static let jwt = Parser(
+        "JWT",
+        paths: files(
+            in: "APIs/AccessControl/Tokens", "Base64URL", "ClaimRequirements", "SignedToken", "TokenError", "TokenKey",
+            "TokenKeys", "WebKey"))
+
+    fileprivate static let consulFilters = Parser("Consul-filters", paths: ["Sources/APIs/ConsulAPI/Filters"])
+
+    fileprivate static let patterns = Parser("RE2", paths: ["Sources/Support/RE2"])
+
+    fileprivate static let tagTemplates = Parser(
+        "tag-templates",
+        paths: files(in: "Discovery/DockerSource", "TagTemplate", "TagTemplate+Functions", "TagTemplateReader"))
+
+    fileprivate static let resp = Parser(
+        "RESP", paths: files(in: "Networking/RESP", "RESPCommand", "RESPReader", "RESPValue"))
+
+    fileprivate static let ssdp = Parser(
+        "SSDP", paths: files(in: "Discovery/SSDPSource", "SSDPDevice", "SSDPMessage", "SSDPVersionIndex"))
+}
