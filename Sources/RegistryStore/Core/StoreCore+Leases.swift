@@ -59,7 +59,7 @@ extension StoreCore {
             if leases.slot(of: id) != nil { throw .leaseExists(id) }
         }
         if let persistenceFailure { throw persistenceFailure }
-        try checkCeilingForLease()
+        try checkCeiling(forLeaseOf: namespace)
         try checkLeaseShare(of: namespace, total: leases.count + 1)
         guard let slot = leases.allocate(id: id, shared: true, length: milliseconds, of: namespace) else {
             throw .limitExceeded(limit: "leases", value: leases.count + 1, bound: limits.maxLeases)

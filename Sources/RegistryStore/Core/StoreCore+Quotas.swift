@@ -45,12 +45,12 @@ extension StoreCore {
     /// - Parameters:
     ///   - total: what all tenants hold after the write.
     ///   - tenantUsage: what the writing tenant holds after the write; only computed when the store is nearly full.
-    private func checkShare(_ name: String, total: Int, limit: Int, tenantUsage: () -> Int) throws(RegistryError) {
+    func checkShare(_ name: String, total: Int, limit: Int, tenantUsage: () -> Int) throws(RegistryError) {
         let share = min(max(limit - total, 0), .max / Self.shareFactor) * Self.shareFactor
         if total > share { try Validation.checkLimit(name, tenantUsage(), share) }
     }
 
-    private func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {
+    func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {
         var sum = 0
         for kind in Namespace.Kind.allCases {
             if let index = namespaces[tenant.with(kind)] { sum += value(index) }

@@ -3,8 +3,9 @@
 /// These ceilings apply in addition to `RegistryLimits.maxMemoryBytes`. Each kind of write stops at its own ceiling, so
 /// that clients cannot use up the room that replication and health checks need.
 package struct MemoryCeilings: Hashable, Sendable {
-    /// The name of the limit in `RegistryError.limitExceeded`.
-    package static let limitName = "memory_limit"
+    /// The names in `RegistryError.limitExceeded` of `clientBytes` and of one tenant's share of it.
+    static let limitName = "memory_limit"
+    static let tenantLimitName = "namespace_memory_limit"
 
     /// The ceiling for writes by clients and sources.
     package var clientBytes: Int
@@ -33,8 +34,13 @@ package struct MemoryCeilings: Hashable, Sendable {
 extension RegistryError {
     /// Why the write was rejected and what the operator can do, or nil unless `MemoryCeilings` rejected it.
     package var memoryLimitText: String? {
-        guard case .limitExceeded(MemoryCeilings.limitName, _, let bound) = self else { return nil }
-        return "the registry is full: its share of the memory limit is \(bound) bytes; "
-            + "delete entries or raise --memory-limit"
+        let remedy = "delete entries or raise --memory-limit"
+        return switch self {
+        case .limitExceeded(MemoryCeilings.limitName, _, let bound):
+            "the registry is full: its share of the memory limit is \(bound) bytes; \(remedy)"
+        case .limitExceeded(MemoryCeilings.tenantLimitName, _, let bound):
+            "the namespace is full: its share of the memory limit is \(bound) bytes; \(remedy)"
+        default: nil
+        }
     }
 }

@@ -15,20 +15,37 @@ extension StoreCore {
     func checkCeiling(for current: Entry, over previous: Entry?, usesReserve: Bool) throws(RegistryError) {
         guard let ceilings = limits.ceilings else { return }
         let growth = growth(from: previous, to: current)
-        guard growth > 0, usedBytes + growth > ceilings.clientBytes else { return }
+        guard growth > 0, usedBytes + growth > ceilings.clientBytes / 2 else { return }
         if usesReserve || growth <= Self.maxStatusGrowth && Self.changesStatus(current, of: previous) {
             // A mirror's own writes come back as replicated ones, and must fit then.
             let reserve = isMirror ? ceilings.reserveBytes / 2 : ceilings.reserveBytes
             if usedBytes + growth <= reserveStart(ceilings) + reserve { return }
         }
-        throw .limitExceeded(limit: MemoryCeilings.limitName, value: usedBytes + growth, bound: ceilings.clientBytes)
+        try Validation.checkLimit(MemoryCeilings.limitName, usedBytes + growth, ceilings.clientBytes)
+        // The same entries are exempt as in `checkQuotas`.
+        let kind = current.namespace.kind
+        guard !current.isFromCatalog, kind != .directories, kind != .settings else { return }
+        try checkShare(of: current.namespace, growth: growth, ceilings)
     }
 
     /// Throws `limitExceeded` if one more granted lease does not fit.
-    func checkCeilingForLease() throws(RegistryError) {
+    func checkCeiling(forLeaseOf tenant: Namespace) throws(RegistryError) {
         guard let ceilings = limits.ceilings else { return }
         try Validation.checkLimit(
             MemoryCeilings.limitName, usedBytes + EntryOverhead.grantedLeaseBytes, ceilings.clientBytes)
+        try checkShare(of: tenant, growth: EntryOverhead.grantedLeaseBytes, ceilings)
+    }
+
+    /// Throws `limitExceeded` if a tenant would take more than its share of what is free.
+    private func checkShare(of tenant: Namespace, growth: Int, _ ceilings: MemoryCeilings) throws(RegistryError) {
+        guard limits.hasTenants else { return }
+        try checkShare(MemoryCeilings.tenantLimitName, total: usedBytes + growth, limit: ceilings.clientBytes) {
+            // The overhead is not tracked per tenant, so it is attributed in proportion to the entries.
+            let part = Double(sum(of: tenant) { $0.entryBytes }) / Double(max(1, entryBytes))
+            let shared = usedBytes - leases.tenants.total * EntryOverhead.grantedLeaseBytes
+            return Int(part * Double(shared)) + leases.tenants.count(of: tenant) * EntryOverhead.grantedLeaseBytes
+                + growth
+        }
     }
 
     /// Returns whether a write from a peer or an external store fits.

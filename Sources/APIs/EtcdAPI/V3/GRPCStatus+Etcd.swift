@@ -39,7 +39,7 @@ extension GRPCStatus {
         case .futureRevision: self = .futureRevision
         case .limitExceeded("value_bytes", _, _), .limitExceeded("intents", _, _): self = .requestTooLarge
         case .limitExceeded("memory_bytes", _, _), .limitExceeded("entries", _, _): self = .noSpace
-        case .limitExceeded(MemoryCeilings.limitName, _, _):
+        case .limitExceeded where error.memoryLimitText != nil:
             self.init(.resourceExhausted, "\(Self.noSpace.message): \(error.memoryLimitText ?? "")")
         case .limitExceeded("lease_milliseconds", _, _): self = .leaseTooLong
         case .limitExceeded("key_bytes", let value, let maximum):
