@@ -43,11 +43,15 @@ final class ReplicatorCluster {
     static func name(_ number: Int) -> String { "n\(number)" }
 
     @discardableResult
-    func add(expectsPeers: Bool, _ configure: (inout ReplicatorSettings) -> Void = { _ in }) -> Int {
+    func add(
+        expectsPeers: Bool, limits: RegistryLimits = .init(),
+        _ configure: (inout ReplicatorSettings) -> Void = { _ in }
+    ) -> Int {
         let clock = VirtualClock()
         clock.advance(milliseconds: now)
         let name = Self.name(nodes.count)
-        let registry = Registry(layout: layout, node: name, origin: random.next(), clock: clock.registryClock)
+        let registry = Registry(
+            layout: layout, node: name, origin: random.next(), limits: limits, clock: clock.registryClock)
         var settings = ReplicatorSettings(node: name, expectsPeers: expectsPeers)
         configure(&settings)
         let replicator = Replicator(settings, registry: registry, now: clock.registryClock.now)

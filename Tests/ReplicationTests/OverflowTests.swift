@@ -1,0 +1,48 @@
+import RegistryStore
+import Testing
+
+@testable import Replication
+
+@Suite("A node without room for the replicated state")
+struct OverflowTests {
+    private static let count = 60
+
+    /// Returns three nodes, of which the first has written `count` instances and `small` has room for half of them.
+    private func overflowingCluster(lease: LeaseRequest, small: Int = 2) throws -> ReplicatorCluster {
+        let net = try ReplicatorCluster(count: 1)
+        var limits = RegistryLimits()
+        limits.ceilings = MemoryCeilings(dividing: 24_000)
+        for node in 1...2 { net.add(expectsPeers: false, limits: node == small ? limits : .init()) }
+        net.updatePeers()
+        try net.run(milliseconds: 500)
+        for number in 0..<Self.count { try net.put("i\(number)", at: 0, lease: lease) }
+        try net.run(milliseconds: 2_000)
+        return net
+    }
+
+    @Test("It is not ready, pulls rarely, costs its peers nothing, and recovers after deletes")
+    func recovers() throws {
+        let net = try overflowingCluster(lease: .permanent)
+        #expect(net[2].replicator.notReady?.contains("--memory-limit") == true)
+        let pulls = net[2].replicator.counters.pulls
+        try net.run(milliseconds: 10_000)
+        #expect(net[2].replicator.lacksRoom && net[2].replicator.counters.pulls - pulls <= 5)
+        for node in 0..<2 {
+            #expect(net[node].replicator.notReady == nil && net.registry(node).counts().entries == Self.count)
+        }
+        for number in 0..<Self.count where net.shows("i\(number)", at: 2) { try net.delete("i\(number)", at: 1) }
+        #expect(try net.run(atMost: 10_000) { net[2].replicator.notReady == nil && net.areEqual } != nil)
+        #expect(net.registry(2).counts().entries > 0)
+    }
+
+    @Test("Another node expires the leases of which it is the successor")
+    func successor() throws {
+        let names = (0..<3).map(ReplicatorCluster.name)
+        let (small, other) = Rendezvous.successor(of: names[0], among: names) == names[1] ? (1, 2) : (2, 1)
+        let net = try overflowingCluster(lease: .own(milliseconds: 10_000), small: small)
+        net.give(.fullPeers([names[small]]), to: other)
+        net.set(0, isUp: false)
+        let elapsed = try net.run(atMost: 60_000) { net.registry(other).counts().entries == 0 }
+        #expect(elapsed != nil && net[other].replicator.leaseManager.counts.expiredAsSuccessor > 0)
+    }
+}
