@@ -144,6 +144,7 @@ spec:
           failureThreshold: 5
         resources:
           requests: {cpu: 100m, memory: 70Mi}
+          # regdns sizes its caches from this limit. The index of Services and endpoints grows with the cluster.
           limits: {memory: 256Mi}
         securityContext:
           allowPrivilegeEscalation: false

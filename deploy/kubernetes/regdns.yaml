@@ -125,6 +125,7 @@ spec:
           timeoutSeconds: 10
         resources:
           requests: {cpu: 100m, memory: 64Mi}
+          # regdns sizes its registry and caches from this limit, which fits about 200,000 small instances.
           limits: {memory: 512Mi}
         securityContext:
           allowPrivilegeEscalation: false

@@ -167,6 +167,17 @@ groups:
           description: Probes start late or their results cannot be stored, so dead instances may still resolve.
           runbook: docs/guides/monitoring.md#regdnshealthstale
 
+      - alert: RegdnsRegistryNearlyFull
+        expr: |
+          regdns_memory_registry_bytes / regdns_memory_registry_limit_bytes > 0.85
+            or regdns_registry_entry_bytes / 2^30 > 0.85
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The registry on {{ $labels.instance }} is {{ $value | humanizePercentage }} full
+          description: At 100%, writes that need more memory are rejected. Delete entries or raise --memory-limit.
+          runbook: docs/guides/monitoring.md#regdnsregistrynearlyfull
+
       - alert: RegdnsCertificateEnds
         expr: >-
           regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400

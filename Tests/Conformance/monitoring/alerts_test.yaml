@@ -67,6 +67,21 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsServfail", alertstate="firing", job="regdns", instance="a", severity="critical"}', value: 1}
 
+  - name: the registry fills up, with and without a memory limit
+    interval: 1m
+    input_series:
+      - {series: 'regdns_memory_registry_bytes{job="regdns", instance="a"}', values: 95x10}
+      - {series: 'regdns_memory_registry_limit_bytes{job="regdns", instance="a"}', values: 100x10}
+      - {series: 'regdns_registry_entry_bytes{job="regdns", instance="b"}', values: 1000000000x10}
+      - {series: 'regdns_memory_registry_bytes{job="regdns", instance="c"}', values: 80x10}
+      - {series: 'regdns_memory_registry_limit_bytes{job="regdns", instance="c"}', values: 100x10}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsRegistryNearlyFull", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="RegdnsRegistryNearlyFull", alertstate="firing", job="regdns", instance="b", severity="warning"}', value: 1}
+
   - name: the disk fails
     interval: 1m
     input_series:

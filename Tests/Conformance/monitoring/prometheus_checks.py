@@ -95,7 +95,7 @@ class Trouble:
 
     @staticmethod
     def server(name, *flags):
-        server = kit.Server("--metrics", "127.0.0.1:0", *flags, node=name)
+        server = kit.Server("--metrics", "127.0.0.1:0", "--memory-limit", "1GiB", *flags, node=name)
         server.metrics = re.search(r" metrics=(\S+)", server.line)[1]
         return server
 
