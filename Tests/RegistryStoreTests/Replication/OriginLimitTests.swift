@@ -1,0 +1,24 @@
+import Testing
+
+@testable import RegistryStore
+
+struct OriginLimitTests {
+    @Test("Beyond the limit on origins, writes still replicate, but every session sends them again", arguments: [2, 6])
+    func beyondLimit(origins: Int) throws {
+        var limits = RegistryLimits()
+        limits.maxOrigins = 3
+        let pair = try SyncPair(limits: limits)
+        for origin in 1...UInt64(origins) {
+            pair.a.registry.merge([
+                RemoteOperation(
+                    namespace: .default, key: pair.a.key("k\(origin)"),
+                    version: Version(hlc: 1, kind: .write, origin: origin, sequence: 1), value: .bytes([1]))
+            ])
+        }
+        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
+        #expect(pair.b.keys() == pair.a.keys() && pair.b.keys().count == origins)
+        #expect(pair.a.registry.counts().origins == min(origins, 3))
+        let repeated = SyncPair.pages(pair.a.registry, to: pair.b.registry).flatMap(\.operations)
+        #expect(repeated.isEmpty == (origins <= 3))
+    }
+}
