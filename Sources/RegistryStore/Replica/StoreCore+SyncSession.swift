@@ -77,6 +77,15 @@ extension StoreCore {
     private var originRetention: Int64 { limits.tombstoneMilliseconds &+ 24 * 3_600_000 }
 
     private static let sweepInterval: Int64 = 60_000
+    /// How long before it is discarded an idle origin is left out of sync sessions. Nodes sweep at different times, so
+    /// in a busy cluster each would otherwise learn the origin again from a peer, and none would ever be rid of it.
+    private static let retirementTime: Int64 = 10 * sweepInterval
+
+    /// Returns whether an idle origin is about to be discarded.
+    func isRetiring(_ origin: UInt64) -> Bool {
+        guard let since = idleOrigins[origin] else { return false }
+        return lastSweep &- since >= originRetention &- Self.retirementTime && !hasOperations(of: origin)
+    }
 
     func hasOperations(of origin: UInt64) -> Bool {
         if replica?.sums[origin] != nil { return true }
@@ -100,9 +109,11 @@ extension StoreCore {
             }
             let since = idleOrigins[origin] ?? now.monotonic
             idleOrigins[origin] = since
+            guard isRetiring(origin) else { continue }
+            // With the floor, a peer that cannot learn the origin any more would be reset in every session.
+            tombstones.forgetFloor(of: origin)
             if now.monotonic &- since >= originRetention {
                 context.forget(origin: origin)
-                tombstones.forgetFloor(of: origin)
                 idleOrigins[origin] = nil
             }
         }

@@ -133,7 +133,7 @@ extension StoreCore {
     }
 
     private func rows(of context: CausalContext) -> [SyncOrigin] {
-        context.sorted.map { origin, known in
+        context.sorted.filter { !isRetiring($0.origin) }.map { origin, known in
             SyncOrigin(
                 origin: origin, head: known.head, gaps: known.gaps, floor: tombstones.floors[origin] ?? 0,
                 idleMilliseconds: idleOrigins[origin].map { max(0, lastSweep &- $0) })

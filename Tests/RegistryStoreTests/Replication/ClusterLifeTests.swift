@@ -60,6 +60,28 @@ struct ClusterLifeTests {
         #expect(pair.a.registry.context().origins[9] == nil)
     }
 
+    @Test("Nodes that sweep at different times and sync all the time still discard an idle origin")
+    func idleOriginInBusyCluster() throws {
+        let pair = try SyncPair()
+        let row = SyncOrigin(origin: 9, head: 4, gaps: [], floor: 4, idleMilliseconds: 47 * Self.hour + Self.hour / 2)
+        var page = SyncPage(number: 0)
+        page.opening = .delta
+        page.end = .complete([row])
+        var session = pair.a.registry.beginSession()
+        try pair.a.registry.receive(page, in: &session)
+        for halfMinute in 0..<120 {
+            pair.clock.advance(milliseconds: 30_000)
+            let (node, peer) = halfMinute.isMultiple(of: 2) ? (pair.a, pair.b) : (pair.b, pair.a)
+            node.registry.forgetOld()
+            try SyncPair.sync(peer.registry, to: node.registry)
+            if halfMinute == 30 { #expect(pair.b.registry.context().completeHead(origin: 9) == 4) }
+        }
+        for node in [pair.a, pair.b] {
+            #expect(node.registry.counts().origins == 0)
+            #expect(node.registry.state.withLock { $0.core.tombstones.floors.isEmpty })
+        }
+    }
+
     @Test("An origin with an entry is never discarded")
     func liveOrigin() throws {
         let pair = try SyncPair()
