@@ -130,6 +130,7 @@ struct TextTests {
             (nil, Credentials.none), ("Basic dTpwOng=", .password(user: "u", password: "p:x")),
             ("basic Og==", .password(user: "", password: "")), ("Basic dQ==", .malformed), ("Basic #", .malformed),
             ("Basic //86", .malformed), ("Bearer x", .malformed),
+            ("Basic dTrMgXA=", .password(user: "u", password: "\u{301}p")),
         ] as [(String?, Credentials)])
     func basic(field: String?, credentials: Credentials) {
         var headers = HTTPFields()

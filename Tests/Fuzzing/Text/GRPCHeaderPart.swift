@@ -6,7 +6,9 @@ import NIOCore
 struct GRPCHeaderPart: FuzzPart {
     var maximumLength: Int { 64 }
 
-    var dictionary: [String] { ["application/grpc", "+proto", "9999999", "%C3%A9"] }
+    var dictionary: [String] {
+        ["application/grpc", "application/grpc+proto", "application/grpc;", "9999999", "%C3%A9"]
+    }
 
     func seeds() throws -> [[UInt8]] { try SeedFiles.literals(in: "GRPCTests/PartsTests.swift") }
 

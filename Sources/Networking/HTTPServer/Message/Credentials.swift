@@ -23,10 +23,12 @@ package enum Credentials: Hashable, Sendable {
     /// `Authorization: Basic …` (RFC 7617). The user name ends at the first colon.
     package static func basic(in headers: HTTPFields) -> Credentials {
         authorization(in: headers, scheme: "basic") { text in
-            guard let bytes = Base64Text.decode(text.utf8), let pair = String(validating: bytes, as: UTF8.self),
-                let colon = pair.firstIndex(of: ":")
+            // Split bytes rather than characters: a colon followed by a combining mark is a single `Character`.
+            guard let bytes = Base64Text.decode(text.utf8), let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
+                let user = String(validating: bytes[..<colon], as: UTF8.self),
+                let password = String(validating: bytes[(colon + 1)...], as: UTF8.self)
             else { return .malformed }
-            return .password(user: String(pair[..<colon]), password: String(pair[pair.index(after: colon)...]))
+            return .password(user: user, password: password)
         }
     }
 
