@@ -1,12 +1,17 @@
+import DNSWire
+import Logging
 import Memberlist
 import NIOCore
 import NIOPosix
 import RegdnsTestKit
+import RegistryStore
+import Replication
+import ServerRuntime
 import Testing
 
 @testable import ClusterNode
 
-/// A cluster at and beyond the 255 nodes that revision markers can distinguish.
+/// The limits that a large cluster reaches: 255 revision markers, and the origins of its nodes' restarts.
 struct NodeLimitTests {
     private static let limitText = "reached the limit of 255 nodes"
 
@@ -38,6 +43,25 @@ struct NodeLimitTests {
         #expect(try await revisionSecond(of: second) % 2 == 1)
         _ = try await first.server.process.error(containing: "reached its node limit")
         _ = try await first.server.process.error(containing: "uses this node's etcd revision marker")
+    }
+
+    @Test("The status warns from 90 % of the limit on origins", arguments: [8, 9])
+    func origins(count: Int) throws {
+        var limits = RegistryLimits()
+        limits.maxOrigins = 10
+        let clock = VirtualClock().registryClock
+        let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
+        let registry = Registry(layout: layout, node: "n1", origin: 100, limits: limits, clock: clock)
+        let service = ReplicationService(
+            ReplicatorSettings(node: "n1", expectsPeers: false), registry: registry, clock: clock,
+            sync: SyncStreams(registry: registry, node: "n1"), logger: Logger(label: "test"))
+        var page = SyncPage(number: 0)
+        page.opening = .delta
+        page.end = .complete((1...count).map { SyncOrigin(origin: UInt64($0), head: 1, gaps: [], floor: 0) })
+        var session = registry.beginSession()
+        try registry.receive(page, in: &session)
+        #expect(service.status.origins.count == count)
+        #expect(service.status.degradations.contains { $0.why.hasPrefix("\(count) server processes") } == (count == 9))
     }
 
     /// Returns the seconds field of the node's current revision.

@@ -78,7 +78,7 @@ extension ReplicationStatus {
         if origins.count * 10 >= origins.limit * 9 {
             add(
                 "\(origins.count) server processes have written to the registry recently, and at \(origins.limit) "
-                    + "replication slows down; restart nodes less often, or use --store etcd")
+                    + "syncs can fail; restart nodes less often, or use --store etcd")
         }
         if let rejoin = lastRejoin, rejoin.mayReviveEntries, now - rejoin.at < Self.dayMilliseconds {
             add(
