@@ -34,7 +34,9 @@ struct ServeCommand: AsyncParsableCommand, CustomReflectable {
         let manager = try ServiceManager.takeOver()
         let environment = ProcessEnvironment.environment
         let values = try options.resolve(environment: environment)
-        if try MemoryLimit(values).bytes != nil { Allocator.preferSmallFootprint(environment: environment) }
+        if let limit = try MemoryLimit(values).bytes {
+            Allocator.preferSmallFootprint(limit: limit, environment: environment)
+        }
         let hangups = await UnixSignalsSequence(trapping: .sighup)
         let loaded = try await ServeSettings.load(resolved: values, manager)
         let settings = loaded.settings
