@@ -155,8 +155,9 @@ let storage: [Target] = [
     module(
         "Storage/RegistryService",
         [
-            "APISupport", "Basics", "DNSServer", "DNSWire", "EtcdAPI", "EtcdStore", "HTTPAdmin", "HTTPServer",
-            "Metrics", "RedisStore", "RegistryStore", "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
+            "APISupport", "Basics", "DNSServer", "DNSWire", "EtcdAPI", "EtcdStore", "GRPC", "HTTPAdmin",
+            "HTTPServer", "Metrics", "RedisStore", "RegistryStore", "ServerRuntime", "Settings", "Logging",
+            "ServiceLifecycle",
         ]),
 ]
 

@@ -1,6 +1,7 @@
 package import DNSServer
 import EtcdAPI
 import EtcdStore
+import GRPC
 import RedisStore
 package import RegistryStore
 package import ServerRuntime
