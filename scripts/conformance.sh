@@ -2,8 +2,8 @@
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # in $CONFIGURATION). Suites: skydns, amalgam8, openapi, redis, eureka, consul, docker, kubernetes, malformed, compliance,
 # etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab, manual and archive.
-# Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; and
-# peers, which needs conda.
+# Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
+# which needs conda; and limits and memory, which are slow.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -408,6 +408,12 @@ run_authoritative() {
     read -ra files <<<"${AUTHORITATIVE_TESTS:-}"
     suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative "${files[@]}"
 }
+
+# The limits of docs/reference/limits.md that a real server can reach, including its timeouts.
+run_limits() { suite limits 900 "$python" -B "$cases/run_unittests.py" limits; }
+
+# --memory-limit, and servers that are filled under a cgroup's cap. Use a release build.
+run_memory() { suite memory 1800 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" memory; }
 
 # Real Consul clients, Kubernetes and Podman. One file runs at a time, because the programs are heavy.
 run_peers() {

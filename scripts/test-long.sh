@@ -1,47 +1,70 @@
 #!/usr/bin/env bash
-# test-long.sh: what is too long for every change. Stages: build, tests (all Swift tests at full length), conformance
-# (the suites that `make test` omits), fuzz, store (random histories), sim (the simulated cluster,
-# 1,000 seeds), lab (five nodes in network namespaces for ten minutes), engines (a real Docker engine and real devices of
-# SSDP), bare (the package in Debians without Swift, with systemd), view and memory (the tests of the DNS view, and the
-# server with all other conformance suites and a long flood, under AddressSanitizer), elsewhere (a package that depends on
-# this one).
-# Writes the result to Tests/long-results.md.
+# test-long.sh: runs the tests that are too slow for every change, and writes the results to Tests/long-results.md.
+# CONTRIBUTING.md describes the stages. A stage that has passed with the same sources is not run again, so the command
+# resumes after an interruption or a failure; delete .build/long to start over. $STAGES selects stages by name.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
-run_minutes=${RUN_MINUTES:-720}
+run_minutes=${RUN_MINUTES:-900}
 # shellcheck source=scripts/scratch.sh
 source scripts/scratch.sh
 # shellcheck source=scripts/stages.sh
 source scripts/stages.sh
-export CONFIGURATION=debug REGDNS_FRESH_SEEDS=1
+results=Tests/long-results.md
+stage_results=.build/long
+stage_sources=$(git ls-files -z --cached --others --exclude-standard -- . ":!$results" |
+    xargs --null sha256sum 2>/dev/null | sha256sum | cut -c 1-16)
+# shellcheck source=scripts/resume.sh
+source scripts/resume.sh
+export REGDNS_FRESH_SEEDS=1
 
-run() {
-    stage install - bash -c 'scripts/install-build.sh && scripts/install-test.sh' || return
-    stage build 10 scripts/build.sh --build-tests || return
-    stage tests 10 scripts/all-tests.sh "$stage_counts" long || true
-    stage conformance 20 env REGDNS_LONG_MEMBERS=1 \
-        scripts/conformance.sh "$stage_counts" etcd cluster health authoritative dashboard || true
-    stage fuzz 30 scripts/fuzz.sh 30 "$stage_counts" || true
-    stage store 10 env REGDNS_EFFORT=30 scripts/swift-test.sh store "$stage_counts" \
-        --filter 'SoakTests|MergeTests|TombstoneTests|BatchTests|CrashTests|DamageTests' || true
-    stage lab 10 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 scripts/conformance.sh "$stage_counts" lab || true
-    stage engines 30 env ENGINE_CYCLES=200 scripts/conformance.sh "$stage_counts" engine images container ssdp || true
-    stage sim 30 env REGDNS_BUILT=1 scripts/sim.sh 1000 "$stage_counts" || true
-    stage elsewhere 5 scripts/elsewhere.sh "$stage_counts" || true
-    stage bare 10 scripts/bare.sh "$stage_counts" || true
-    stage view 30 scripts/memory.sh view "$stage_counts" || true
-    stage memory 50 scripts/memory.sh server "$stage_counts" || true
+# Each stage builds what it needs, so that any of them can run alone.
+with_tests=(bash -c 'scripts/build.sh --build-tests && exec "$@"' with_tests)
+release=(env CONFIGURATION=release)
+store_tests='SoakTests|MergeTests|TombstoneTests|BatchTests|CrashTests|DamageTests'
+
+# list_stages RUN: calls RUN with each stage's name, its time limit in percent of the run's, and its command.
+list_stages() {
+    local counts=$stage_counts suites=(scripts/conformance.sh "$stage_counts")
+    "$1" tests 25 "${with_tests[@]}" scripts/all-tests.sh "$counts" long
+    "$1" properties 25 scripts/property-tests.sh 30 "$counts"
+    "$1" store 15 "${with_tests[@]}" env REGDNS_EFFORT=30 scripts/swift-test.sh store "$counts" --filter "$store_tests"
+    "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 "${suites[@]}" etcd cluster health authoritative dashboard limits
+    "$1" lab 15 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 "${suites[@]}" lab
+    "$1" engines 30 env ENGINE_CYCLES=200 "${suites[@]}" engine images container ssdp
+    "$1" elsewhere 10 scripts/elsewhere.sh "$counts"
+    "$1" bare 25 scripts/bare.sh "$counts"
+    "$1" memory 20 "${release[@]}" "${suites[@]}" memory
+    "$1" crash 20 "${release[@]}" CRASH_ROUNDS=20 "${suites[@]}" crash
+    "$1" chaos 30 scripts/chaos.sh "$counts"
+    "$1" sim 25 scripts/sim.sh 2000 "$counts"
+    "$1" scale 25 env NODES=250 scripts/sim.sh 1 "$counts"
+    "$1" soak 45 scripts/soak.sh "$counts"
+    "$1" fuzz 50 scripts/fuzz.sh "$counts"
+    "$1" asan-optimised 40 scripts/memory.sh optimised "$counts"
+    "$1" asan-unit 50 scripts/memory.sh unit "$counts"
+    "$1" asan-view 30 scripts/memory.sh view "$counts"
+    "$1" asan-server 40 scripts/memory.sh server "$counts"
 }
-run
+
+known=$(list_stages echo | cut -d ' ' -f 1 | xargs)
+for name in ${STAGES:-}; do
+    if [[ " $known " != *" $name "* ]]; then
+        echo "regdns: STAGES: unknown stage '$name'; the stages are: $known" >&2
+        exit 2
+    fi
+done
+
+if stage install - bash -c 'scripts/install-build.sh && scripts/install-test.sh'; then list_stages resumable_stage; fi
 report=$(mktemp)
 finish_stages | tee "$report"
 status=${PIPESTATUS[0]}
 {
     echo '# The last long run'
     echo
-    echo "\`make test-long\` on $(date -u +%Y-%m-%d), $(nproc) cores, $(swift --version 2>/dev/null | grep -o 'Swift version [0-9.]*' | head -n 1), at commit $(git rev-parse --short HEAD)."
+    echo "\`${STAGES:+STAGES=\"$STAGES\" }make test-long\` on $(date -u +%Y-%m-%d), $(nproc) cores," \
+        "$(swift --version 2>/dev/null | grep -o 'Swift version [0-9.]*' | head -n 1), at commit $(git rev-parse --short HEAD)."
     echo
     sed 's/^/    /' "$report" | sed 's/ *$//'
-} >Tests/long-results.md
+} >"$results"
 rm -f "$report"
 exit "$status"

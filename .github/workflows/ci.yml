@@ -49,6 +49,15 @@ jobs:
 
   test-long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    # All stages together would exceed a job's time limit. Those in one job share a build.
+    strategy:
+      fail-fast: false
+      matrix:
+        stages:
+          - tests properties store conformance lab engines elsewhere
+          - bare memory crash chaos soak
+          - sim scale fuzz asan-optimised
+          - asan-unit asan-view asan-server
     runs-on: ubuntu-24.04
     container:
       image: swift:6.3-bookworm
@@ -59,11 +68,11 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/install-packages.sh make
-      - run: make test-long RUN_MINUTES=350
+      - run: make test-long RUN_MINUTES=350 STAGES='${{ matrix.stages }}'
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: long-results
+          name: long-results-${{ strategy.job-index }}
           include-hidden-files: true
           path: |
             Tests/long-results.md
