@@ -18,6 +18,12 @@ struct KeyFileTests {
         #expect(try TSIGKeyFile.parse(text).map(\.key) == [key])
     }
 
+    @Test("A generated key can be read, whatever its name", arguments: ["dhcp@lan.test", "a$b", "(a)"])
+    func specialName(text: String) throws {
+        let name = try #require(TSIGKeyFile.keyName(text))
+        #expect(try TSIGKeyFile.parse(TSIGKeyFile.generate(name: name, algorithm: .sha256)).map(\.key.name) == [name])
+    }
+
     @Test("Generated keys can be concatenated, and a suffix allows truncation")
     func severalKeys() throws {
         let generated = try TSIGAlgorithm.allCases.map { TSIGKeyFile.generate(name: try OwnerName("k"), algorithm: $0) }

@@ -25,7 +25,9 @@ package enum TSIGKeyFile {
     /// Returns the statement for a new random key as `tsig-keygen` formats it, without the final newline.
     package static func generate(name: OwnerName, algorithm: TSIGAlgorithm) -> String {
         let secret = Base64Text.encode([UInt8].random(count: algorithm.macSize))
-        return "key \"\(name.textWithoutFinalDot)\" {\n\talgorithm \(algorithm.rawValue);\n\tsecret \"\(secret)\";\n};"
+        // Key files have no escapes, so characters such as `@` must not be escaped as in a zone file.
+        let text = String(decoding: name.labels.joined(separator: ".".utf8), as: UTF8.self)
+        return "key \"\(text)\" {\n\talgorithm \(algorithm.rawValue);\n\tsecret \"\(secret)\";\n};"
     }
 
     /// Parses a key name, which is a domain name that needs no quoting or escaping.
