@@ -26,7 +26,7 @@ package enum TSIGKeyFile {
     package static func generate(name: OwnerName, algorithm: TSIGAlgorithm) -> String {
         let secret = Base64Text.encode([UInt8].random(count: algorithm.macSize))
         // Key files have no escapes, so characters such as `@` must not be escaped as in a zone file.
-        let text = String(decoding: name.labels.joined(separator: ".".utf8), as: UTF8.self)
+        let text = String(decoding: Array(name.labels.joined(separator: ".".utf8)), as: UTF8.self)
         return "key \"\(text)\" {\n\talgorithm \(algorithm.rawValue);\n\tsecret \"\(secret)\";\n};"
     }
 
