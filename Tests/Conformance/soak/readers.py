@@ -95,7 +95,7 @@ class Watches(Activity):
 
     def consul_change(self, node, number):
         connection = self.connection(node)
-        connection.call(self.blocking_query(connection, "/v1/catalog/services", "10s"))
+        connection.call(self.blocking_query(connection, "/v1/catalog/services", "5m"))
 
     def consul_timeout(self, node, number):
         connection = self.connection(node)
@@ -116,6 +116,24 @@ class Watches(Activity):
             connection.open_stream(sent)
             if not any(until in chunk for chunk in iter(connection.read_chunk, b"")):
                 raise UnexpectedResponseError(f"the stream ended without an event: {sent[:60]!r}")
+
+
+class EventStreams(Activity):
+    """Reads one event stream per node for the whole run."""
+
+    uses_all_nodes = False
+
+    def __init__(self, nodes):
+        super().__init__(nodes)
+        self.streams = {}
+
+    def step(self, node, number):
+        if not (stream := self.streams.pop(node.label, None)):
+            stream = Connection(node.http)
+            stream.open_stream(request("GET", "/api/v1/events"))
+        if not stream.socket.recv(4 << 20):
+            raise UnexpectedResponseError("the event stream ended")
+        self.streams[node.label] = stream
 
 
 class GRPCWatches(Activity):

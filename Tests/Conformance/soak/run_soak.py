@@ -39,6 +39,7 @@ ACTIVITIES = [
     readers.ConsulQueries,
     readers.Listings,
     readers.Watches,
+    readers.EventStreams,
     readers.GRPCWatches,
 ]
 # Long enough for the other nodes to declare a killed node dead and take over its leases and checks.

@@ -1,4 +1,4 @@
-"""With a memory limit, all threads share one malloc arena, so that memory freed by one thread is reused by others."""
+"""With a memory limit, threads share malloc arenas, so that memory freed by one thread is reused by others."""
 
 import os
 from pathlib import Path
@@ -19,12 +19,13 @@ class AllocatorTest(ServerTest):
         ends = {int(fields[0].split("-")[1], 16) for fields in mappings if fields[1] == "---p"}
         return sum(start % ARENA_BYTES == 0 and start + ARENA_BYTES in ends for start in starts)
 
-    def test_a_memory_limit_selects_one_arena(self):
-        self.assertEqual(self.extra_arenas("--memory-limit", "1GiB"), 0)
+    def test_a_memory_limit_allows_one_arena_per_512_mib(self):
+        self.assertEqual(self.extra_arenas("--memory-limit", "1000MiB"), 0)
+        self.assertEqual(self.extra_arenas("--memory-limit", "1GiB"), 1)
 
     def test_threads_have_their_own_arenas_without_a_limit(self):
         self.assertGreater(self.extra_arenas("--memory-limit", "off"), 1)
 
     def test_the_environment_overrides_it(self):
         with mock.patch.dict(os.environ, MALLOC_ARENA_MAX="3"):
-            self.assertEqual(self.extra_arenas("--memory-limit", "1GiB"), 2)
+            self.assertEqual(self.extra_arenas("--memory-limit", "256MiB"), 2)
