@@ -36,6 +36,8 @@ fuzz() {
     local options=("$limit" -timeout=30 -malloc_limit_mb=256 -print_final_stats=1 -artifact_prefix="$folder/findings/")
     # Prefer fast inputs, because the parts of one target can differ in speed by orders of magnitude.
     options+=(-entropic_scale_per_exec_time=1)
+    # LeakSanitizer checks once, at exit. libFuzzer's own check would scan the heap after each input that fills a cache.
+    options+=(-detect_leaks=0)
     if [ -s "$folder/dictionary" ]; then options+=(-dict="$folder/dictionary"); fi
     {
         time LLVM_PROFILE_FILE=$folder/profraw "$FUZZER" --target="$target" "${options[@]}" \
@@ -49,8 +51,8 @@ fuzz() {
         return
     fi
     echo "FAIL  $target: exit status $status after ${runs:-0} inputs; the full output is in $folder/log"
-    grep -aE '^Finding: |Fatal error|ERROR: |^SUMMARY: |^ +#[0-9]+ .*/(Sources|Tests)/' "$folder/log" |
-        cut -c 1-400 | sed -n '1,12s/^/      /p' || true
+    grep -aE '^Finding: |Fatal error|ERROR: |^SUMMARY: |^ +#[0-9]+ .*/(Sources|Tests/Fuzzing)/' "$folder/log" |
+        swift demangle --simplified | cut -c 1-400 | sed -n '1,12s/^/      /p' || true
     input=$(sed -n 's/.*Test unit written to //p' "$folder/log")
     if [ -n "$input" ]; then echo "      reproduce: $FUZZER --target=$target $input"; fi
     rm -f "$folder/profraw"
@@ -74,7 +76,8 @@ cover() {
         skipped=$((skipped + 1))
         return
     fi
-    local profile=$work/coverage/$parser.profdata report=$work/coverage/$parser.txt
+    local base=$work/coverage/${parser//\//-}
+    local profile=$base.profdata report=$base.txt
     llvm-profdata merge --sparse --output="$profile" "${profiles[@]}"
     llvm-cov show --instr-profile="$profile" --show-instantiations=false "$FUZZER" "${paths[@]}" >"$report"
     # A line of code is listed as NUMBER|COUNT|TEXT. Other lines have no count.

@@ -38,8 +38,30 @@ struct DataRowsPart: FuzzPart {
             seeds += stride(from: 0, to: entries.count, by: 3).map { Array(entries[$0...].prefix(3).joined()) }
             seeds += tables.dropFirst(2).map { facts + $0.prefix(3).joined() }
         }
-        let (one, text) = ([0, 0, 0, 0, 0, 0, 0, 1] as [UInt8], [1] + FuzzInput.chunk(Array("team".utf8)))
-        return seeds + [Array([[3], one, one, one, text, [7], one, text, [6], text, text, one].joined())]
+        let rows = Self.smallFile()
+        return seeds + [Array(rows.joined()), rows.flatMap { [$0[0] | Self.damaged] + $0.dropFirst() }]
+    }
+
+    /// A row of each table, with a history that refers to the entry.
+    private static func smallFile() -> [[UInt8]] {
+        func number(_ value: UInt8) -> [UInt8] { [0, 0, 0, 0, 0, 0, 0, value] }
+        func field(_ bytes: some Sequence<UInt8>) -> [UInt8] { [1] + FuzzInput.chunk(Array(bytes)) }
+        let (zero, one, two, team) = (number(0), number(1), number(2), field("team".utf8))
+        let changes = [true, false].map { contentChanged in
+            DurableChange(
+                namespace: Namespace("team"), key: Array("team".utf8), kind: .write, contentChanged: contentChanged,
+                isRenewal: false,
+                before: .init(revisions: EntryRevisions(created: 1, modified: 1, puts: 1), lease: nil, value: [1]),
+                after: EntryRevisions(created: 1, modified: 2, puts: 2))
+        }
+        let rows: [[[UInt8]]] = [
+            [[0], team, team, zero, zero, one, one, one, one, one, zero, team, [0], one, one, one],
+            [[1], field("revisions".utf8), field("1--1".utf8)],
+            [[2], two, one, field(HistoryBytes.encode([DurableBatch(revision: 2, changes: changes)]))],
+            [[3], one, one, one, team], [[4], two, number(9), field("2-3".utf8), one], [[5], team, team],
+            [[6], team, team, one], [[7], one, team],
+        ]
+        return rows.map { Array($0.joined()) }
     }
 
     func run(_ bytes: [UInt8]) throws {

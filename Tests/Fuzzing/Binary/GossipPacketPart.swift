@@ -12,7 +12,16 @@ struct GossipPacketPart: FuzzPart {
     func seeds() throws -> [[UInt8]] {
         let state = SerfState(seen: SeenMessages(limit: 1)).encodedState(carrying: [1])
         let serf = [state, SerfState.leaveIntent("a", time: 1), SerfState.joinIntent("a", time: 2)]
-        return try Self.vectors(transport: "udp") + serf.map { [0] + Message.user($0).encoded }
+        let alive = Alive(
+            incarnation: .max, node: "a", address: Array(1...16), port: 200, meta: MemberTags.encode(["role": "dns"]),
+            versions: .serf)
+        let ping = Ping(sequence: 1, node: "self", source: PingSource(address: Array(1...16), port: 1, node: "a"))
+        let messages =
+            [.alive(alive), .ping(ping), .user(SerfState.leaveIntent("self", time: 1))] + serf.map(Message.user)
+        // Some encoders write bytes as an array of numbers.
+        let ack = [MessageType.ack.rawValue, 0x81, 0xa7] + "Payload".utf8 + [0x92, 1, 2]
+        let packets = [ack, try Compound.encode(messages.map(\.encoded))] + messages.map(\.encoded)
+        return try Self.vectors(transport: "udp") + packets.map { [0x40] + $0 }
     }
 
     /// The plaintext of what was recorded from memberlist and serf, after varying security settings.
@@ -52,6 +61,7 @@ struct GossipPacketPart: FuzzPart {
         let contents = (try? codec.decode(packet)) ?? (try? PacketCodec().decode(packet))
         let messages = Array((contents?.messages ?? []).prefix(Compound.maxPartsWritten))
         for message in messages { try checkPayload(of: message) }
+        if !messages.isEmpty { Self.deliver(.packet(messages, from: Self.sender), options: options) }
 
         // A source without an address is not written.
         let normalized = try messages.map { try Message(reading: $0.encoded) }
@@ -63,6 +73,19 @@ struct GossipPacketPart: FuzzPart {
         var random = SplitMix64(seed: 1)
         let encoded = try codec.encode(parts, checksum: options & 32 != 0, random: &random)
         try checkEqual(try codec.decode(encoded).messages, normalized, "messages")
+    }
+
+    static let sender = GossipAddress(192, 0, 2, 2, port: 7_946)
+
+    /// Lets a new node act on the event, and on the timers that it starts. Bit 6 of `options` selects serf's dialect.
+    static func deliver(_ event: CoreEvent, options: UInt8) {
+        let dialect: Dialect = options & 0x40 == 0 ? .plain : .serf
+        var core = MembershipCore(
+            settings: CoreSettings(name: "self", address: GossipAddress(192, 0, 2, 1, port: 7_946), dialect: dialect))
+        var random = SplitMix64(seed: 1)
+        for (step, event) in [.start, event, .timer].enumerated() {
+            _ = core.step(event, now: Milliseconds(step) * 60_000, random: &random)
+        }
     }
 
     private func checkPayload(of message: Message) throws {
@@ -81,6 +104,7 @@ struct GossipPacketPart: FuzzPart {
         case .ping(let ping):
             guard let address = ping.source.replyAddress else { return }
             try checkEqual(GossipAddress(ip: address.ip, port: address.port), address, "reply address")
+            try check(address.description.hasSuffix(":\(address.port)"), "\(address) does not show its port")
         default: break
         }
     }

@@ -21,6 +21,7 @@ struct GossipStreamPart: FuzzPart {
             found = whole ?? found
         }
         guard let found, found.encoded.count < Self.limits.plainBytes else { return }
+        GossipPacketPart.deliver(.streamRequest(found, stream: 1, from: GossipPacketPart.sender), options: options)
         var random = SplitMix64(seed: 1)
         let encoded = try StreamEncoder(security: security, compresses: options & 16 != 0)
             .encode(found, side: .dialler, random: &random)

@@ -31,7 +31,10 @@ struct ZoneFilePart: FuzzPart {
             .flatMap { try SeedFiles.literals(in: "DNSServerTests/\($0).swift") }
             .filter { $0.count(where: { $0 == UInt8(ascii: " ") }) >= 2 }
             .map { String(decoding: $0, as: UTF8.self).contains("SOA") ? $0 : start + $0 }
-        return files + cases
+        let includes = [
+            start + "$INCLUDE a\n\0$INCLUDE ../b\n".utf8, start + "$GENERATE 9-11 ${1,5,n}$$ TXT \\a${0,2,X}".utf8,
+        ]
+        return files + cases + includes
     }
 
     func run(_ input: [UInt8]) throws {
