@@ -28,22 +28,24 @@ struct ForwardLimitTests {
 
     @Test("A prefetch waits for a later hit while half of the allowed queries are in flight")
     func prefetches() async throws {
-        try await ScriptedUpstream.run { seen in
-            seen.message.name.hasPrefix("slow") ? [] : [seen.message.address(ttl: 100)]
+        try await ScriptedUpstream.run {
+            [$0.message.address(ttl: 100)]
         } _: { upstream in
             let clock = VirtualClock()
-            let forwarder = forwarder(to: [upstream.address], clock: clock, patience: .seconds(1)) {
-                ($0.prefetches, $0.maxInFlight, $0.upstreams.totalTimeout) = (true, 2, .seconds(1))
+            let forwarder = forwarder(to: [upstream.address], clock: clock) {
+                ($0.prefetches, $0.maxInFlight) = (true, 2)
             }
             let (popular, slow) = (ClientQuery("www.example.org"), try ClientQuery("slow.example.org").request)
             try await forwarder.expectTTLs(popular, [100])
             clock.advance(milliseconds: 90_000)
             try await forwarder.expectTTLs(popular, [10])
             let request = try popular.request
+            upstream.hold()
             forwarder.forward(slow) { _ in }
             _ = forwarder.cachedAnswer(request)
             #expect(forwarder.counters.prefetches == 0)
-            await eventually("the slow query has timed out") { forwarder.counters.inFlight == 0 }
+            upstream.open()
+            await eventually("the slow query has its response") { forwarder.counters.inFlight == 0 }
             _ = forwarder.cachedAnswer(request)
             #expect(forwarder.counters.prefetches == 1)
         }
