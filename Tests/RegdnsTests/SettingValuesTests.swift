@@ -64,7 +64,7 @@ struct SettingValuesTests {
             consul-config-dir consul-node-meta
             trusted-proxies insecure log-level log-format lame-duck cluster-name min-peers allow-skew preservation
             gossip-epoch etcd-advertise etcd-compare join-timeout cluster-size udp-size udp-size-local
-            query-log query-log-file zone metrics dnstap check-targets check-concurrency
+            query-log query-log-file zone metrics dnstap check-targets check-concurrency memory-limit
             traces traces-ca traces-cert traces-key traces-service traces-sample
             """.split { $0 == " " || $0 == "\n" }.map(String.init)
         #expect(SettingTable.server.all.map(\.name).sorted() == promised.sorted())

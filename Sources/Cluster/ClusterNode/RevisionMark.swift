@@ -47,8 +47,8 @@ extension GossipService {
     /// The number of members that must hear of a marker before it is final.
     private static let confirmingPeers = 3
 
-    /// Discovers the peers and chooses a marker that none of them uses, or one that the fewest use if all are taken. Call
-    /// this once, before serving clients.
+    /// Discovers the peers and chooses a marker that none of them uses, or one that the fewest use if all are taken.
+    /// Call this once, before serving clients.
     ///
     /// Nodes that start together do not know each other's choice. Each therefore advertises its marker, exchanges
     /// member lists with the same few members, and checks again. If two chose the same marker, the later one to reach

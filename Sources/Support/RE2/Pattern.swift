@@ -53,8 +53,8 @@ package struct Pattern {
 
     /// Returns whether the pattern matches any part of the text.
     ///
-    /// - Parameter remainingSteps: Decreases by one for each instruction that runs, or by several for a character class.
-    ///   Matching gives up when it becomes negative, and the result is then meaningless.
+    /// - Parameter remainingSteps: Decreases by one for each instruction that runs, or by several for a character
+    ///   class. Matching gives up when it becomes negative, and the result is then meaningless.
     package func occurs(in text: String, remainingSteps: inout Int) -> Bool {
         remainingSteps -= Self.stepsPerMatch + program.count / 8
         var scalars = text.unicodeScalars.makeIterator()
