@@ -24,7 +24,7 @@ package struct SeededRandom: RandomNumberGenerator {
         SeededRandom(seed: seed(of: "\(file) \(function)"))
     }
 
-    /// Whether every run draws new seeds: `REGDNS_FRESH_SEEDS=1`, as in `make sim`, `make fuzz` and `make test-long`.
+    /// Whether every run draws new seeds: `REGDNS_FRESH_SEEDS=1`, as in `make sim` and `make test-long`.
     package static let usesFreshSeeds = ProcessInfo.processInfo.environment["REGDNS_FRESH_SEEDS"] == "1"
 
     /// The seed in `REGDNS_SEED`, if it is set.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CLI
+import Glibc
 import RegistryService
 import ServerRuntime
 import Settings
@@ -31,6 +32,8 @@ struct ServeCommand: AsyncParsableCommand, CustomReflectable {
     @MainActor
     func run() async throws {
         ProcessLimits.exitOnStopSignals()
+        // Trapping SIGHUP starts a thread, so that comes later. Until then, the signal must not kill the process.
+        signal(SIGHUP, SIG_IGN)
         let manager = try ServiceManager.takeOver()
         let environment = ProcessEnvironment.environment
         let values = try options.resolve(environment: environment)
