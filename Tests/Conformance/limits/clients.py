@@ -1,15 +1,22 @@
-"""Raw connections, and a minimal HTTP/2 client that can ignore the server's limits."""
+"""The suite's base class, and a minimal HTTP/2 client that can ignore the server's limits."""
 
+import contextlib
+import http.client
 import socket
 import struct
+import urllib.parse
 
 import dnsraw
+from authoritative.secondaries import soa
 from resolver.support import ResolverTest
+from servers import wait_for
 
-DATA, HEADERS, RST_STREAM, SETTINGS, PING, CONTINUATION = 0, 1, 3, 4, 6, 9
+DATA, HEADERS, RST_STREAM, SETTINGS, PING, WINDOW_UPDATE, CONTINUATION = 0, 1, 3, 4, 6, 8, 9
 END_STREAM, ACK, END_HEADERS = 1, 1, 4
 MAX_CONCURRENT_STREAMS, MAX_FRAME_BYTES = 3, 16384
 ANY_PORT = "127.0.0.1:0"
+KIB, MIB = 1 << 10, 1 << 20
+ZONE = "$ORIGIN example.test.\n$TTL 60\n@ SOA ns me {} 7200 900 86400 60\n@ NS ns\nns A 192.0.2.53\n{}"
 
 
 def host_and_port(address):
@@ -54,12 +61,16 @@ class HTTP2:
 
     def post(self, path, content_type, padding=0):
         """Starts a request without ending its body. `padding` is the size of an extra header's value."""
-        fields = {":method": "POST", ":scheme": "http", ":authority": "127.0.0.1", ":path": path}
-        fields |= {"content-type": content_type, "x-padding": "x" * padding}
+        return self.start("POST", path, {"content-type": content_type, "x-padding": "x" * padding})
+
+    def start(self, method, path, headers=None):
+        """Sends a request head, which ends the stream if the method is GET. Returns the stream's number."""
+        fields = {":method": method, ":scheme": "http", ":authority": "127.0.0.1", ":path": path, **(headers or {})}
         block = b"".join(b"\0" + literal(name) + literal(value) for name, value in fields.items())
         stream, self.next_stream = self.next_stream, self.next_stream + 2
         for start in range(0, len(block), MAX_FRAME_BYTES):
             flags = END_HEADERS if start + MAX_FRAME_BYTES >= len(block) else 0
+            flags |= END_STREAM if method == "GET" and not start else 0
             self.send(CONTINUATION if start else HEADERS, flags, stream, block[start : start + MAX_FRAME_BYTES])
         return stream
 
@@ -97,6 +108,32 @@ class LimitTest(ResolverTest):
         connection = self.connect(address)
         connection.sendall(f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".encode())
         return connection, int(dnsraw.recv_n(connection, 12)[9:])
+
+    def send(self, address, method, path, body, content_type="application/json"):
+        """Returns the status and the text, also of a response that arrives before the whole body is sent."""
+        connection = http.client.HTTPConnection(address, timeout=120)
+        with contextlib.closing(connection):
+            with contextlib.suppress(ConnectionError):
+                connection.request(method, path, body, {"Content-Type": content_type})
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+
+    def put_key(self, server, key, value):
+        """Writes a key through the etcd v2 API."""
+        body, form = urllib.parse.urlencode({"value": value}), "application/x-www-form-urlencoded"
+        self.assertIn(self.send(server.etcd, "PUT", f"/v2/keys/{key}", body, form)[0], (200, 201))
+
+    def serve_zone(self, lines, *flags):
+        """Starts `self.node` with a transferable zone example.test."""
+        self.zone_file, self.serial = self.directory() / "example.zone", 1
+        self.zone_file.write_text(ZONE.format(self.serial, "".join(lines)))
+        self.node = self.server("--transfer", "127.0.0.0/8", "--zone", f"example.test={self.zone_file}", *flags)
+
+    def replace_zone(self, lines):
+        self.serial += 1
+        self.zone_file.write_text(ZONE.format(self.serial, "".join(lines)))
+        self.node.reload()
+        wait_for(lambda: soa(self.node.dns, "example.test").serial == self.serial, "the zone is reloaded", 60)
 
     def server_with_all_ports(self):
         """Starts a server with the etcd port, DNS over TLS, and `--dns-https` without TLS."""

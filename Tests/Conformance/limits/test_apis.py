@@ -6,10 +6,8 @@ import json
 import socket
 import urllib.parse
 
-from clients import ANY_PORT, LimitTest
+from clients import ANY_PORT, KIB, MIB, LimitTest
 from servers import wait_for
-
-KIB, MIB = 1 << 10, 1 << 20
 
 
 def padded(document, size):
@@ -38,16 +36,8 @@ class APITest(LimitTest):
         self.assertEqual(rejected, status, str(document)[:300])
         self.assertIn(text, str(document))
 
-    def send(self, method, path, body, content_type="application/json", address=None):
-        """Like `Server.request`, but also reads a response that arrives before the whole body is sent."""
-        connection = http.client.HTTPConnection(address or self.node.http, timeout=120)
-        self.addCleanup(connection.close)
-        try:
-            connection.request(method, path, body, {"Content-Type": content_type})
-        except ConnectionError:
-            pass
-        response = connection.getresponse()
-        return response.status, response.read().decode()
+    def call(self, *request):
+        return self.send(self.node.http, *request)
 
     def register(self, **fields):
         return self.node.request("POST", "/api/v1/instances", instance(**fields))
@@ -56,7 +46,7 @@ class APITest(LimitTest):
 class Registry(APITest):
     def put(self, key, value):
         body = {name: base64.b64encode(text.encode()).decode() for name, text in (("key", key), ("value", value))}
-        return self.send("POST", "/v3/kv/put", json.dumps(body), address=self.node.etcd)
+        return self.send(self.node.etcd, "POST", "/v3/kv/put", json.dumps(body))
 
     def test_key(self):
         self.assert_limit(512, lambda size: self.put("k" * size, "v"), 400, "512")
@@ -71,7 +61,7 @@ class Registry(APITest):
         self.assertIn("65536", consul(64 * KIB)[1])
 
     def test_definition(self):
-        self.assert_limit(MIB, lambda size: self.send("PUT", "/api/v1/definitions/web", padded({}, size)), 413)
+        self.assert_limit(MIB, lambda size: self.call("PUT", "/api/v1/definitions/web", padded({}, size)), 413)
         self.assert_limit(64, lambda size: self.node.request("PUT", f"/api/v1/definitions/{'n' * size}", {}), 400, "64")
 
     def test_namespace_name(self):
@@ -96,12 +86,18 @@ class HTTP(APITest):
         self.assertEqual([status(*[1] * 98), status(*[1] * 99)], [200, 431])
 
     def test_request_body(self):
-        self.assert_limit(MIB, lambda size: self.send("POST", "/api/v1/instances", padded(instance(), size)), 413)
+        self.assert_limit(MIB, lambda size: self.call("POST", "/api/v1/instances", padded(instance(), size)), 413)
 
     def test_imported_entry(self):
         self.node.call("PUT", "/v1/kv/imported", "1")
         entry = next(line for line in self.node.call("GET", "/api/v1/export").splitlines() if "imported" in line)
-        self.assert_limit(10 * MIB, lambda size: self.send("POST", "/api/v1/import", entry.ljust(size)), 413)
+        self.assert_limit(10 * MIB, lambda size: self.call("POST", "/api/v1/import", entry.ljust(size)), 413)
+
+    def test_values_of_an_imported_entry(self):
+        """Neither array is an entry, but only the larger one is rejected before it is parsed."""
+        for count, is_over in ((549_999, False), (550_000, True)):
+            status, text = self.call("POST", "/api/v1/import", json.dumps([0] * count))
+            self.assertEqual((status, "is not valid JSON" in text), (400, is_over), text)
 
 
 class Eureka(APITest):
@@ -110,7 +106,7 @@ class Eureka(APITest):
             "<instance><hostName>h</hostName><app>WEB</app><ipAddr>10.0.0.1</ipAddr><vipAddress>web</vipAddress>"
             f"<dataCenterInfo><name>MyOwn</name></dataCenterInfo>{extra}</instance>"
         )
-        return self.send("POST", "/eureka/apps/WEB", body, "application/xml")
+        return self.call("POST", "/eureka/apps/WEB", body, "application/xml")
 
     def test_xml_elements(self):
         self.assert_limit(16384, lambda count: self.register_xml("<a/>" * (count - 7)), 400, "16384")
@@ -147,7 +143,7 @@ class Consul(APITest):
 
     def test_kv_key_and_value(self):
         self.assert_limit(501, lambda size: self.node.request("PUT", f"/v1/kv/{'k' * size}", "v"), 400)
-        self.assert_limit(512 * KIB, lambda size: self.send("PUT", "/v1/kv/k", "v" * size), 413)
+        self.assert_limit(512 * KIB, lambda size: self.call("PUT", "/v1/kv/k", "v" * size), 413)
 
     def test_transaction(self):
         def operations(count, size=1):
@@ -155,8 +151,8 @@ class Consul(APITest):
             return [{"KV": {"Verb": "set", "Key": f"t{number}", "Value": value}} for number in range(count)]
 
         self.assert_limit(128, lambda count: self.node.request("PUT", "/v1/txn", operations(count)), 413)
-        self.assert_limit(512 * KIB, lambda size: self.send("PUT", "/v1/txn", padded(operations(1), size)), 413)
-        self.assert_limit(383, lambda kib: self.send("PUT", "/v1/txn", json.dumps(operations(1, kib * KIB))), 413)
+        self.assert_limit(512 * KIB, lambda size: self.call("PUT", "/v1/txn", padded(operations(1), size)), 413)
+        self.assert_limit(383, lambda kib: self.call("PUT", "/v1/txn", json.dumps(operations(1, kib * KIB))), 413)
 
     def test_filter_and_pattern_length(self):
         self.assertEqual([self.select("Node==a".ljust(size))[0] for size in (16000, 16 * KIB)], [200, 431])

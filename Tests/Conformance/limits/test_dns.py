@@ -1,5 +1,6 @@
 """The limits of dynamic updates, zone transfers and forwarding."""
 
+import json
 import os
 import socket
 import time
@@ -9,13 +10,12 @@ from unittest import mock
 import dns.rcode
 import dns.update
 import dnsraw
-from authoritative.secondaries import apply_transfer, is_incremental, request, soa, transfer
+from authoritative.secondaries import apply_transfer, is_incremental, request, transfer
 from authoritative.updates import UpdateTest, exchange, resolve
-from clients import ANY_PORT, LimitTest, read_to_end
+from clients import ANY_PORT, LimitTest
 from resolver.support import record, response
 from servers import DOMAIN, wait_for
 
-ZONE = "$ORIGIN example.test.\n$TTL 60\n@ SOA ns me {} 7200 900 86400 60\n@ NS ns\nns A 192.0.2.53\n{}"
 SERVFAIL = 2
 
 
@@ -64,17 +64,6 @@ class Updates(UpdateTest):
 
 
 class Transfers(LimitTest):
-    def serve_zone(self, lines):
-        self.path, self.serial = self.directory() / "example.zone", 1
-        self.path.write_text(ZONE.format(self.serial, "".join(lines)))
-        self.node = self.server("--transfer", "127.0.0.0/8", "--zone", f"example.test={self.path}")
-
-    def replace_zone(self, lines):
-        self.serial += 1
-        self.path.write_text(ZONE.format(self.serial, "".join(lines)))
-        self.node.reload()
-        wait_for(lambda: soa(self.node.dns, "example.test").serial == self.serial, "the zone is reloaded", 60)
-
     def test_an_ixfr_response_with_too_many_records_is_replaced_by_the_zone(self):
         """Each version replaces 2,400 records, which takes 4,802 records in an incremental response."""
         versions = [[f"n{number} A 10.0.0.{version}\n" for number in range(2400)] for version in range(4)]
@@ -96,13 +85,7 @@ class Transfers(LimitTest):
         server = self.server("--transfer", "127.0.0.0/8", "--etcd", ANY_PORT)
         for number in range(70):
             # 984 bytes of text take 1,000 bytes in a record.
-            body = f'value={{"host":"10.0.0.1","text":"{number:x<984}"}}'
-            put = self.connect(server.etcd)
-            put.sendall(
-                f"PUT /v2/keys/skydns/local/skydns/long/k{number} HTTP/1.0\r\nContent-Length: {len(body)}\r\n"
-                f"Content-Type: application/x-www-form-urlencoded\r\n\r\n{body}".encode()
-            )
-            self.assertIn(b" 201 ", read_to_end(put))
+            self.put_key(server, f"skydns/local/skydns/long/k{number}", json.dumps({"text": f"{number:x<984}"}))
         self.assertEqual(sum(found[:2] == (f"long.{DOMAIN}.", "TXT") for found in transfer(server.dns)), 60)
 
     def test_a_transfer_is_aborted_2_seconds_after_shutdown_has_begun(self):

@@ -4,11 +4,10 @@ import json
 import os
 import subprocess
 
-from clients import LimitTest
+from clients import KIB, MIB, LimitTest
 from resolver.support import addresses
 from servers import DOMAIN, wait_for
 
-KIB, MIB = 1 << 10, 1 << 20
 STORE = ("--store", "etcd", "--store-address", "http://127.0.0.1:9", "--store-user", "user")
 GOSSIP = ("--gossip", "127.0.0.1:0")
 
