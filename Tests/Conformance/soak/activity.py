@@ -17,7 +17,7 @@ class Activity:
     """Subclasses implement `step(node, number)`. The steps go to the nodes in rotation."""
 
     # The number of steps per second.
-    rate = 1
+    rate = 0.5
     # Whether to use the node that restarts, which is the last one.
     uses_all_nodes = True
 

@@ -15,6 +15,8 @@ STABLE_NODES, RESTARTED_NODE = ("n1", "n2"), "n3"
 WINDOW_SHARE, DISTANCE_SHARE = 5 / 90, 30 / 90
 SAMPLE_SECONDS = 10
 MAX_GROWTH = 0.01
+# The write-ahead log is reused from 16 MiB. Its file keeps the size of the largest group that crossed that mark.
+MAX_LOG_BYTES = 20 * 2**20
 # The workload's own connections, and the server's worker threads, come and go.
 MAX_COUNT_GROWTH = 3
 MAX_POPULATION_CHANGE = 0.2
@@ -38,7 +40,7 @@ class Series:
 
     def __init__(self, node, samples, seconds):
         self.node = node
-        rows = [row for row in samples if row["node"] == node]
+        self.rows = rows = [row for row in samples if row["node"] == node]
         window, first_end = seconds * WINDOW_SHARE, seconds * (1 - DISTANCE_SHARE)
         self.warm_up = [row for row in rows if row["seconds"] <= first_end - window]
         self.first = [row for row in rows if first_end - window < row["seconds"] <= first_end]
@@ -53,6 +55,10 @@ class Series:
         growth = after / before - 1
         text = f"{self.node} {column}: {before / 2**20:.1f} MiB, then {after / 2**20:.1f} MiB ({growth:+.2%})"
         return Verdict(after < before * (1 + MAX_GROWTH), text)
+
+    def other_files(self):
+        size = max(row["disk_bytes"] - row["database_bytes"] for row in self.rows)
+        return Verdict(size <= MAX_LOG_BYTES, f"{self.node} files besides the database: at most {size / 2**20:.1f} MiB")
 
     def count(self, column):
         before, after = self.medians(column)
@@ -85,12 +91,11 @@ def judge(samples, summary):
         if not series.is_complete:
             verdicts.append(Verdict(False, f"{node} has too few samples"))
         elif node == RESTARTED_NODE:
-            # Its write-ahead log starts empty after each graceful restart.
-            verdicts += [series.size("database_bytes"), series.population()]
+            verdicts += [series.size("database_bytes"), series.other_files(), series.population()]
         else:
-            verdicts += map(series.size, ("rss_bytes", "anonymous_bytes", "disk_bytes"))
+            verdicts += map(series.size, ("rss_bytes", "anonymous_bytes", "database_bytes"))
             verdicts += map(series.count, ("descriptors", "threads"))
-            verdicts += [series.population(), series.work(), series.limits()]
+            verdicts += [series.other_files(), series.population(), series.work(), series.limits()]
     for kind, count in summary["restarts"].items():
         verdicts.append(Verdict(count > 0, f"{count} restarts with {kind}"))
     return verdicts + [judge_activity(name, counts) for name, counts in summary["activities"].items()]

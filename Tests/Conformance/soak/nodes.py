@@ -56,7 +56,7 @@ class Node(Server):
         seeds = [word for seed in range(1, number) for word in ("--join", f"127.0.0.1:{ports['--gossip'] + seed}")]
         super().__init__(directory, "--node", self.label, "--data-dir", str(self.data), *addresses, *seeds, *flags)
         self.flags += ["--forward", f"127.0.0.1:{backends.UPSTREAM_PORT}", "--consul-domain", "consul"]
-        self.flags += [] if "--memory-limit" in flags else ["--memory-limit", "1000MiB"]
+        self.flags += [] if "--memory-limit" in flags else ["--memory-limit", "768MiB"]
 
     @property
     def is_up(self):

@@ -15,7 +15,7 @@ from writers import PREFIX, RESIDENT_SERVICES, address, encode
 class LocalQueries(Activity):
     """Queries for existing, synthesized, reverse and missing names. Every fourth batch uses TCP."""
 
-    rate = 3
+    rate = 1.5
 
     def step(self, node, number):
         service = f"resident-{number // 3 % RESIDENT_SERVICES}"
@@ -36,18 +36,18 @@ class LocalQueries(Activity):
 class ForwardedQueries(Activity):
     """Queries for new external names, which fill the cache, and for one with a short TTL."""
 
-    rate = 3
+    rate = 1.5
 
     def step(self, node, number):
-        questions = [(f"host-{number:07}-{serial}.example.com", "A", "NOERROR") for serial in range(8)]
-        questions += [(f"missing-{number:07}-{serial}.example.com", "A", "NXDOMAIN") for serial in range(2)]
+        questions = [(f"host-{number:07}-{serial}.example.com", "A", "NOERROR") for serial in range(12)]
+        questions += [(f"missing-{number:07}-{serial}.example.com", "A", "NXDOMAIN") for serial in range(3)]
         resolve(node.dns, [*questions, ("popular.example.com", "A", "NOERROR")], tcp=number % 4 == 0)
 
 
 class ConsulQueries(Activity):
     """Distinct queries, which fill the table of response indexes that blocking queries use."""
 
-    rate = 2
+    rate = 1
     uses_all_nodes = False
 
     def step(self, node, number):
@@ -64,7 +64,7 @@ class ConsulQueries(Activity):
 class Listings(Activity):
     """Reads the whole registry, or its recent changes, through each API in turn."""
 
-    rate = 0.5
+    rate = 0.2
     PATHS = ["/api/v1/instances", "/v1/catalog/services", "/eureka/apps", "/eureka/apps/delta", "/api/v1/status"]
 
     def step(self, node, number):
@@ -79,7 +79,7 @@ class Listings(Activity):
 class Watches(Activity):
     """Opens one watch or blocking query per step. Some get an event, some time out, and some are abandoned."""
 
-    rate = 0.5
+    rate = 0.2
 
     def step(self, node, number):
         kinds = [self.consul_change, self.consul_timeout, self.events, self.etcd_v2, self.etcd_v3]

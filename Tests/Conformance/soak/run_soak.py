@@ -24,7 +24,7 @@ import readers  # noqa: E402
 import writers  # noqa: E402
 from activity import Activity  # noqa: E402
 from nodes import METRICS, RESOURCES, Node  # noqa: E402
-from servers import enter_private_network, wait_for  # noqa: E402
+from servers import enter_private_network  # noqa: E402
 
 ACTIVITIES = [
     writers.Residents,
@@ -65,8 +65,6 @@ class Soak:
             for node in self.nodes:
                 node.start()
             self.activities[0].populate()
-            for node in self.nodes:
-                wait_for(lambda node=node: node.sample()["dns_names"] > 2 * writers.RESIDENTS, "replication", 120)
             for activity in self.activities:
                 threading.Thread(target=activity.run, args=(self.stopped, self.options.speed), daemon=True).start()
             restarter.start()

@@ -17,8 +17,9 @@ def level_run():
             size = (50 + 150 * min(1, seconds / 1800)) * MIB
             row = {"seconds": seconds, "node": node, "entries": 1500, "threads": 20}
             row["descriptors"] = noise.randint(60, 66)
-            for column in ("rss_bytes", "anonymous_bytes", "disk_bytes", "database_bytes"):
+            for column in ("rss_bytes", "anonymous_bytes", "database_bytes"):
                 row[column] = size * noise.uniform(0.998, 1.002)
+            row["disk_bytes"] = row["database_bytes"] + 17 * MIB
             row |= dict.fromkeys(judge.WORK_COUNTERS, seconds)
             row |= dict.fromkeys(judge.EVICTION_COUNTERS, max(0, seconds - 1800))
             row |= dict.fromkeys(judge.HALVED_TABLES, seconds % 1800)
@@ -48,13 +49,17 @@ class JudgeTest(unittest.TestCase):
         self.assert_failures()
 
     def test_growth_is_limited_to_one_percent_in_30_minutes(self):
-        nodes = {"rss_bytes": "n1", "anonymous_bytes": "n2", "disk_bytes": "n2", "database_bytes": "n3"}
-        for column, node in nodes.items():
+        nodes = {"rss_bytes": ["n1", "n2"], "anonymous_bytes": ["n2"], "database_bytes": ["n1", "n3"]}
+        for column, node in ((column, node) for column in nodes for node in nodes[column]):
             for growth, failures in (0.008, []), (0.012, [f"{node} {column}"]):
                 with self.subTest(column=column, growth=growth):
                     self.samples = level_run()
                     self.change(node, column, lambda size, seconds, g=growth: size * (1 + g) ** (seconds / 1800))
                     self.assert_failures(*failures)
+
+    def test_a_log_or_another_file_that_grows_fails(self):
+        self.change("n3", "disk_bytes", lambda size, seconds: size + seconds * 1000)
+        self.assert_failures("n3 files besides the database")
 
     def test_a_late_step_fails(self):
         self.change("n1", "anonymous_bytes", lambda size, seconds: size + (seconds > 5100) * 4 * MIB)

@@ -10,6 +10,7 @@ import backends
 from activity import Activity
 from clients import UnexpectedResponseError, request
 from nodes import Node
+from servers import wait_for
 
 PREFIX = "/skydns/local/skydns"
 # Long enough that no lease expires before its client has finished with it, even on an overloaded machine.
@@ -45,6 +46,11 @@ class Residents(Activity):
             fields |= {"service_name": f"resident-{number % RESIDENT_SERVICES}", "instance_id": f"resident-{number}"}
             node = self.nodes[number % len(self.nodes)]
             self.connection(node).call(request("POST", "/api/v1/instances", fields))
+        wait_for(lambda: all(map(self.has_all, self.nodes)), "every node has every instance", seconds=120)
+
+    def has_all(self, node):
+        listing = self.connection(node).call(request("GET", "/api/v1/instances?status=ALL"))[0]
+        return len(json.loads(listing)["instances"] or []) == RESIDENTS
 
     def step(self, node, number):
         ids = [f"resident-{resident}" for resident in range(number % 4, RESIDENTS, 4)]
@@ -144,7 +150,7 @@ class ConsulServices(Churn):
 
 
 class ConsulKeys(Churn):
-    rate = 0.5
+    rate = 0.25
     has_leases = False
 
     def register(self, number):
@@ -209,8 +215,9 @@ class EtcdV3Batches(Churn):
     """
 
     port = "etcd"
-    population = 6
-    SERVICES, PLAIN_KEYS = 60, 40
+    rate = 1 / 3
+    population = 4
+    SERVICES, PLAIN_KEYS = 64, 64
 
     def register(self, number):
         values = {}
@@ -222,12 +229,12 @@ class EtcdV3Batches(Churn):
         lease = self.lease(number)["ID"]
         puts = [{"request_put": {"key": encode(key), "value": encode(values[key]), "lease": lease}} for key in values]
         return [
-            request("POST", "/v3/lease/grant", {"ID": lease, "TTL": LEASE_SECONDS // 2}),
+            request("POST", "/v3/lease/grant", {"ID": lease, "TTL": LEASE_SECONDS}),
             request("POST", "/v3/kv/txn", {"success": puts}),
         ]
 
     def is_abandoned(self, number):
-        return number % 10 == 0
+        return number % 20 == 0
 
     def lease(self, number):
         return {"ID": 1000 + number}
