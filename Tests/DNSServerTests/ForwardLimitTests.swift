@@ -51,7 +51,7 @@ struct ForwardLimitTests {
         }
     }
 
-    @Test("One check probes 16 zones each of 8 upstreams, and the next check probes the other upstreams")
+    @Test("One check probes 16 zones each of 8 upstreams, and a later check probes the other upstreams")
     func loopProbes() async throws {
         let probed = Mutex<[UpstreamAddress: Int]>([:])
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
@@ -60,7 +60,8 @@ struct ForwardLimitTests {
         }
         var upstreams = try (1...10).map { UpstreamStatistics(address: try UpstreamAddress(parsing: "192.0.2.\($0)")) }
         for index in upstreams.indices { upstreams[index].zones = try (1...20).map { try OwnerName("zone\($0)") } }
-        for expected in [8, 10] {
+        // Timeouts become a symptom one check after they occur.
+        for expected in [0, 8, 8, 10] {
             for index in upstreams.indices {
                 upstreams[index].errors[.timeout, default: 0] += LoopSymptoms.timeoutThreshold
             }
