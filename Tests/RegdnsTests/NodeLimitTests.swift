@@ -1,7 +1,9 @@
 import DNSWire
+import HTTPClient
 import Logging
 import Memberlist
 import NIOCore
+import NIOHTTP1
 import NIOPosix
 import RegdnsTestKit
 import RegistryStore
@@ -15,34 +17,32 @@ import Testing
 struct NodeLimitTests {
     private static let limitText = "reached the limit of 255 nodes"
 
-    @Test("Nodes warn at the limit, and two that share a marker issue different revisions")
-    func beyondLimit() async throws {
-        // With this profile, the announced members stay alive for over a minute without responding.
-        let first = try await ClusterNode("n1", profile: "wan")
+    @Test("Two nodes that share a marker issue different revisions, and a node warns when no marker is free")
+    func markers() async throws {
         let mark = RevisionMark.preferred(of: "n1")
+        let name = try #require((2...).lazy.map { "n\($0)" }.first { RevisionMark.preferred(of: $0) == mark })
+        // With this profile, the members announced below stay alive for over a minute without responding.
+        let first = try await ClusterNode("n1", profile: "wan")
+        let second = try await ClusterNode(name, profile: "wan")
+        #expect(try await second.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
+        // The node with the lesser name has the even seconds.
+        for (node, other, lane) in [(first, second, 0), (second, first, 1)] {
+            _ = try await eventually("\(node.name) shares its marker and is in its lane") { () -> Bool? in
+                let isShared = try await node.metrics().contains("regdns_gossip_revision_marker_conflicts 1\n")
+                return try await revisionSecond(of: node) % 2 == Int64(lane) && isShared ? true : nil
+            }
+            let text = "\(other.name) uses the same etcd revision marker as this node; restart"
+            #expect(try await node.status().contains(text))
+        }
+        _ = try await first.server.process.error(containing: "uses this node's etcd revision marker")
+
         let otherMarks = RevisionMark.all.filter { $0 != mark }
         try await announce(otherMarks.dropLast(), to: first, untilFree: 1)
         #expect(try await !first.status().contains(Self.limitText))
         try await announce(otherMarks.suffix(1), to: first, untilFree: 0)
-        #expect(try await first.status().contains(Self.limitText))
-
-        // The next node keeps its preferred marker, because every marker has one holder.
-        let name = try #require((2...).lazy.map { "n\($0)" }.first { RevisionMark.preferred(of: $0) == mark })
-        let second = try await ClusterNode(name, join: [first], profile: "wan")
-        for (node, other) in [(first, second), (second, first)] {
-            _ = try await eventually("\(node.name) reports the shared marker") {
-                try await node.metrics().contains("regdns_gossip_revision_marker_conflicts 1\n") ? true : nil
-            }
-            #expect(try await node.status().contains("\(other.name) uses the same etcd revision marker"))
-            _ = try await eventually("\(node.name) is ready") {
-                try await node.metrics().contains("regdns_replication_ready 1\n") ? true : nil
-            }
-        }
-        // The node with the lesser name has the even seconds.
-        #expect(try await revisionSecond(of: first) % 2 == 0)
-        #expect(try await revisionSecond(of: second) % 2 == 1)
+        let status = try await first.status()
+        #expect(status.contains(Self.limitText) && !status.contains("restart one of them"))
         _ = try await first.server.process.error(containing: "reached its node limit")
-        _ = try await first.server.process.error(containing: "uses this node's etcd revision marker")
     }
 
     @Test("The status warns from 90 % of the limit on origins", arguments: [8, 9])
