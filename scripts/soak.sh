@@ -17,6 +17,7 @@ if [ -z "${SOAK_OUTPUT:-}" ]; then
     SOAK_OUTPUT=.build/soak
     rm -rf "$SOAK_OUTPUT"
 fi
+REGDNS=$(realpath "$REGDNS") .venv/bin/python -B Tests/Conformance/run_unittests.py soak
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 status=0

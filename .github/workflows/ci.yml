@@ -66,6 +66,9 @@ jobs:
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The chaos test builds an earlier release.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/install-packages.sh make
       - run: make test-long RUN_MINUTES=350 STAGES='${{ matrix.stages }}'
