@@ -18,19 +18,9 @@ MIB = 1 << 20
 def parent_directory():
     if path := os.environ.get("TEST_CGROUP_PARENT"):
         return Path(path)
-    lines = (
-        line.split(":", 2)
-        for line in Path("/proc/self/cgroup").read_text().splitlines()
-    )
-    paths = {
-        controller: path
-        for _, controllers, path in lines
-        for controller in controllers.split(",")
-    }
-    return Path(
-        "/sys/fs/cgroup"
-        + (f"/memory{paths['memory']}" if "memory" in paths else paths.get("", "/"))
-    )
+    lines = (line.split(":", 2) for line in Path("/proc/self/cgroup").read_text().splitlines())
+    paths = {controller: path for _, controllers, path in lines for controller in controllers.split(",")}
+    return Path("/sys/fs/cgroup" + (f"/memory{paths['memory']}" if "memory" in paths else paths.get("", "/")))
 
 
 class MemoryCgroup:
@@ -38,26 +28,17 @@ class MemoryCgroup:
 
     def __init__(self, cap_bytes):
         try:
-            self.path = Path(
-                tempfile.mkdtemp(prefix="regdns-test-", dir=parent_directory())
-            )
+            self.path = Path(tempfile.mkdtemp(prefix="regdns-test-", dir=parent_directory()))
         except OSError as error:
-            raise unittest.SkipTest(
-                f"cannot create a cgroup in {parent_directory()}: {error.strerror}"
-            ) from None
+            raise unittest.SkipTest(f"cannot create a cgroup in {parent_directory()}: {error.strerror}") from None
         self.is_v2 = (self.path / "memory.max").exists()
         if self.is_v2:
             limits = {"memory.max": cap_bytes, "memory.swap.max": 0}
         elif (self.path / "memory.limit_in_bytes").exists():
-            limits = {
-                "memory.limit_in_bytes": cap_bytes,
-                "memory.memsw.limit_in_bytes": cap_bytes,
-            }
+            limits = {"memory.limit_in_bytes": cap_bytes, "memory.memsw.limit_in_bytes": cap_bytes}
         else:
             self.remove()
-            raise unittest.SkipTest(
-                f"children of {self.path.parent} have no memory controller; set TEST_CGROUP_PARENT"
-            )
+            raise unittest.SkipTest(f"children of {self.path.parent} have no memory controller; set TEST_CGROUP_PARENT")
         for name, value in limits.items():
             if (self.path / name).exists():
                 (self.path / name).write_text(str(value))
@@ -65,18 +46,11 @@ class MemoryCgroup:
     @property
     def launcher(self):
         """A command that enters the cgroup and then executes its arguments."""
-        return [
-            "sh",
-            "-c",
-            'echo $$ > "$0" && exec "$@"',
-            str(self.path / "cgroup.procs"),
-        ]
+        return ["sh", "-c", 'echo $$ > "$0" && exec "$@"', str(self.path / "cgroup.procs")]
 
     @property
     def oom_kills(self):
-        events = (
-            self.path / ("memory.events" if self.is_v2 else "memory.oom_control")
-        ).read_text()
+        events = (self.path / ("memory.events" if self.is_v2 else "memory.oom_control")).read_text()
         return int(re.search(r"^oom_kill (\d+)", events, re.MULTILINE)[1])
 
     def remove(self):
@@ -94,11 +68,7 @@ class CappedTest(ServerTest):
         """Starts a server in a new cgroup, which is its `cgroup` attribute. Restarts use the same cgroup."""
         directory, cgroup = self.directory(), MemoryCgroup(cap_bytes)
         self.addCleanup(cgroup.remove)
-        server = Server(
-            directory,
-            *map(str, flags),
-            *(["--data-dir", str(directory / "data")] if persistent else []),
-        )
+        server = Server(directory, *map(str, flags), *(["--data-dir", str(directory / "data")] if persistent else []))
         server.cgroup, server.launcher = cgroup, cgroup.launcher
         self.addCleanup(server.kill)
         return server.start()
