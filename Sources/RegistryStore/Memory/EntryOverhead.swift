@@ -16,6 +16,10 @@ struct EntryOverhead {
     private static let rareFieldsBytes = 160
     /// A decoded check and result, and the health monitor's timer and state for them.
     private static let checkBytes = 700
+    /// In addition, the scheduled probe of a check other than a TTL check.
+    private static let probeBytes = 1_800
+    /// The Eureka API's state for an instance.
+    private static let eurekaInstanceBytes = 300
     /// The Consul API's indexes of a service, and of a node, check or session. The latter also have a decoded copy.
     private static let consulServiceBytes = 600
     private static let consulRecordBytes = 300
@@ -62,8 +66,10 @@ struct EntryOverhead {
         if let health = rare.health {
             // The cost has the document, but not the decoded copy of its strings.
             bytes += health.document.capacity + max(health.value.checks.count, health.value.results.count) * checkBytes
+            bytes += probeCount(of: health.value) * probeBytes
         }
         guard let value = rare.storedValue else {
+            if entry.common.origin == "eureka" { return bytes + eurekaInstanceBytes }
             return entry.common.origin == "consul" ? bytes + consulServiceBytes : bytes
         }
         if entry.isConsulRecord { return bytes + consulRecordBytes + value.count }
@@ -71,6 +77,12 @@ struct EntryOverhead {
         if entry.isService { return bytes + nameBytes(of: entry.key, separator: "/", usualCount: 5) }
         return entry.namespace.kind == .records
             ? bytes + nameBytes(of: entry.key, separator: ".", usualCount: 2) : bytes
+    }
+
+    /// A Consul service has only the results here, because it stores its check definitions in Consul's format.
+    private static func probeCount(of health: InstanceHealth) -> Int {
+        guard health.checks.isEmpty else { return health.checks.count { $0.kind != .ttl } }
+        return health.results.count { HealthCheck.Kind(rawValue: $0.type) ?? .ttl != .ttl }
     }
 
     /// An array that was built by appending can have twice the capacity that it needs.
