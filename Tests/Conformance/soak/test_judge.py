@@ -50,7 +50,7 @@ class JudgeTest(unittest.TestCase):
 
     def test_growth_is_limited_to_one_percent_in_30_minutes(self):
         nodes = {"rss_bytes": ["n1", "n2"], "anonymous_bytes": ["n2"], "database_bytes": ["n1", "n3"]}
-        for column, node in ((column, node) for column in nodes for node in nodes[column]):
+        for column, node in ((key, name) for key, names in nodes.items() for name in names):
             for growth, failures in (0.008, []), (0.012, [f"{node} {column}"]):
                 with self.subTest(column=column, growth=growth):
                     self.samples = level_run()
