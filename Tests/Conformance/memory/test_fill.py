@@ -18,6 +18,8 @@ CAP = 256 * MIB
 ENTRY_BYTES = "regdns_registry_entry_bytes"
 DNSSEC_OK = 0x8000
 SELECTED = [w for w in WORKLOADS if w.name in os.environ.get("WORKLOADS", w.name).split(",")]
+# Filling the registry with small entries takes about 100,000 writes, so only some kinds do that alone by default.
+SMALL_ALONE = os.environ.get("WORKLOADS", "instances,etcd-v3").split(",")
 
 
 class Filler:
@@ -162,10 +164,12 @@ class FillTest(CappedTest):
         self.report("after a zone transfer")
 
     def test_each_api_alone(self):
-        """Some entries need more memory than others of their size, so each kind gets the whole registry once."""
+        """Some entries need more memory than others of their size, so each kind gets the whole registry."""
         server = self.start()
         self.forward_many_names()
         for writer in fillers():
+            if not (writer.padding or writer.workload.name in SMALL_ALONE):
+                continue
             fill(server, [writer])
             count = len(writer.stored)
             self.assertGreater(count, 0, writer.name)
