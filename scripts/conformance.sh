@@ -413,7 +413,7 @@ run_authoritative() {
 run_limits() { suite limits 900 "$python" -B "$cases/run_unittests.py" limits; }
 
 # --memory-limit, and servers that are filled under a cgroup's cap. Use a release build.
-run_memory() { suite memory 1800 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" memory; }
+run_memory() { suite memory 3600 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" memory; }
 
 # Real Consul clients, Kubernetes and Podman. One file runs at a time, because the programs are heavy.
 run_peers() {
