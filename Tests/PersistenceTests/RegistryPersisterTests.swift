@@ -280,6 +280,19 @@ struct RegistryPersisterTests {
         #expect((200_000..<250_000).contains(kept.persister.counts.logBytes))
     }
 
+    @Test("Repeated crashes do not grow the WAL beyond the threshold")
+    func logSizeAfterCrashes() async throws {
+        var directory = try TemporaryDirectory()
+        for _ in 0..<10 {
+            let kept = try PersistedRegistry(directory) { $0.checkpointThreshold = 400_000 }
+            for count in 0..<5 { try await kept.writer.apply([put("k\(count)", [UInt8](repeating: 1, count: 1_500))]) }
+            try await kept.persister.settle()
+            directory = try directory.copy()
+            withExtendedLifetime(kept) {}
+        }
+        #expect((400_000..<500_000).contains(try #require(FileStatus(directory.file + "-wal")).size))
+    }
+
     @Test("Shutdown writes pending changes, removes the WAL and rejects later writes", .timeLimit(.minutes(1)))
     func end() async throws {
         let directory = try TemporaryDirectory()

@@ -184,6 +184,7 @@ package final class RegistryPersister: Sendable {
         let fileStatus = directory.currentFile
         disk.withLock { disk in
             disk.file = file
+            disk.file?.addRecoveredLog(bytes: FileStatus(directory.file + "-wal")?.size ?? 0)
             disk.fileStatus = fileStatus
         }
     }

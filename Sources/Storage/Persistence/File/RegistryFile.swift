@@ -222,6 +222,10 @@ struct RegistryFile: Sendable {
         return synced &- (clock?.syncedAt ?? 0) >= Self.maxSyncTimeLag
     }
 
+    /// Counts the WAL that a crash left behind towards the next checkpoint, so that repeated crashes cannot grow it
+    /// without limit.
+    mutating func addRecoveredLog(bytes: Int) { logGrowth += bytes }
+
     /// Checkpoints as much of the WAL as readers allow. With `truncating`, the WAL is empty afterwards.
     mutating func checkpointLog(truncating: Bool) throws(SQLiteError) {
         logBytes = try database.checkpoint(truncating: truncating) * Self.pageBytes
