@@ -224,6 +224,21 @@ class Checks(CommandTest):
         keeper = self.background(command(server, *add, "--keep", "--output", "json"))
         self.assertEqual(json.loads(wait_for(keeper.lines, "the instance is registered")[0])["ttl"], 30)
 
+    def test_keep_deregisters_after_a_signal_during_the_registration(self):
+        signalled = threading.Event()
+
+        def respond(method, _):
+            signalled.wait(30)
+            return (201, {"id": "1", "ttl": 30}) if method == "POST" else (200, {})
+
+        registry = self.fake(respond)
+        keeper = self.background(command(registry, "add", "web", "10.0.0.7:80", "--keep"))
+        wait_for(lambda: registry.requests, "the registration has arrived")
+        keeper.signal(signal.SIGTERM)
+        signalled.set()
+        self.assertEqual(keeper.wait(), 0, keeper.errors())
+        self.assertEqual(registry.requests[-1], "DELETE /api/v1/instances/1")
+
     def test_usage_errors_name_the_option_and_send_nothing(self):
         registry = self.fake(lambda *_: (500, {}))
         for line, message in {

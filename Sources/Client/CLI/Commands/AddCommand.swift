@@ -3,6 +3,7 @@ import JSON
 import RegistryClient
 import ServerRuntime
 import Settings
+import UnixSignals
 
 /// `regdns add`: registers an instance and, with `--keep`, sends heartbeats until it is interrupted.
 struct AddCommand: AsyncParsableCommand {
@@ -51,10 +52,12 @@ struct AddCommand: AsyncParsableCommand {
             let grant = try await api.call { client throws(RegdnsError) in try await client.registerOnce(instance) }
             return report(grant, of: instance)
         }
+        // Trap signals first, so that one that arrives during the registration does not leave the instance behind.
+        let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm)
         let registration = try await api.call { client throws(RegdnsError) in try await client.register(instance) }
         report(registration.grant, of: instance)
         // The registration sends heartbeats in the background, so just wait for a signal.
-        try await Interruption.run { try await Task.sleep(for: .seconds(1 << 30)) }
+        for await _ in signals { break }
         try await api.call { _ throws(RegdnsError) in try await registration.deregister() }
     }
 
