@@ -102,7 +102,7 @@ struct TransferLimitTests {
 
     @Test("Only the serials of the first 8 zones are gossiped, and the others are reissued as with an external store")
     func gossipedZones() throws {
-        let zones = try (1...9).map { try OwnerName("zone\($0)") }
+        let zones = try (1...9).map { try OwnerName("zone\($0).example") }
         var gossip = SerialTable(topology: .gossip(mark: 1), refresh: 60_000, saved: [:])
         var external = SerialTable(topology: .uncoordinated(mark: 1), refresh: 60_000, saved: [:])
         for zone in zones {

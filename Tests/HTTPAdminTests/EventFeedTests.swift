@@ -71,10 +71,10 @@ struct EventFeedTests {
     @Test("A large batch is sent in chunks, and only its last event has an ID")
     func largeBatch() async throws {
         let fixture = try APIFixture()
-        let tags = #","ttl":10,"tags":["\#(String(repeating: "x", count: 30_000))"]"#
+        let tags = #","tags":["\#(String(repeating: "x", count: 30_000))"]"#
         for number in 0..<10 { _ = try await fixture.register("web", "host\(number)", tags) }
-        fixture.clock.advance(milliseconds: 11_000)
-        _ = fixture.registry.expireDue()
+        let entries = fixture.registry.snapshot().entries(in: .default)
+        try fixture.registry.apply(entries.map { .delete(namespace: .default, key: $0.key) })
         let response = await resume(fixture, from: 10)
         let events = await events(response, count: 10)
         #expect(events.map { $0.contains("\nid: ") } == Array(repeating: false, count: 9) + [true])

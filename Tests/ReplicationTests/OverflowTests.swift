@@ -7,7 +7,7 @@ import Testing
 struct OverflowTests {
     private static let count = 60
 
-    /// Returns three nodes, of which the first has written `count` instances and `small` has room for half of them.
+    /// Returns three nodes, of which the first has written `count` instances and `small` has room for only some.
     private func overflowingCluster(lease: LeaseRequest, small: Int = 2) throws -> ReplicatorCluster {
         let net = try ReplicatorCluster(count: 1)
         var limits = RegistryLimits()
@@ -30,9 +30,11 @@ struct OverflowTests {
         for node in 0..<2 {
             #expect(net[node].replicator.notReady == nil && net.registry(node).counts().entries == Self.count)
         }
-        for number in 0..<Self.count where net.shows("i\(number)", at: 2) { try net.delete("i\(number)", at: 1) }
+        let missing = (0..<Self.count).filter { !net.shows("i\($0)", at: 2) }.prefix(5)
+        try #require(missing.count == 5)
+        for number in 0..<Self.count where !missing.contains(number) { try net.delete("i\(number)", at: 1) }
         #expect(try net.run(atMost: 10_000) { net[2].replicator.notReady == nil && net.areEqual } != nil)
-        #expect(net.registry(2).counts().entries > 0)
+        #expect(net.registry(2).counts().entries == missing.count)
     }
 
     @Test("Another node expires the leases of which it is the successor")
