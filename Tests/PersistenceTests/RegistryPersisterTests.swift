@@ -283,9 +283,10 @@ struct RegistryPersisterTests {
     @Test("Repeated crashes do not grow the WAL beyond the threshold")
     func logSizeAfterCrashes() async throws {
         var directory = try TemporaryDirectory()
-        for _ in 0..<10 {
+        for round in 0..<UInt8(10) {
             let kept = try PersistedRegistry(directory) { $0.checkpointThreshold = 400_000 }
-            for count in 0..<5 { try await kept.writer.apply([put("k\(count)", [UInt8](repeating: 1, count: 1_500))]) }
+            let value = [UInt8](repeating: round, count: 1_500)
+            for count in 0..<5 { try await kept.writer.apply([put("k\(count)", value)]) }
             try await kept.persister.settle()
             directory = try directory.copy()
             withExtendedLifetime(kept) {}
