@@ -203,6 +203,10 @@ package final class Registry: Sendable {
         _ = state.withLock { $0.tenantObservers.removeValue(forKey: namespace.with(.registrations)) }
     }
 
+    /// Removes the observers that `addObserver(_:)` added. Many of them retain the registry, so it is not freed
+    /// otherwise.
+    package func removeObservers() { _ = state.withLock { exchange(&$0.observers, with: []) } }
+
     /// Returns whole batches after a revision, in order, until `limit` changes are reached. Throws `compacted` if some
     /// are no longer available, or `futureRevision`.
     package func changes(after: Int64, limit: Int = .max) throws(RegistryError) -> [ChangeBatch] {

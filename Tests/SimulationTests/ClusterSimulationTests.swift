@@ -99,6 +99,15 @@ struct ClusterSimulationTests {
         }
     }
 
+    @Test("A finished run frees its registries, so that thousands of seeds fit in memory")
+    func freesRegistries() async throws {
+        struct Reference { weak var registry: Registry? }
+        let references = Mutex<[Reference]>([])
+        let hooks = ClusterHooks { registry, _ in references.withLock { $0.append(Reference(registry: registry)) } }
+        _ = try await ClusterRunner.run(.draw(seed: 1), hooks: hooks)
+        #expect(references.withLock { !$0.isEmpty && $0.allSatisfy { $0.registry == nil } })
+    }
+
     @Test("Scenarios round-trip through their text form")
     func text() {
         var seeds = SeededRandom(test: "cluster texts")

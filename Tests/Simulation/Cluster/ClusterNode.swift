@@ -96,6 +96,8 @@ final class ClusterProcess {
         membership = .shared(registry.node)
     }
 
+    deinit { registry.removeObservers() }
+
     var isReady: Bool { replicator.phase == .ready }
 
     /// Records a peer's causal context when it first serves this process during bootstrap.
