@@ -2,24 +2,27 @@ import Foundation
 import RegdnsTestKit
 import Testing
 
-@Suite("Starting on a full disk", .timeLimit(.minutes(2)))
+@Suite("Starting on a full disk", .timeLimit(.minutes(2)), .enabled(if: geteuid() == 0, "mounts a file system"))
 struct FullDiskTests {
-    /// Runs in its own mount and PID namespaces. The arguments are the binary, a directory and a signal.
-    private static let script = #"""
+    private static let prelude = #"""
         set -eu
-        regdns=$1; cd "$2"; mkdir disk; mount -t tmpfs -o size=2m tmpfs disk
+        regdns=$1; cd "$2"; mkdir disk; mount -t tmpfs -o size=48m tmpfs disk
         start() {
             : >out
             "$regdns" serve --dns 127.0.0.1:0 --http 127.0.0.1:0 --etcd 127.0.0.1:0 --forward off \
-                --data-dir disk/data >out &
+                --data-dir disk/data >out 2>log &
             pid=$!
             until grep -q 'regdns ready' out; do kill -0 $pid; sleep 0.05; done
             server=$(sed -n 's/.* http=\([^ ]*\).*/\1/p' out)
         }
         client() { "$regdns" "$@" --server "$server"; }
+        trap 'cat log >&2' EXIT
         start
+        """#
+
+    private static let restart = #"""
         client add before 10.0.0.1:80 --lease never >/dev/null
-        kill "-$3" $pid; wait $pid || true
+        kill "-$signal" $pid; wait $pid || true
         rm -f disk/data/registry.db-shm
         cat /dev/zero >disk/filler 2>/dev/null || true
         start
@@ -33,18 +36,40 @@ struct FullDiskTests {
         client get before >/dev/null && client get after >/dev/null && echo 'recovered'
         """#
 
-    @Test(
-        "A node serves its data, refuses writes and recovers", .enabled(if: geteuid() == 0, "mounts a file system"),
-        arguments: ["TERM", "KILL"])
+    /// Leaves a WAL whose file has room, but whose content does not fit in the database.
+    private static let blockedCheckpoint = #"""
+        head -c 400000 /dev/urandom >value
+        put() { curl -fsS --noproxy '*' -o /dev/null -X PUT --data-binary @value "http://$server/v1/kv/$1"; }
+        count=0
+        while [ "$(stat -c %s disk/data/registry.db-wal)" -le $((16 << 20)) ]; do put $((count += 1)); done
+        put last1; put last2
+        kill -KILL $pid; wait $pid || true
+        cat /dev/zero >disk/filler 2>/dev/null || true
+        start
+        for name in a b c d; do client add $name 10.0.0.1:80 --lease never >/dev/null; done
+        grep -c 'failed to checkpoint' log
+        """#
+
+    @Test("A node serves its data, refuses writes and recovers", arguments: ["TERM", "KILL"])
     func start(after signal: String) async throws {
+        try await run(
+            "signal=\(signal)\n" + Self.restart,
+            expecting: "serves reads\nreports the cause\nrefuses writes\nrecovered\n")
+    }
+
+    @Test("Writes continue while they fit in the WAL, and the failing checkpoint is logged once")
+    func checkpoint() async throws { try await run(Self.blockedCheckpoint, expecting: "1\n") }
+
+    /// Runs `prelude` and then `script` in their own mount and PID namespaces.
+    private func run(_ script: String, expecting output: String) async throws {
         let folder = try TemporaryFolder()
         let isolation = ["--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
-        let shell = ["bash", "-c", Self.script, "bash", RegdnsProcess.binary.path(), folder.path, signal]
+        let shell = ["bash", "-c", Self.prelude + "\n" + script, "bash", RegdnsProcess.binary.path(), folder.path]
         let child = try await ChildProcess(
             "/usr/bin/unshare", isolation + shell, environment: ["PATH": "/usr/bin:/bin"], patience: .seconds(90))
         defer { child.signal(SIGKILL) }
         let ended = try await child.end()
-        #expect(ended.output == "serves reads\nreports the cause\nrefuses writes\nrecovered\n", "\(ended.errors)")
+        #expect(ended.output == output, "\(ended.errors)")
         withExtendedLifetime(folder) {}
     }
 }

@@ -10,11 +10,14 @@ extension RegistryPersister {
             guard let file = disk.file, file.logGrowth > settings.checkpointThreshold else { return nil }
             do throws(SQLiteError) {
                 try disk.file?.checkpointLog(truncating: false)
+                disk.isCheckpointBlocked = false
                 recordCheckpoint(&disk)
                 return nil
             } catch {
                 // Another program is checkpointing. The rest is checkpointed after the next group.
                 guard error.kind != .busy else { return nil }
+                // On a full disk, groups can still fit in the WAL's file, and each of them retries the checkpoint.
+                if error.kind == .full, exchange(&disk.isCheckpointBlocked, with: true) { return nil }
                 logger.warning("failed to checkpoint the write-ahead log", metadata: ["reason": "\(error)"])
                 // After an I/O error, the next checkpoint would wrongly assume that these pages reached the disk.
                 return error.kind == .full ? nil : error
