@@ -17,6 +17,7 @@ from servers import DOMAIN, wait_for
 
 REDIS_PORT = 6379
 START_TIMEOUT_SECONDS = 90
+CHECKPOINT_BYTES = 16 << 20
 
 
 class Machine(Node):
@@ -72,6 +73,11 @@ class Machine(Node):
             except OSError as error:
                 if error.errno != errno.ENOSPC:
                     raise
+
+    def reuses_log(self):
+        """Whether a regdns node's write-ahead log has reached its full size, so that writes need no free space."""
+        log = self.data / "registry.db-wal"
+        return log.exists() and log.stat().st_size > CHECKPOINT_BYTES
 
     def free_disk(self):
         (self.data / "filler").unlink()

@@ -82,8 +82,15 @@ class FaultInjector:
                 return 0
             return sum(write.status in (500, 503, "SERVFAIL") for write in self.failures(fault))
 
+        def handled():
+            machine.fill_disk()
+            return len(self.writes(fault))
+
         machine.fill_disk()
-        self.hold(step.seconds, fault, refused, "writes refused")
+        if machine.reuses_log():
+            self.hold(step.seconds, fault, handled, "writes with a reused log")
+        else:
+            self.hold(step.seconds, fault, refused, "writes refused")
         if step.kind == "full-disk-restart":
             machine.kill()
             machine.fill_disk()
