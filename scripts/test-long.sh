@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# test-long.sh: runs the tests that are too slow for every change, and writes the results to Tests/long-results.md.
+# test-long.sh: runs the tests that are too slow for every change, and writes the results to .build/long/results.md.
 # CONTRIBUTING.md describes the stages. A stage that has passed with the same sources is not run again, so the command
 # resumes after an interruption or a failure; delete .build/long to start over. $STAGES selects stages by name.
 set -uo pipefail
@@ -9,9 +9,9 @@ run_minutes=${RUN_MINUTES:-900}
 source scripts/scratch.sh
 # shellcheck source=scripts/stages.sh
 source scripts/stages.sh
-results=Tests/long-results.md
 stage_results=.build/long
-stage_sources=$(git ls-files -z --cached --others --exclude-standard -- . ":!$results" |
+results=$stage_results/results.md
+stage_sources=$(git ls-files -z --cached --others --exclude-standard |
     xargs --null sha256sum 2>/dev/null | sha256sum | cut -c 1-16)
 # shellcheck source=scripts/resume.sh
 source scripts/resume.sh

@@ -78,5 +78,5 @@ jobs:
           name: long-results-${{ strategy.job-index }}
           include-hidden-files: true
           path: |
-            Tests/long-results.md
+            .build/long/results.md
             .build/stages
