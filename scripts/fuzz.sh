@@ -25,6 +25,10 @@ PATH=$(dirname "$(realpath "$(command -v swiftc)")"):$PATH
 export LLVM_PROFILE_FILE=/dev/null
 # Leave crashes to libFuzzer, which saves the input. A Swift trap is SIGILL on x86-64 and SIGTRAP on arm64.
 export SWIFT_BACKTRACE=enable=no ASAN_OPTIONS=${ASAN_OPTIONS:-handle_sigill=1:handle_sigtrap=1:quarantine_size_mb=64}
+# LeakSanitizer cannot follow a pointer that has an enum's tag in its upper bits, so it reports some constants as leaks.
+# Whatever a one-time initializer allocates is bounded.
+echo 'leak:swift::threading_impl::once_slow' >"$work/leaks.supp"
+export LSAN_OPTIONS=suppressions=$PWD/$work/leaks.supp
 passed=0 failed=0 skipped=0
 
 fuzz() {
