@@ -72,6 +72,20 @@ struct AgentFailureTests {
         #expect(peer.entry()?.isAnswered == true)
     }
 
+    @Test("A change of the membership is handled without waiting for the next interval")
+    func immediate() async throws {
+        try await register(Self.checked)
+        let api = peer.api
+        api.inventory.refresh()
+        let supervisor = Task { await api.supervise(every: .seconds(3_600)) { _ in } }
+        defer { supervisor.cancel() }
+        for state in [MemberList.State.failed, .alive] {
+            clock.advance(milliseconds: 10)
+            api.membership.update(MemberList(nodes: ["n1": state]), now: clock.registryClock.now)
+            while peer.entry()?.isAnswered != (state == .alive) { try await Task.sleep(for: .milliseconds(1)) }
+        }
+    }
+
     @Test("An agent that this node has never seen counts as failed")
     mutating func absent() async throws {
         try await register(Self.checked)

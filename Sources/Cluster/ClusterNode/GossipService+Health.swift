@@ -5,8 +5,15 @@ import Replication
 
 /// Reports the member list to the health checks, which move or turn critical when their node is gone.
 extension GossipService {
-    func updateNodeMembership(_ view: GossipSnapshot, isReady: Bool) {
-        nodeMembership.update(isReady ? memberList(view) : nil, now: clock.now)
+    /// Reports the current list after each element of `requests`. A single task does this, so that an older list never
+    /// replaces a newer one.
+    func updateNodeMembership(on requests: AsyncStream<Void>) async {
+        for await _ in requests {
+            // Read readiness first, so that the view includes the peers that a ready node has found.
+            let isReady = notReady == nil
+            guard let view = try? await node.view() else { return }
+            nodeMembership.update(isReady ? memberList(view) : nil, now: clock.now)
+        }
     }
 
     /// Returns nil while this node is leaving or rejoining.

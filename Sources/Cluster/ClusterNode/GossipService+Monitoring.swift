@@ -6,14 +6,21 @@ import Synchronization
 
 /// Logs membership events and samples the member list once a second.
 extension GossipService {
-    func followEvents() async {
+    /// - Parameter onDeparture: Called when a member fails or leaves.
+    func followEvents(onDeparture: () -> Void) async {
         let events: AsyncStream<GossipEvent>
         do {
             events = try await node.events()
         } catch {
             return logger.error("failed to subscribe to cluster events", metadata: ["reason": "\(error)"])
         }
-        for await event in events { logEvent(event) }
+        for await event in events {
+            logEvent(event)
+            switch event {
+            case .failed, .left: onDeparture()
+            default: break
+            }
+        }
     }
 
     private func logEvent(_ event: GossipEvent) {
@@ -44,7 +51,7 @@ extension GossipService {
     }
 
     /// Once a second, takes a snapshot of the gossip node (a "view"), checks the cluster size and refreshes the tags.
-    func monitorMembers() async {
+    func monitorMembers(onSample: () -> Void) async {
         repeat {
             do {
                 // A node that is not ready may not have found its peers yet. Read readiness first, so that the view
@@ -54,7 +61,7 @@ extension GossipService {
                 checkRevisionMarks(view)
                 monitor.take(view)
                 dns.setLacksEntries(replication.lacksRoom)
-                updateNodeMembership(view, isReady: isReady)
+                onSample()
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
                 try await follow(view)
             } catch {

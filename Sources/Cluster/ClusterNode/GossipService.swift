@@ -142,12 +142,14 @@ package final class GossipService: Service {
     }
 
     private func serve() async throws {
+        let (updates, update) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         try await cancelWhenGracefulShutdown {
             try await withThrowingDiscardingTaskGroup { group in
                 group.addTask { await self.join() }
                 group.addTask { try await self.monitorName() }
-                group.addTask { await self.followEvents() }
-                group.addTask { await self.monitorMembers() }
+                group.addTask { await self.followEvents { update.yield() } }
+                group.addTask { await self.monitorMembers { update.yield() } }
+                group.addTask { await self.updateNodeMembership(on: updates) }
                 group.addTask { await self.replication.run(on: self.node) }
                 group.addTask { await self.openDNS() }
             }

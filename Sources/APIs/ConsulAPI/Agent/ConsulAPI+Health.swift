@@ -18,7 +18,7 @@ extension ConsulAPI {
     package func runChecks(report: @escaping @Sendable (APIError) -> Void) async {
         inventory.refresh()
         await withDiscardingTaskGroup { group in
-            group.addTask { await supervise(report: report) }
+            group.addTask { await supervise(every: Self.superviseInterval, report: report) }
             for await _ in inventory.localChanges {
                 await reconcileChanged()
                 try? await Task.sleep(for: Self.writeInterval)
@@ -38,14 +38,19 @@ extension ConsulAPI {
         }
     }
 
-    private func supervise(report: (APIError) -> Void) async {
+    /// Does the periodic work at each interval, and after each change of the membership, so that a failed agent's
+    /// services leave DNS when its `serfHealth` turns critical.
+    func supervise(every interval: Duration, report: (APIError) -> Void) async {
+        let (wakeups, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        membership.onChange { wake.yield() }
+        let timer = Task { repeat { wake.yield() } while (try? await Task.sleep(for: interval)) != nil }
+        defer { timer.cancel() }
         var failures = AgentFailures(changes: changes, inventory: inventory, membership: membership)
         var isFailing = false
-        while !Task.isCancelled {
+        for await _ in wakeups {
             let failure = await superviseOnce(&failures)
             if let failure, !isFailing, !Task.isCancelled { report(failure) }
             isFailing = failure != nil
-            try? await Task.sleep(for: Self.superviseInterval)
         }
     }
 
