@@ -1,12 +1,12 @@
 import Testing
 
-/// Checks that each row of the limits page names a test that reaches the limit.
+/// Checks that each row of the two limits pages names a test that reaches the limit.
 @Suite("Tests of the documented limits")
 struct LimitCoverageTests {
-    private static let page = "docs/reference/limits.md"
+    private static let pages = ["docs/reference/limits.md", "Tests/LIMITS.md"]
     private static let list = "Tests/limit-tests.tsv"
 
-    /// A row of the page, identified by its heading and its first cell without the targets of links.
+    /// A row of a page, identified by its heading and its first cell without the targets of links.
     struct Row: Hashable {
         let section: String
         let item: String
@@ -50,9 +50,9 @@ struct LimitCoverageTests {
     private static let entries = (SourceTree.file(at: list)?.lines ?? []).filter { !$0.isEmpty && !$0.hasPrefix("#") }
         .map { $0.split(separator: "\t").map(String.init) }
 
-    @Test("The list has exactly the rows of the page")
+    @Test("The list has exactly the rows of the pages, and no row appears twice")
     func everyRow() {
-        let rows = Self.rows(in: SourceTree.file(at: Self.page)?.text ?? "")
+        let rows = Self.pages.flatMap { Self.rows(in: SourceTree.file(at: $0)?.text ?? "") }
         let listed = Set(Self.entries.filter { $0.count == 4 }.map { Row(section: $0[0], item: $0[1]) })
         #expect(rows.count > 100 && Set(rows).count == rows.count)
         for row in rows where !listed.contains(row) {
@@ -60,7 +60,7 @@ struct LimitCoverageTests {
                 "\(row.section): '\(row.item)' has no test; write one that reaches it, and add it to \(Self.list)")
         }
         for row in listed.subtracting(rows) {
-            Issue.record("\(row.section): '\(row.item)' is in \(Self.list), but not in \(Self.page)")
+            Issue.record("\(row.section): '\(row.item)' is in \(Self.list), but not in \(Self.pages)")
         }
     }
 
