@@ -1,5 +1,6 @@
 # Prometheus alerting rules for regdns. Add `rule_files: [alerts.yaml]` to prometheus.yml.
-# Page on `critical`; `warning` can wait for working hours. Each `runbook` annotation links to what to do.
+# Page on `critical`; `warning` can wait for working hours. Each `description` annotation explains what to do.
+# After a change, run scripts/describe-alerts.py, which generates docs/reference/alerts.md from this file.
 groups:
   - name: regdns
     rules:
@@ -9,8 +10,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: regdns on {{ $labels.instance }} is down
-          description: Prometheus has been unable to scrape the node for two minutes. Save its log and restart it.
-          runbook: docs/guides/monitoring.md#regdnsdown
+          description: >-
+            Prometheus cannot scrape the node: the process has exited, hangs, or is unreachable. Save the log and
+            restart the node. It recovers its registrations from `--data-dir` or from its peers. Without either, clients
+            have to register again.
+          runbook: docs/reference/alerts.md#regdnsdown
 
       - alert: RegdnsNotReady
         expr: regdns_ready == 0
@@ -18,8 +22,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: regdns on {{ $labels.instance }} is not ready
-          description: The node is running but should not receive traffic. Its /readyz endpoint lists the reasons.
-          runbook: docs/guides/monitoring.md#regdnsnotready
+          description: >-
+            The node is running but should not receive traffic. `regdns status` and `/readyz` list the reasons. The
+            usual causes are an external store that the node has never reached, fewer peers than `--min-peers`,
+            replicated data that exceeds `--memory-limit`, and a component that hangs.
+          runbook: docs/reference/alerts.md#regdnsnotready
 
       - alert: RegdnsServfail
         expr: |
@@ -29,8 +36,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: regdns on {{ $labels.instance }} returns SERVFAIL for {{ $value | humanize }} queries/s
-          description: More than 5% of the queries that the node resolves itself are failing.
-          runbook: docs/guides/monitoring.md#regdnsservfail
+          description: >-
+            More than 5% of the queries that the node resolves itself get SERVFAIL. Look for a zone file that failed to
+            load in `regdns status`, and run `regdns lookup NAME --explain` for a failing name.
+          runbook: docs/reference/alerts.md#regdnsservfail
 
       - alert: RegdnsDataFailing
         expr: regdns_data_failing == 1
@@ -38,8 +47,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: regdns on {{ $labels.instance }} cannot write to its data directory
-          description: Writes are refused; heartbeats and DNS still work. Check the disk that holds --data-dir.
-          runbook: docs/guides/monitoring.md#regdnsdatafailing
+          description: >-
+            The node cannot write to `--data-dir`. Writes get 503, while heartbeats and DNS keep working. The log has
+            the operating system's error. Free up space or repair the disk. The node recovers without a restart.
+          runbook: docs/reference/alerts.md#regdnsdatafailing
 
       - alert: RegdnsStoreStale
         expr: regdns_store_stale_seconds > 60
@@ -47,8 +58,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: regdns on {{ $labels.instance }} lost its store {{ $value | humanizeDuration }} ago
-          description: DNS is served from the last known state and writes fail. Check the etcd or Redis store.
-          runbook: docs/guides/monitoring.md#regdnsstorestale
+          description: >-
+            The etcd or Redis store is unreachable. DNS is served from the last known state, and writes fail. Check the
+            store and the network. If the log shows that the store rejects the node, check the credentials and
+            certificates.
+          runbook: docs/reference/alerts.md#regdnsstorestale
 
       - alert: RegdnsLeasesEnd
         expr: |
@@ -60,8 +74,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value | humanize }} entries expired on {{ $labels.instance }} in 5 minutes"
-          description: More than 20% of all leases expired. Services are down or cannot reach regdns.
-          runbook: docs/guides/monitoring.md#regdnsleasesend
+          description: >-
+            More than 20% of all leases, and more than 10, expired within five minutes. Either the services are down or
+            their heartbeats do not reach regdns. Check `regdns_registry_renewals_total`, any load balancer in between,
+            and whether client tokens have expired. In a cluster, `--preservation on` keeps such instances registered.
+          runbook: docs/reference/alerts.md#regdnsleasesend
 
       - alert: RegdnsClock
         expr: abs(regdns_replication_clock_offset_seconds) > 3
@@ -69,8 +86,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The clock on {{ $labels.instance }} is off by {{ $value | humanizeDuration }}
-          description: The node refuses writes when its clock skew exceeds 5 seconds. Check time synchronization.
-          runbook: docs/guides/monitoring.md#regdnsclock
+          description: >-
+            The node's clock differs from its peers' clocks by more than 3 seconds. Above 5 seconds the node refuses
+            writes. Fix time synchronization on that machine.
+          runbook: docs/reference/alerts.md#regdnsclock
 
       - alert: RegdnsMembersLost
         expr: |
@@ -80,8 +99,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: regdns on {{ $labels.instance }} has lost {{ $value }} cluster members
-          description: The members failed or are unreachable and have not returned. Run `regdns members`.
-          runbook: docs/guides/monitoring.md#regdnsmemberslost
+          description: >-
+            Cluster members are dead or unreachable. `regdns members` lists them. Restart them, or look for a network
+            partition. If a node is gone for good, the alert resolves after an hour.
+          runbook: docs/reference/alerts.md#regdnsmemberslost
 
       - alert: RegdnsClusterFull
         expr: min by (job) (regdns_gossip_revision_markers_free) == 0
@@ -89,8 +110,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The regdns cluster of job {{ $labels.job }} has reached its limit of 255 nodes
-          description: Further nodes have to share a revision marker. Run fewer nodes, or move to `--store etcd`.
-          runbook: docs/guides/monitoring.md#regdnsclusterfull
+          description: >-
+            The gossip cluster has reached its limit of 255 nodes. It keeps working, but clients that move between nodes
+            can miss events if more nodes join. Run fewer nodes, or move to `--store etcd`.
+          runbook: docs/reference/alerts.md#regdnsclusterfull
 
       - alert: RegdnsOrigins
         expr: max by (job) (regdns_replication_origins) > 0.9 * 4096
@@ -98,24 +121,31 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The regdns cluster of job {{ $labels.job }} tracks {{ $value }} of at most 4096 origins
-          description: Each restart of a node adds an origin. Look for a node that restarts in a loop.
-          runbook: docs/guides/monitoring.md#regdnsorigins
+          description: >-
+            Each restart of a node adds an origin, and syncs can fail above 4,096 origins. Look for a node that restarts
+            in a loop, and postpone rolling restarts until `regdns_replication_origins` falls.
+          runbook: docs/reference/alerts.md#regdnsorigins
 
       - alert: RegdnsGossipKeys
         expr: sum by (job, instance) (increase(regdns_gossip_decrypt_failures_total[10m])) > 2
         labels: {severity: warning}
         annotations:
           summary: regdns on {{ $labels.instance }} cannot decrypt gossip
-          description: Another node uses a different gossip key or none. The log has its address.
-          runbook: docs/guides/monitoring.md#regdnsgossipkeys
+          description: >-
+            The node cannot decrypt gossip that it receives. Another node has an old key or none, or another program is
+            sending to the gossip port. The log has the sender's address. Install the same key on every node, and use
+            `regdns keys rotate` to change it.
+          runbook: docs/reference/alerts.md#regdnsgossipkeys
 
       - alert: RegdnsDiverged
         expr: increase(regdns_replication_divergence_total[1h]) > 2
         labels: {severity: warning}
         annotations:
           summary: The registry on {{ $labels.instance }} repeatedly diverges from its peers
-          description: Each divergence is repaired, but none should occur. Save the logs and report a bug.
-          runbook: docs/guides/monitoring.md#regdnsdiverged
+          description: >-
+            More than twice in an hour, two nodes had seen the same writes but held different entries. regdns repairs
+            each divergence, but it indicates a bug. Report it with the logs of both nodes.
+          runbook: docs/reference/alerts.md#regdnsdiverged
 
       - alert: RegdnsForwardersFail
         expr: |
@@ -125,8 +155,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The upstream DNS servers of {{ $labels.instance }} are not responding
-          description: More than half of the upstream queries fail. External names resolve slowly or not at all.
-          runbook: docs/guides/monitoring.md#regdnsforwardersfail
+          description: >-
+            More than half of the queries to upstream servers fail. External names are served from expired cache entries
+            for as long as `--serve-stale` allows, and then get SERVFAIL. `regdns status` shows the last error of each
+            upstream.
+          runbook: docs/reference/alerts.md#regdnsforwardersfail
 
       - alert: RegdnsForwardingLoop
         expr: regdns_forward_loops > 0
@@ -134,8 +167,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: An upstream DNS server of {{ $labels.instance }} forwards queries back to it
-          description: "`regdns status` and the log name the upstream. Remove it, or stop it from forwarding to regdns."
-          runbook: docs/guides/monitoring.md#regdnsforwardingloop
+          description: >-
+            An upstream server forwards queries back to regdns. `regdns status` and the log name it. Remove it from
+            `--forward` or `--forward-zone`, or stop it from forwarding to regdns.
+          runbook: docs/reference/alerts.md#regdnsforwardingloop
 
       - alert: RegdnsSourceLost
         expr: regdns_catalog_connected == 0
@@ -143,8 +178,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: regdns on {{ $labels.instance }} is disconnected from {{ $labels.source }}
-          description: Instances from this source stay registered, but changes are not picked up.
-          runbook: docs/guides/monitoring.md#regdnssourcelost
+          description: >-
+            A discovery source such as Docker or Kubernetes is unreachable. Its instances stay registered, but changes
+            are not picked up. `regdns status` and `/api/v1/sources` show the error.
+          runbook: docs/reference/alerts.md#regdnssourcelost
 
       - alert: RegdnsInstancesCritical
         expr: max by (job) (regdns_health_instances{state="critical"}) > 0
@@ -152,8 +189,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} instances in {{ $labels.job }} are failing their health checks"
-          description: The log lines "instance health changed" and `regdns get` show the failing checks.
-          runbook: docs/guides/monitoring.md#regdnsinstancescritical
+          description: >-
+            At least one instance is failing its health checks. `regdns get SERVICE` shows each check and its output.
+            Fix the instance, remove it, or drain it. Drained instances do not trigger this alert.
+          runbook: docs/reference/alerts.md#regdnsinstancescritical
 
       - alert: RegdnsHealthStale
         expr: |
@@ -164,8 +203,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: regdns on {{ $labels.instance }} cannot keep health up to date
-          description: Probes start late or their results cannot be stored, so dead instances may still resolve.
-          runbook: docs/guides/monitoring.md#regdnshealthstale
+          description: >-
+            The node cannot store check results, or more than a tenth of its probes start over a second late, so dead
+            instances may still resolve. `regdns status` shows why writes fail. If `regdns_check_probes_in_flight` has
+            reached `regdns_check_probe_slots`, raise `--check-concurrency` or shorten the checks' timeouts.
+          runbook: docs/reference/alerts.md#regdnshealthstale
 
       - alert: RegdnsRegistryNearlyFull
         expr: |
@@ -175,8 +217,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The registry on {{ $labels.instance }} is {{ $value | humanizePercentage }} full
-          description: At 100%, writes that need more memory are rejected. Delete entries or raise --memory-limit.
-          runbook: docs/guides/monitoring.md#regdnsregistrynearlyfull
+          description: >-
+            The registry is more than 85% full. At 100%, new registrations and keys are rejected, while DNS and
+            heartbeats keep working. Delete entries that you no longer need, or raise `--memory-limit` on every node,
+            one at a time. The registry never holds more than 1 GiB of entries.
+          runbook: docs/reference/alerts.md#regdnsregistrynearlyfull
 
       - alert: RegdnsCertificateEnds
         expr: >-
@@ -185,16 +230,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The TLS certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
-          description: Replace the certificate and key files. regdns reloads them automatically.
-          runbook: docs/guides/monitoring.md#regdnscertificateends
+          description: >-
+            The `--tls-cert` or `--dns-tls-cert` certificate expires within 14 days. Replace the certificate and key
+            files. regdns reloads them automatically.
+          runbook: docs/reference/alerts.md#regdnscertificateends
 
       - alert: RegdnsZoneSignaturesExpiring
         expr: regdns_zone_signature_end_timestamp_seconds - time() < 3 * 86400
         labels: {severity: warning}
         annotations:
           summary: Signatures of {{ $labels.zone }} on {{ $labels.instance }} expire in {{ $value | humanizeDuration }}
-          description: Validating resolvers reject expired signatures. Sign the zone file again; regdns reloads it.
-          runbook: docs/guides/monitoring.md#regdnszonesignaturesexpiring
+          description: >-
+            A signature in a pre-signed zone expires within three days, after which validating resolvers return SERVFAIL
+            for its records. Sign the zone file again, and regdns reloads it. Lower the threshold if your signer renews
+            signatures later than that.
+          runbook: docs/reference/alerts.md#regdnszonesignaturesexpiring
 
       - alert: RegdnsDropping
         expr: |
@@ -205,8 +255,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: regdns on {{ $labels.instance }} is dropping work because a queue is full
-          description: The "Rejected and dropped" panel of the Grafana dashboard shows which queue.
-          runbook: docs/guides/monitoring.md#regdnsdropping
+          description: >-
+            The node is dropping queries, DNS TCP connections or gossip messages because it has reached a limit. The
+            "Rejected and dropped" panel of the Grafana dashboard shows which. Find the client that causes the load, or
+            spread it over more nodes.
+          runbook: docs/reference/alerts.md#regdnsdropping
 
       - alert: RegdnsSlow
         expr: |
@@ -216,5 +269,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: p99 DNS latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
-          description: Local names normally resolve in well under a millisecond. Check CPU and memory pressure.
-          runbook: docs/guides/monitoring.md#regdnsslow
+          description: >-
+            The 99th percentile of the response time for local names is above 50 ms, and is normally well under a
+            millisecond. Check the "CPU" and "Memory" panels of the Grafana dashboard, and other workloads on the host.
+          runbook: docs/reference/alerts.md#regdnsslow

@@ -5,6 +5,7 @@ import os
 import re
 import signal
 import subprocess
+import sys
 import urllib.parse
 
 import kit
@@ -31,9 +32,11 @@ def rules(check, _):
     names = re.findall(r"alert: (\w+)", read(ALERTS))
     fired = set(re.findall(r'alertname="(\w+)"', read(ALERTS_TEST)))
     check("each alert is fired by a test", set(names) == fired, set(names) ^ fired)
-    page = read(f"{ROOT}/docs/guides/monitoring.md")
-    missing = [name for name in names if f"### {name}\n" not in page or f"#{name.lower()}\n" not in read(ALERTS)]
-    check("each alert has its heading in docs/guides/monitoring.md", not missing, missing)
+    missing = [name for name in names if f"runbook: docs/reference/alerts.md#{name.lower()}\n" not in read(ALERTS)]
+    check("each alert links to its own section of the reference", not missing, missing)
+    done = subprocess.run([sys.executable, "-B", f"{ROOT}/scripts/describe-alerts.py", "--check"],
+                          capture_output=True, text=True, timeout=60, check=False)
+    check("the alert reference is up to date", done.returncode == 0, done.stdout + done.stderr)
 
 
 class Prometheus:
