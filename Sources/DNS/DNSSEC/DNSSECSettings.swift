@@ -6,7 +6,7 @@ package enum DNSSECSettings {
         "dnssec-key", "BASENAME", .path, list: true, reloadable: true,
         variables: [DropInVariable("SKYDNS_DNSSEC") { basename(fromSkyDNS: $0) }],
         help: "Sign a zone with this key pair (BASENAME.key and BASENAME.private), from 'regdns keygen dnssec' or "
-            + "dnssec-keygen.")
+            + "dnssec-keygen. The key's owner name selects the zone.")
     package static let denial = Setting(
         "dnssec-denial", "compact|nsec3", .oneOf("compact", "nsec3"), default: "compact", reloadable: true,
         help: "DNSSEC proof of nonexistence: compact (RFC 9824), or nsec3, the default if SkyDNS's configuration "

@@ -8,7 +8,7 @@ package enum SSDPSettings: SettingSection {
 
     package static let interfaces = Setting(
         "catalog-ssdp", "IFACE|all", .text, list: true,
-        canBeOff: true, help: "Discover devices with SSDP on this network interface. Repeatable.")
+        canBeOff: true, help: "Discover devices with SSDP on this network interface.")
     package static let urns = Setting(
         "catalog-ssdp-urns", "FILE|rackhd", .path,
         help: "File of URNs to register, in RackHD's registry.json format, or rackhd for the built-in list.")
@@ -16,7 +16,7 @@ package enum SSDPSettings: SettingSection {
     package static let rackHD = "rackhd"
     package static let search = Setting(
         "catalog-ssdp-search", "DURATION", .duration, default: "10m",
-        help: "Interval between SSDP searches; 0s disables searching.")
+        help: "Interval between SSDP searches, at least 10 seconds; 0s disables searching.")
 
     package static let settings = [interfaces.spec, urns.spec, search.spec]
 }

@@ -83,7 +83,9 @@ package enum RegistryMetrics {
             counter("deletes", "Instances and keys deleted by clients.", counts.deletes),
             counter("renewals", "Lease renewals (heartbeats).", counts.renewals),
             counter(
-                "expirations", "Instances and keys removed because their lease expired.", counts.expirations),
+                "expirations",
+                "Instances and keys removed because their lease expired, including stored results of dynamic updates.",
+                counts.expirations),
             counter("refusals", "Rejected registry writes.", counts.refusals),
             counter(
                 "tombstones_evicted", "Tombstones dropped early because of the memory limit.",

@@ -19,7 +19,8 @@ package enum RuntimeSettings {
         help: "How long to continue serving after SIGTERM while reporting not ready.")
     package static let memoryLimit = Setting(
         "memory-limit", "SIZE", .memoryLimit, note: "90% of the cgroup's limit", canBeOff: true,
-        help: "Memory for the registry, caches and buffers together, such as 256MiB, or off.")
+        help: "Memory for the registry, caches and buffers together, such as 256MiB (at least 64MiB), or off. "
+            + "Without a cgroup limit, the default is off.")
     package static let insecure = Setting(
         "insecure", nil, .boolean, default: "false",
         help: "Allow unauthenticated HTTP on non-loopback addresses, and unencrypted gossip on public addresses.")

@@ -6,7 +6,8 @@ package enum HTTPSettings {
     package static let http = Setting(
         "http", "IP:PORT", .listen, default: "127.0.0.1:8080", list: true, canBeOff: true,
         variables: [DropInVariable("A8_API_PORT") { "0.0.0.0:" + $0 }],
-        help: "Listen address for the HTTP API, the dashboard and the Consul and Eureka APIs, or off.")
+        help: "Listen address for the HTTP API, the dashboard and the Consul and Eureka APIs, or off. A non-loopback "
+            + "address needs --auth or --insecure.")
     package static let metrics = Setting(
         "metrics", "IP:PORT", .listen, default: "off", list: true,
         help: "Listen address that serves only /metrics, without authentication or TLS.")

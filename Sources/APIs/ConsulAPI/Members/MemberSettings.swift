@@ -4,7 +4,7 @@ package import Settings
 package enum MemberSettings {
     static let nodeMeta = Setting(
         "consul-node-meta", "KEY:VALUE", .nodeMeta, list: true, reloadable: true,
-        help: "Metadata of this node in the Consul catalog, such as rack:r1.")
+        help: "Metadata of this node in the Consul catalog, such as rack:r1. At most 64 keys.")
 
     package static let all = [nodeMeta.spec]
 

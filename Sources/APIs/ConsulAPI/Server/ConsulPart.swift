@@ -75,7 +75,7 @@ package struct ConsulPart: Service, ServerPart {
                 value: api.sessions.counts.sessions),
             MetricFamily(
                 "regdns_consul_sessions_invalidated_total", .counter,
-                help: "Consul sessions that this node ended because a check or a node failed.",
+                help: "Consul sessions that this node invalidated because a check or a node failed.",
                 value: api.sessions.counts.invalidated),
             MetricFamily(
                 "regdns_consul_waiting", .gauge, help: "Consul blocking queries currently waiting.",

@@ -109,7 +109,7 @@ enum EtcdMetricFamilies {
                 counters.watchersBehind),
             counter(
                 "regdns_etcd_v3_watches_compacted_total",
-                "etcd v3 watches cancelled because the requested revision was compacted.",
+                "etcd v3 watches canceled because the requested revision was compacted.",
                 counters.watchersCompacted),
             counter(
                 "regdns_etcd_v3_streams_unread_total",

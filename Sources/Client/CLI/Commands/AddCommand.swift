@@ -33,7 +33,8 @@ struct AddCommand: AsyncParsableCommand {
             valueName: "DURATION"))
     var lease: String?
 
-    @Option(help: ArgumentHelp("How long DNS responses may be cached.", valueName: "SECONDS"))
+    @Option(
+        help: ArgumentHelp("How long DNS responses may be cached (default: the server's --ttl).", valueName: "SECONDS"))
     var ttl: String?
 
     @Option(help: ArgumentHelp("UP, STARTING or OUT_OF_SERVICE (default: UP).", valueName: "STATUS"))

@@ -23,7 +23,7 @@ struct CacheCommand: AsyncParsableCommand {
                 """
                 Removes the cached responses and failures for NAME and all names below it, and for aliases that lead \
                 to them. Without NAME, it removes everything. Each node of a cluster has its own cache; select the \
-                node with --server.
+                node with --server. With --auth, the command needs the operator token.
                 """,
                 examples: "regdns cache flush", "regdns cache flush example.com"))
 

@@ -49,7 +49,7 @@ struct LookupCommand: AsyncParsableCommand {
             "Name that the DNS server's certificate must have (default: its address or host).", valueName: "NAME"))
     var serverName: String?
 
-    @Flag(name: .customLong("trace-forward"), help: "Show the forwarding path (not available in this version).")
+    @Flag(name: .customLong("trace-forward"), help: .hidden)
     var traceForward = false
 
     @OptionGroup(title: "Server") var client: ClientOptions

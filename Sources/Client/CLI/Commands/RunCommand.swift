@@ -16,7 +16,11 @@ struct RunCommand: AsyncParsableCommand {
             SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on.
 
             The program keeps running while the registry is unreachable. Add a check, so that the instance resolves \
-            only once the program is ready.
+            only once the program is ready. If the server rejects the first registration, the command stops the \
+            program and exits with status 1.
+
+            The program runs in its own process group. If standard input is a terminal, it shares this command's \
+            group instead, and Ctrl-C reaches it directly, without the wait.
 
             The exit status is the program's, or 128 plus the signal that killed it. It is 127 if the program is not \
             found, and 126 if it cannot be started.
@@ -35,7 +39,7 @@ struct RunCommand: AsyncParsableCommand {
                 + "30s with a check).", valueName: "DURATION"))
     var lease: String?
 
-    @Option(help: ArgumentHelp("How long DNS responses may be cached.", valueName: "SECONDS"))
+    @Option(help: ArgumentHelp("How long DNS responses may be cached; at least 1.", valueName: "SECONDS"))
     var ttl = "5"
 
     @Option(

@@ -10,7 +10,8 @@ struct StatusCommand: AsyncParsableCommand {
         usage: "regdns status [<options>]",
         discussion: CommandHelp.discussion(
             """
-            Exits with status 1 if the node is not ready.
+            Exits with status 1 if the node is not ready. With --output table to a file or pipe, it prints one \
+            unrounded row per field of the JSON output.
             """,
             examples: "regdns status", "regdns status --output json"))
 

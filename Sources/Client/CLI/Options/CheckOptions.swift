@@ -13,12 +13,13 @@ struct CheckOptions: ParsableArguments {
         completion: .list(["tcp", "http", "https", "grpc"]))
     var specs: [String] = []
 
-    @Option(help: ArgumentHelp("Time between probes (default: 10s).", valueName: "DURATION"))
+    @Option(help: ArgumentHelp("Time between probes, at least 100ms (default: 10s).", valueName: "DURATION"))
     var checkInterval: String?
 
     @Option(
         help: ArgumentHelp(
-            "How long a probe may take (default: half the interval, usually 500ms to 5s).", valueName: "DURATION"))
+            "How long a probe may take, up to 30s (default: half the interval, usually 500ms to 5s).",
+            valueName: "DURATION"))
     var checkTimeout: String?
 
     @Option(help: ArgumentHelp("Consecutive successes that make the instance healthy (default: 1).", valueName: "N"))
@@ -49,7 +50,7 @@ struct CheckOptions: ParsableArguments {
 
     @Option(
         name: .customLong("check-tls-server-name"),
-        help: ArgumentHelp("Name to send and verify in TLS (default: the host).", valueName: "NAME"))
+        help: ArgumentHelp("Name to send and verify in TLS (default: the Host header or the host).", valueName: "NAME"))
     var tlsServerName: String?
 
     @Flag(name: .customLong("check-tls-skip-verify"), help: "Accept any certificate.")

@@ -27,7 +27,7 @@ package enum ForwardSettings {
         help: "Client networks whose queries are forwarded. Other clients get REFUSED for external names.")
     package static let cacheSize = Setting(
         "cache-size", "N", .integer(0...10_000_000), default: "10000", reloadable: true,
-        help: "Maximum number of cached upstream responses; 0 disables the cache.")
+        help: "Maximum number of cached upstream responses and failures; 0 disables the cache.")
     package static let cacheMinTTL = Setting(
         "cache-min-ttl", "DURATION", .duration, default: "0s", reloadable: true,
         help: "Minimum time to cache an upstream response.")

@@ -53,7 +53,8 @@ extension ForwarderCounters {
                 prefetches),
             .counter(
                 "regdns_forward_abandoned_attempts_total",
-                "Overdue upstream queries that were closed early because all sockets were in use.", abandonedAttempts),
+                "Overdue upstream queries closed early because all sockets were in use. They also count as timeouts.",
+                abandonedAttempts),
             .gauge(
                 "regdns_forward_in_flight", "Queries currently waiting for an upstream server.", inFlight),
         ]

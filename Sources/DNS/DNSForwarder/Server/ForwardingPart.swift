@@ -146,7 +146,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
                 "regdns_forward_loops", "Forwarding loops that currently exist, counted per upstream and zone.",
                 loopDetector.loops.count),
             .counter(
-                "regdns_forward_loop_probes_total", "Queries sent to find out whether an upstream leads back here.",
+                "regdns_forward_loop_probes_total", "Queries sent to detect a forwarding loop.",
                 loopDetector.probeCount),
         ]
     }

@@ -27,7 +27,7 @@ extension [UpstreamStatistics] {
             family(
                 "regdns_forward_server_looping", .gauge, "1 if the upstream server forwards queries back to this one."
             ) { $0.health == .looping ? 1 : 0 },
-            family("regdns_forward_server_queries_total", .counter, "Queries sent to the upstream server.") {
+            family("regdns_forward_server_queries_total", .counter, "Queries to the upstream, including retries.") {
                 Double($0.queries)
             },
             family(

@@ -147,7 +147,8 @@ final class OnlineSigner: ZoneSigner {
                 "regdns_dnssec_signing_errors_total", "RRsets that could not be signed.",
                 errorCount.load(ordering: .relaxed)),
             MetricFamily(
-                "regdns_dnssec_cache_entries", .gauge, help: "RRsets in the signature cache.",
+                "regdns_dnssec_cache_entries", .gauge,
+                help: "RRsets in the signature cache. The synthesized cache holds the names that clients can invent.",
                 samples: perCache(\.count)),
             MetricFamily(
                 "regdns_dnssec_cache_hits_total", .counter, help: "RRsets whose signatures were found in the cache.",

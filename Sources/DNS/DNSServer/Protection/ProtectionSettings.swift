@@ -22,7 +22,8 @@ package enum ProtectionSettings {
         help: "Secret for DNS cookies, as 32 hex digits. The first one issues cookies; all of them verify.")
     static let nsid = Setting(
         "nsid", "TEXT", .serverIdentifier, note: "the node name, for private clients only", reloadable: true,
-        canBeOff: true, help: "Name server identifier (RFC 5001) that any client may request, or off.")
+        canBeOff: true,
+        help: "Name server identifier (RFC 5001) of up to 128 bytes that any client may request, or off.")
 
     /// All of them, in help order.
     package static let all = [

@@ -8,12 +8,13 @@ enum DNSMetrics {
         let answers = ["answered", "nodata", "nxdomain", "refused", "formerr", "servfail", "other", "dropped"]
         var families: [MetricFamily] = [
             .counter(
-                "regdns_dns_queries_total", "DNS queries received over UDP and TCP, including malformed ones.",
+                "regdns_dns_queries_total", "DNS queries received over any transport, including malformed ones.",
                 sum("queries")),
             MetricFamily(
                 "regdns_dns_responses_total", .counter,
                 help: "DNS queries that this node resolved itself, by outcome: answered (with records), nodata (the "
-                    + "name has no records of that type), an error code, or dropped (no response).",
+                    + "name has no records of that type), an error code, or dropped (no response). A compact DNSSEC "
+                    + "denial of a name counts as nxdomain, although its RCODE is NOERROR.",
                 samples: answers.map { MetricSample(sum($0), labels: [("outcome", $0)]) }),
             LatencyMetrics.latency(dns.latency),
             .counter(

@@ -8,7 +8,7 @@ package enum DNSSettings {
         help: "Listen address for DNS over UDP and TCP. [::]:53 accepts IPv4 and IPv6; port 0 picks a free port.")
     package static let threads = Setting(
         "dns-threads", "N", .integer(1...1_024), note: "number of cores",
-        help: "Number of threads that serve DNS over UDP.")
+        help: "Number of threads that serve DNS over UDP, from 1 to 1024.")
     package static let xdp = Setting(
         "dns-xdp", "IFACE", .interface, default: "off", list: true,
         help: "Serve UDP queries on this interface with AF_XDP, bypassing the kernel's network stack.")

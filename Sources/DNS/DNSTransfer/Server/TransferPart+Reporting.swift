@@ -33,7 +33,9 @@ extension TransferPart {
         let counts = handler.counters.values
         return [
             MetricFamily(
-                "regdns_transfers_total", .counter, help: "Completed zone transfers, by type of response.",
+                "regdns_transfers_total", .counter,
+                help: "Completed zone transfers, by type of response. A fallback is the whole zone in response to "
+                    + "IXFR, and soa means that the client is up to date or must use TCP.",
                 samples: TransferKind.allCases.map {
                     MetricSample(counts.completed[$0] ?? 0, labels: [("type", $0.rawValue)])
                 }),
@@ -83,7 +85,7 @@ extension TransferPart {
                 "regdns_notify_messages_total", .counter, help: "NOTIFY messages, by secondary and outcome.",
                 samples: samples),
             .gauge(
-                "regdns_notify_pending", "Messages to secondaries that are due or in flight.", notifier.pendingCount),
+                "regdns_notify_pending", "NOTIFY messages and SOA probes due or in flight.", notifier.pendingCount),
         ]
     }
 }

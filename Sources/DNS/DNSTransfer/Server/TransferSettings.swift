@@ -9,17 +9,19 @@ package enum TransferSettings {
             + "KEY@CIDR requires both.")
     static let notify = Setting(
         "notify", "ADDR:PORT", .secondary, list: true, reloadable: true,
-        help: "Send NOTIFY to this secondary when a zone changes. KEY@ADDR:PORT signs it with a TSIG key.")
+        help: "Send NOTIFY to this secondary when a zone changes. KEY@ADDR:PORT signs it with a TSIG key. "
+            + "Needs --transfer.")
     static let refresh = Setting(
         "transfer-refresh", "SECONDS", .seconds, default: "60", reloadable: true,
-        help: "SOA refresh interval of the registry's domains. The retry interval is a quarter of it.")
+        help: "SOA refresh interval of the registry's domains, from 1 to 86400. The retry interval is a quarter of it.")
     static let nodeID = Setting(
         "transfer-id", "N", .integer(1...255), reloadable: true,
         help: "Number from 1 to 255 that keeps this node's serials distinct. Set it on nodes that share an external "
             + "store.")
     static let maxRRsetSize = Setting(
         "transfer-max-rrset", "N", .integer(ZoneSnapshotter.maxRRsetSizes), default: "100", reloadable: true,
-        help: "Most records of one name and type that registrations add to a transfer. BIND accepts 100 by default.")
+        help: "Maximum records of one name and type that registrations add to a transfer, from 1 to 4000. BIND "
+            + "accepts 100 by default.")
 
     package static let all = [clients.spec, notify.spec, refresh.spec, nodeID.spec, maxRRsetSize.spec]
 }

@@ -62,7 +62,8 @@ package final class UpdatePart: ServerPart {
         ]
         return [
             MetricFamily(
-                "regdns_update_responses_total", .counter, help: "Responses to dynamic updates, by RCODE.",
+                "regdns_update_responses_total", .counter,
+                help: "Responses to dynamic updates, by RCODE, except those with an invalid signature.",
                 samples: responses),
             MetricFamily(
                 "regdns_update_records_total", .counter, help: "Records that dynamic updates added or removed.",

@@ -23,7 +23,8 @@ package enum EncryptedDNSSettings {
     static let clientConnections = Setting(
         "dns-client-connections", "N", .integer(0...1_000_000),
         note: "\(DNSClientPolicy.defaultConnectionLimit), and no limit for loopback", reloadable: true,
-        help: "Maximum TCP, TLS and HTTPS connections per DNS client (IPv4 address or IPv6 /64); 0 means no limit.")
+        help: "Maximum TCP, TLS and HTTPS connections per DNS client (IPv4 address or IPv6 /64); 0 means no limit. "
+            + "A value that you set applies to loopback too. Networks listed in --trusted-proxies are exempt.")
 
     /// All settings, in help order.
     package static let all = [

@@ -25,7 +25,9 @@ struct SchedulerStatistics: Sendable {
         [
             .gauge("regdns_check_scheduled", "Active health checks that this node runs.", checks),
             MetricFamily(
-                "regdns_check_probes_total", .counter, help: "Finished health check probes, by result.",
+                "regdns_check_probes_total", .counter,
+                help: "Finished health check probes, by result. A probe is blocked if its target is not allowed, and "
+                    + "skipped if the server is out of file descriptors or memory.",
                 samples: ProbeOutcome.Kind.allCases.map {
                     MetricSample(probes[$0] ?? 0, labels: [("result", $0.rawValue)])
                 }),
