@@ -20,10 +20,13 @@ struct OutputPageTests {
         var command = ""
         for line in try String(contentsOf: page, encoding: .utf8).split(separator: "\n") {
             if let title = line.firstMatch(of: #/^## `regdns (.+)`$/#) { command = String(title.output.1) }
-            guard let row = line.firstMatch(of: #/^\| `([^`?]+)(\??)` \| ([a-z, ]+) \|/#) else { continue }
-            let types = row.output.3.split(separator: ", ").map(String.init)
-            commands[command, default: [:]][String(row.output.1)] = Member(
-                types: Set(types), isOptional: !row.output.2.isEmpty)
+            guard let row = line.firstMatch(of: #/^\| (`[^|]+`) \| ([a-z, ]+) \|/#) else { continue }
+            let types = row.output.2.split(separator: ", ").map(String.init)
+            // A row can list several fields of one type.
+            for field in row.output.1.matches(of: #/`([^`?]+)(\??)`/#) {
+                commands[command, default: [:]][String(field.output.1)] = Member(
+                    types: Set(types), isOptional: !field.output.2.isEmpty)
+            }
         }
         return commands
     }

@@ -3,7 +3,7 @@ import Testing
 /// Checks that the manual documents every log metadata key, because users and tools search by them.
 @Suite("Log metadata keys")
 struct LogKeyTests {
-    private static let page = "docs/reference/metrics-and-logs.md"
+    private static let page = "docs/reference/logs.md"
 
     /// Returns the log metadata keys in `files`, each with the paths of the files that use it.
     static func keys(in files: [SourceTree.File]) -> [String: Set<String>] {
