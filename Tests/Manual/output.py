@@ -19,6 +19,8 @@ VARIABLE = [
     (r"\b\d+(?:,\d{3})*(?:\.\d+)*\b", r"\d+(?:,\d{3})*(?:\.\d+)*(?:e-?\d+)?"),
 ]
 TOKEN = re.compile("|".join(f"({shown})" for shown, _ in VARIABLE))
+# A development binary prints extra lines with these words, and pages must pass with both binaries.
+IGNORED = "development build"
 
 
 def line_pattern(line):
@@ -34,7 +36,7 @@ def line_pattern(line):
 
 
 def normalize(lines):
-    return [" ".join(line.split()) for line in lines if line.strip()]
+    return [" ".join(line.split()) for line in lines if line.strip() and IGNORED not in line.lower()]
 
 
 def matches(expected, actual):

@@ -85,7 +85,7 @@ def main():
     if missing := [str(page) for page in options.pages if not page.is_file()]:
         parser.error(f"no such page: {', '.join(missing)}")
     if not options.links_only and (error := shell.isolation_error()):
-        sys.exit(f"cannot create network and PID namespaces: {error}")
+        sys.exit(f"cannot create network, mount and PID namespaces: {error}")
     if options.check:
         return 0
     if not options.links_only and not options.regdns:

@@ -23,6 +23,9 @@ OUTPUTS = [
     ("a", "a\nb", False),
     ("a\n...\nd", "a\nb", False),
     ("", "a", False),
+    ("a\nb", "warning: this is a development build; run make release\na\nb\nDevelopment build", True),
+    ("a\nThis is a development build.", "a", True),
+    ("a", "a\ndevelopment", False),
 ]
 # A page, and the line at which it fails.
 PAGES = [
@@ -40,6 +43,16 @@ PAGES = [
     ("```bash\nfalse\n```", 1),
     ("# No commands", 1),
 ]
+# Ways to change a file, each of which must leave the machine's resolv.conf as it is.
+EDITS = ['echo changed >"$0"', 'sed -i s/^/changed/ "$0"', 'rm -f "$0"', 'mv "$0" "$0.old"', 'ln -sf /dev/null "$0"']
+# The write runs only if the first command has found the private file.
+RESOLV_CONF_PAGE = f"""```console
+$ cat /etc/resolv.conf; test -w /etc || echo read-only
+{shell.PRIVATE_RESOLV_CONF}
+read-only
+$ echo '# private' >>/etc/resolv.conf; tail -n 1 /etc/resolv.conf
+# private
+```"""
 LINKS = """# A `b`, c
 # A `b`, c
 [ok](#a-b-c) [ok](page.md#a-b-c-1) [ok](https://example.test/x) `[ok](in-code.md)`
@@ -57,6 +70,28 @@ def failing_line(page, text):
     return None
 
 
+def survives(edit, is_link):
+    """Whether a harmless file in the place of resolv.conf is unchanged after an isolated command has edited it."""
+    with tempfile.TemporaryDirectory() as directory:
+        file, target = Path(directory, "etc/resolv.conf"), Path(directory, "generated")
+        file.parent.mkdir()
+        if is_link:
+            file.symlink_to(target)
+        file.write_text("original")
+        command = shell.isolated(["sh", "-c", f"{edit}; true", str(file)], mount_proc=False, resolv_conf=file)
+        ran = shell.run_error(command) is None
+        return ran and file.exists() and file.is_symlink() == is_link and file.read_text() == "original"
+
+
+def isolation_checks(page):
+    harmless = [((edit, is_link), survives(edit, is_link)) for edit in EDITS for is_link in (False, True)]
+    yield from harmless
+    if all(passed for _, passed in harmless):
+        before = shell.RESOLV_CONF.read_bytes()
+        yield "a page has its own resolv.conf", failing_line(page, RESOLV_CONF_PAGE) is None
+        yield "the machine's resolv.conf is unchanged", shell.RESOLV_CONF.read_bytes() == before
+
+
 def checks(page):
     for shown, actual, expected in OUTPUTS:
         yield (shown, actual), output.matches(shown.splitlines(), actual.splitlines()) == expected
@@ -65,6 +100,7 @@ def checks(page):
     if not shell.isolation_error():
         for text, line in PAGES:
             yield text, failing_line(page, text) == line
+        yield from isolation_checks(page)
 
 
 with tempfile.TemporaryDirectory() as directory:

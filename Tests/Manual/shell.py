@@ -1,4 +1,4 @@
-"""Runs the commands of one page in one bash process, in its own network and PID namespaces."""
+"""Runs the commands of one page in one bash process, in its own network, mount and PID namespaces."""
 
 import functools
 import os
@@ -6,6 +6,7 @@ import selectors
 import shlex
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -31,25 +32,55 @@ manual_restore_status() { return "${manual_status:-0}"; }
 # Makes a `sh` block stop at the first command that fails.
 STOP_ON_ERROR = """trap 'manual_status=$?; trap - ERR; echo "failed: $BASH_COMMAND"; return $manual_status' ERR"""
 
+RESOLV_CONF = Path("/etc/resolv.conf")
+# A documentation address, which the page's network cannot reach.
+PRIVATE_RESOLV_CONF = "nameserver 192.0.2.53"
+# Runs in the new namespaces, with the path of resolv.conf and then the command. If a step fails, the command does not
+# run. The empty /run hides the machine's resolver daemons, and the file that resolv.conf often links to. The read-only
+# directory keeps a command such as `sed -i` from replacing that link.
+SETUP = f"""
+set -eu
+file=$1 directory=$(dirname "$1") target=$(readlink -m "$1")
+shift
+PATH=$PATH:/usr/sbin:/sbin ip link set lo up multicast on  # multicast for the SSDP example
+mount -n -t tmpfs -o mode=755 tmpfs /run
+mount -n --rbind "$directory" "$directory"
+mount -n -o remount,bind,ro "$directory"
+case $target in /run/*) mkdir -p "$(dirname "$target")"; touch "$target" ;; esac
+echo {PRIVATE_RESOLV_CONF} >/run/private-resolv.conf
+mount -n --bind /run/private-resolv.conf "$target"
+test "$file" -ef /run/private-resolv.conf
+exec timeout --foreground -s KILL {PAGE_SECONDS} "$@"
+"""
 
-def isolated(command, mount_proc):
+
+def isolated(command, mount_proc, resolv_conf=RESOLV_CONF):
     """When the first process of a PID namespace exits, the kernel kills all others."""
-    unshare = ["unshare", "--net", "--pid", "--fork", "--kill-child"]
+    unshare = ["unshare", "--net", "--mount", "--propagation", "private", "--pid", "--fork", "--kill-child"]
     unshare += ["--user", "--map-root-user"] if os.geteuid() else []
     unshare += ["--mount-proc"] if mount_proc else []
-    loopback = "PATH=$PATH:/usr/sbin:/sbin ip link set lo up multicast on"  # multicast for the SSDP example
-    start = f'{loopback} && exec timeout --foreground -s KILL {PAGE_SECONDS} "$@"'
-    return [*unshare, "sh", "-c", start, "sh", *command]
+    return [*unshare, "sh", "-c", SETUP, "sh", str(resolv_conf), *command]
+
+
+def run_error(command):
+    try:
+        probe = subprocess.run(command, capture_output=True, text=True, timeout=30)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return str(error)
+    return (probe.stderr.strip() or f"exit status {probe.returncode}") if probe.returncode else None
 
 
 @functools.cache
 def isolation_error(mount_proc=False):
-    """Why namespaces cannot be created on this machine, or None if they can."""
-    try:
-        probe = subprocess.run(isolated(["true"], mount_proc), capture_output=True, text=True, timeout=30)
-    except (OSError, subprocess.TimeoutExpired) as error:
-        return str(error)
-    return (probe.stderr.strip() or f"exit status {probe.returncode}") if probe.returncode else None
+    """Why pages cannot be isolated on this machine, or None if they can. Tries a harmless file first."""
+    with tempfile.TemporaryDirectory(prefix="regdns-manual-") as directory:
+        harmless = Path(directory, "resolv.conf")
+        harmless.write_text("original")
+        if error := run_error(isolated(["sh", "-c", 'echo changed >"$0"', str(harmless)], mount_proc, harmless)):
+            return error
+        if harmless.read_text() != "original":
+            return "a write to a private file changed the original"
+    return run_error(isolated(["true"], mount_proc))
 
 
 class Shell:
