@@ -16,38 +16,56 @@ extension ConsulChanges {
         node name: String, in namespace: Namespace, cause: Cause, heartbeats: [String] = [],
         by body: (NodeRecord?) throws(APIError) -> NodeRecord?
     ) async throws(APIError) -> Bool {
-        var (exists, affectsServices) = (false, false)
-        var newAddress: String?
+        var change: NodeChange?
         try await applyWithRetry { () throws(APIError) in
-            (exists, affectsServices, newAddress) = (false, false, nil)
             let known = node(name, in: namespace)
-            let oldChecks = known?.checks ?? []
-            guard var record = try body(known) else { return [] }
-            if record.checks.count > oldChecks.count { try Check.checkCount(record.checks.count) }
-            if known?.isOfAgent == true { record.isOfAgent = true }
-            exists = true
-            // The services of an agent resolve to the address that the agent itself reports.
-            let isAgent = record.isOfAgent || agent.members.server(named: name) != nil
-            if let known, known.address != record.address, !isAgent { newAddress = record.address }
-            affectsServices =
-                oldChecks.statuses != record.checks.statuses
-                || oldChecks.intervalSeconds != record.checks.intervalSeconds
-            let value = record.value
-            let write: Intent? =
-                if let known, let entry = known.entry {
-                    intent(writing: known.value == value ? nil : .bytes(value), over: entry, cause: cause, lease: .keep)
-                } else {
-                    .put(
-                        namespace: namespace.with(.consul), key: NodeRecord.key(of: name), value: .bytes(value),
-                        lease: .permanent, preconditions: [.absent])
-                }
-            return [write].compactMap(\.self)
-                + heartbeatIntents(
-                    heartbeats, node: name, service: "", from: oldChecks, to: record.checks, in: namespace)
+            change = nil
+            guard let record = try body(known) else { return [] }
+            change = try plan(node: name, from: known, to: record, in: namespace, cause: cause, heartbeats: heartbeats)
+            return change?.intents ?? []
         }
-        if let newAddress { try await moveServices(ofNode: name, to: newAddress, in: namespace) }
-        if affectsServices { try await updateServices(ofNode: name, in: namespace) }
-        return exists
+        guard let change else { return false }
+        if let address = change.newAddress { try await moveServices(ofNode: name, to: address, in: namespace) }
+        if change.affectsServices { try await updateServices(ofNode: name, in: namespace) }
+        return true
+    }
+
+    /// The writes that change a node, and what its services need afterwards.
+    private struct NodeChange {
+        var intents: [Intent]
+        var newAddress: String?
+        var affectsServices: Bool
+    }
+
+    /// Not inlined, because the optimizer copies `change` for each closure that is passed to it.
+    @inline(never)
+    private func plan(
+        node name: String, from known: NodeRecord?, to record: NodeRecord, in namespace: Namespace, cause: Cause,
+        heartbeats: [String]
+    ) throws(APIError) -> NodeChange {
+        var record = record
+        let oldChecks = known?.checks ?? []
+        if record.checks.count > oldChecks.count { try Check.checkCount(record.checks.count) }
+        if known?.isOfAgent == true { record.isOfAgent = true }
+        // The services of an agent resolve to the address that the agent itself reports.
+        let isAgent = record.isOfAgent || agent.members.server(named: name) != nil
+        let hasMoved = known != nil && known?.address != record.address && !isAgent
+        let value = record.value
+        let write: Intent? =
+            if let known, let entry = known.entry {
+                intent(writing: known.value == value ? nil : .bytes(value), over: entry, cause: cause, lease: .keep)
+            } else {
+                .put(
+                    namespace: namespace.with(.consul), key: NodeRecord.key(of: name), value: .bytes(value),
+                    lease: .permanent, preconditions: [.absent])
+            }
+        return NodeChange(
+            intents: [write].compactMap(\.self)
+                + heartbeatIntents(
+                    heartbeats, node: name, service: "", from: oldChecks, to: record.checks, in: namespace),
+            newAddress: hasMoved ? record.address : nil,
+            affectsServices: oldChecks.statuses != record.checks.statuses
+                || oldChecks.intervalSeconds != record.checks.intervalSeconds)
     }
 
     /// Rewrites the services that use their node's address, so that they resolve to the new one.

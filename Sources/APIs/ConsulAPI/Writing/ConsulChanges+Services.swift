@@ -64,16 +64,26 @@ extension ConsulChanges {
             exists = true
             var record = known
             try body(&record, entry)
-            let registration = registration(record, over: entry, known, updatesTTL: updatesTTL || cause == .request)
-            let write = intent(
-                writing: registration.map(PutValue.registration), over: entry, cause: cause,
-                lease: Self.lease(from: known.checks, to: record.checks))
-            return [write].compactMap(\.self)
+            return updateIntents(record, over: entry, known, cause: cause, updatesTTL: updatesTTL)
                 + heartbeatIntents(
                     heartbeats, node: record.node, service: storeID, from: known.checks, to: record.checks,
                     in: namespace)
         }
         return exists
+    }
+
+    /// Returns the intents that write a service's modified checks or health.
+    ///
+    /// Not inlined, because the optimizer copies `update` for each closure that is passed to it.
+    @inline(never)
+    private func updateIntents(
+        _ record: ServiceRecord, over entry: Entry, _ known: ServiceRecord, cause: Cause, updatesTTL: Bool
+    ) -> [Intent] {
+        let registration = registration(record, over: entry, known, updatesTTL: updatesTTL || cause == .request)
+        let write = intent(
+            writing: registration.map(PutValue.registration), over: entry, cause: cause,
+            lease: Self.lease(from: known.checks, to: record.checks))
+        return write.map { [$0] } ?? []
     }
 
     /// Returns the intent that replaces an entry's value.
