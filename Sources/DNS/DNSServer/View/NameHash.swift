@@ -7,20 +7,24 @@ enum NameHash {
     @inline(__always)
     private static func words(_ lane: Lane) -> SIMD2<UInt64> { unsafe unsafeBitCast(lane, to: SIMD2<UInt64>.self) }
 
+    /// Returns 0xFF for each true element, and 0 for the others. It is used instead of `replacing(with:where:)`, which
+    /// is not vectorized when assertions are enabled, as they are in the development build.
+    @inline(__always)
+    private static func bits(_ mask: SIMDMask<SIMD16<Int8>>) -> Lane { unsafe unsafeBitCast(mask, to: Lane.self) }
+
     /// Lowercases ASCII letters. Other bytes, including label lengths (at most 63), are unchanged.
     /// It sets the case bit (0x20) in the 26 values from 65 (`A`) on.
     @inline(__always)
     static func fold(_ lane: Lane) -> Lane {
-        lane
-            | Lane(repeating: 0x20).replacing(
-                with: Lane.zero, where: (lane &- Lane(repeating: 65)) .>= Lane(repeating: 26))
+        let isUppercase = (lane &- Lane(repeating: 65)) .< Lane(repeating: 26)
+        return lane | (Lane(repeating: 0x20) & bits(isUppercase))
     }
 
     /// Returns `lane` with all bytes from `count` on set to zero.
     @inline(__always)
     private static func start(of lane: Lane, _ count: Int) -> Lane {
         let positions = Lane(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15)
-        return lane.replacing(with: Lane.zero, where: positions .>= Lane(repeating: UInt8(truncatingIfNeeded: count)))
+        return lane & bits(positions .< Lane(repeating: UInt8(truncatingIfNeeded: count)))
     }
 
     /// Mixes 16 bytes into the hash with a folded 128-bit multiplication. The constant is 2^64 divided by the golden
