@@ -1,14 +1,16 @@
 # Every target installs what it needs (scripts/install-*.sh) and works from a fresh clone.
-# CONFIGURATION: debug or release. `make test` builds one configuration and uses it for everything.
+# CONFIGURATION: debug (the development build, and the default) or release, for `make run` and the tests.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help run check unit test test-long test-peers bench fuzz sim conformance lint format install package image
+.PHONY: help run release check unit test test-more test-long test-peers bench fuzz sim conformance lint format install package image
 
 help:
-	@echo 'make run          build regdns and start a server with the sample zone'
+	@echo 'make run          build a development binary and start a server with the sample zone'
+	@echo 'make release      build the optimized binary, .build/release/regdns'
 	@echo 'make check        run the linters, the format check and the tidy tests'
 	@echo 'make unit T=NAME  build and test one module (FILTER=regex selects tests)'
-	@echo 'make test         run make check, the unit tests and most conformance suites'
+	@echo 'make test         run make check, and the tests that cover every feature'
+	@echo 'make test-more    run the other tests that a change must pass'
 	@echo 'make test-long    run the slow tests in resumable stages (STAGES=names selects some)'
 	@echo 'make test-peers   test with real Consul clients, Kubernetes and Podman (needs conda)'
 	@echo 'make conformance  run the conformance suites against $$REGDNS or a new build'
@@ -24,6 +26,11 @@ help:
 run:
 	@scripts/run.sh
 
+release:
+	@scripts/install-build.sh
+	@CONFIGURATION=release scripts/build.sh --product regdns
+	@echo 'built .build/release/regdns'
+
 check:
 	@scripts/check.sh
 
@@ -31,7 +38,10 @@ unit:
 	@scripts/unit.sh '$(T)'
 
 test:
-	@scripts/test.sh
+	@scripts/test.sh quick
+
+test-more:
+	@scripts/test.sh more
 
 test-long:
 	@scripts/test-long.sh

@@ -11,8 +11,8 @@ let support: [Target] = [
     module("Support/XML", []),
     module("Support/YAML", ["CYAML"]),
     module("Support/Cryptography", ["COpenSSL"]),
-    .target(name: "CDatagram", path: "Sources/Support/CDatagram"),
-    .target(name: "CXDP", path: "Sources/Support/CXDP"),
+    .target(name: "CDatagram", path: "Sources/Support/CDatagram", cSettings: CompilerSettings.developmentC),
+    .target(name: "CXDP", path: "Sources/Support/CXDP", cSettings: CompilerSettings.developmentC),
     .target(
         name: "COpenSSL", path: "Sources/Support/COpenSSL",
         linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
@@ -561,8 +561,16 @@ enum CompilerSettings {
         "Storage/Backup", "Support/Files", "Support/YAML",
     ]
 
+    /// The development build of `make run` and `make test` is a debug build that optimizes the modules which answer DNS
+    /// queries. It retains their assertions for the tests.
+    static let isDevelopment = Context.environment["REGDNS_DEVELOPMENT"] != nil
+    static let development = standard + [.unsafeFlags(["-O", "-assert-config", "Debug"])]
+    static let developmentC: [CSetting]? = isDevelopment ? [.unsafeFlags(["-O2"])] : nil
+    static let developmentPaths = ["Support/Basics", "DNSWire", "RegistryStore", "DNS/DNSServer", "DNS/DNSForwarder"]
+
     static func forModule(at path: String) -> [SwiftSetting] {
-        sizeOptimizedPaths.contains(where: path.hasPrefix) ? sizeOptimized : standard
+        if isDevelopment, developmentPaths.contains(path) { return development }
+        return sizeOptimizedPaths.contains(where: path.hasPrefix) ? sizeOptimized : standard
     }
 }
 

@@ -15,7 +15,8 @@ scripts/install-build.sh && scripts/install-packages.sh python3 python3-venv || 
 source scripts/lanes.sh
 start_lane lint scripts/lint.sh "$lane_counts/lint"
 start_lane format scripts/check.sh --format "$lane_counts/format"
-start_lane tidy env FILTER= scripts/unit.sh Tidy "$lane_counts/tidy"
+# The tidy tests use the directory of the development build, where `make test` needs the same packages.
+start_lane tidy env FILTER= INCREMENTAL= scripts/unit.sh Tidy "$lane_counts/tidy"
 counts=${1:-$lane_counts/total}
 finish_lanes "$counts"
 read -r passed failed _ <"$counts"

@@ -5,8 +5,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 binary=${REGDNS:-}
 if [ -z "$binary" ]; then
     scripts/install-build.sh
-    echo '== Building regdns. The first build compiles all dependencies and takes a while.'
-    export CONFIGURATION=${CONFIGURATION:-release}
+    echo '== Building regdns. The first build compiles all dependencies and takes a few minutes.'
+    export CONFIGURATION=${CONFIGURATION:-debug}
     scripts/build.sh --product regdns
     binary=$PWD/.build/$CONFIGURATION/regdns
 fi

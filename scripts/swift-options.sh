@@ -1,7 +1,21 @@
 # shellcheck shell=bash
-# Defines the options that test builds and test runs share. They must be identical, or SwiftPM recompiles everything.
-# Debug information costs build time, and tests do not need it; DEBUG_INFO=dwarf restores it.
+# Defines the options of debug builds and test builds. `make run` and `make test` share compiled code only because these
+# are identical for both. Debug information costs build time, and tests do not need it; DEBUG_INFO=dwarf restores it.
 test_options=(--configuration "${CONFIGURATION:-debug}" --traits ServiceLifecycle --disable-xctest)
 test_options+=(-debug-info-format "${DEBUG_INFO:-none}" -Xswiftc -use-ld=lld)
-# Tests use `@testable import`, which only debug builds allow by default.
-if [ "${CONFIGURATION:-debug}" = release ]; then test_options+=(-Xswiftc -enable-testing); fi
+# SwiftPM's test discovery needs the index, but only that of the tests.
+test_options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
+if [ "${CONFIGURATION:-debug}" = release ]; then
+    # Tests use `@testable import`, which only debug builds allow by default.
+    test_options+=(-Xswiftc -enable-testing)
+elif [ -n "${INCREMENTAL:-}" ]; then
+    # An ordinary debug build, which recompiles only the files that a change affects.
+    export TEST_BUILD=${REGDNS_SCRATCH:-.build}/incremental
+    test_options+=(--scratch-path "$TEST_BUILD")
+else
+    # The development build. Package.swift optimizes the modules that answer DNS queries, and the others compile fastest
+    # in one process each. With -num-threads, that process still writes one object file per source, as SwiftPM expects.
+    export REGDNS_DEVELOPMENT=1
+    test_options+=(-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
+    test_options+=(-Xswiftc -disable-batch-mode -Xswiftc -no-emit-module-separately-wmo)
+fi

@@ -13,6 +13,9 @@ if [ -z "$module" ] || [ ! -d "Tests/$target" ]; then
 fi
 # shellcheck source=scripts/scratch.sh
 source scripts/scratch.sh
+export INCREMENTAL=${INCREMENTAL-1}
+# shellcheck source=scripts/swift-options.sh
+source scripts/swift-options.sh
 scripts/install-build.sh
 export REGDNS_ONLY=$target
 scripts/build.sh --product regdnsPackageTests

@@ -17,8 +17,7 @@ import RegistryStore
 import ServerRuntime
 import Settings
 
-/// Creates the components that need something from another feature. Features do not import each other, so they are
-/// connected here.
+/// Creates and connects the components that need something from another feature.
 extension Composition {
     func makeRegistry() -> Registry {
         var limits = RegistryLimits(context.memory)

@@ -137,6 +137,8 @@ struct Composition: Sendable {
             revisions, guards, forwarding: forwarding, encryptedDNS: encryptedDNS
         ) {
             gossip?.listening($0)
+            // Not earlier, so that a failure to start remains a single line.
+            DevelopmentBuildNotice()?.log(to: log)
             announcement.listening()
         }
 
@@ -189,6 +191,7 @@ struct Composition: Sendable {
         parts.add(dns.server.protection)
         parts.add(dns)
         parts.add(encryptedDNS)
+        parts.add(DevelopmentBuildNotice())
         parts.add(LameDuck(duration: settings.runtime.lameDuck, readiness: parts.readiness, logger: log))
 
         // `ServiceGroup` logs every step at info level, but only its warnings and errors are of interest.

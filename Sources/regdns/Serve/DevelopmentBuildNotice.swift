@@ -1,0 +1,19 @@
+import Logging
+import ServerRuntime
+
+/// Reports in the log and in `regdns status` that this binary is only partly optimized, so that nobody deploys or
+/// benchmarks it by mistake.
+struct DevelopmentBuildNotice: ServerPart {
+    private static let text = "development build with slow HTTP APIs; use 'make release' for production"
+
+    /// Returns nil in a release build.
+    init?() {
+        #if !DEBUG
+            return nil
+        #endif
+    }
+
+    func log(to logger: Logger) { logger.info("this is a \(Self.text)") }
+
+    var statusFields: [StatusField] { [(name: "build", value: Self.text)] }
+}
