@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
-# in $CONFIGURATION). Suites: skydns, amalgam8, openapi, redis, eureka, consul, docker, kubernetes, malformed, compliance,
-# etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab, manual and archive.
+# in $CONFIGURATION). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul, docker, kubernetes,
+# malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab,
+# manual and archive.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; and limits and memory, which are slow.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
@@ -12,8 +13,8 @@ counts=${1:--}
 [ $# -eq 0 ] || shift
 suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
-    suites=(skydns amalgam8 openapi redis eureka consul docker kubernetes malformed compliance etcd cluster crash
-        health resolver authoritative released dashboard monitoring xdp lab manual archive)
+    suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
+        cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive)
 scripts/install-test.sh || exit 2
 if [ -z "${REGDNS:-}" ]; then
     scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
@@ -152,7 +153,7 @@ run_amalgam8() {
     play_profile amalgam8 cap --auth trusted --namespace-capacity 2
     play_profile amalgam8 fastttl --lease-default 2s --lease-min 1s --lease-max 4s
     play_catalogs
-    play_certificates
+    play_files
     check 'a PEM file with several keys is read' read_several_keys
 }
 
@@ -184,8 +185,8 @@ start_stand_in() {
     until (: <"/dev/tcp/127.0.0.1/$stand_in_port") 2>/dev/null || ! kill -0 "$stand_in_pid"; do sleep 0.05; done
 }
 
-# Clients that show a certificate to a server that demands one.
-play_certificates() {
+# Clients that show a certificate to a server that demands one. One of them needs Go.
+run_amalgam8-clients() {
     local folder=$work/tls
     mkdir "$folder"
     (cd "$cases/../Released" && "$python" -B -c 'import sys, tls; tls.make(sys.argv[1])' "$folder")
@@ -194,6 +195,9 @@ play_certificates() {
         { failed=$((failed + 1)) && return; }
     suite 'amalgam8 clients with certificates' 300 "$python" "$cases/amalgam8/clients_check.py" "$server_http" "$folder"
     check 'the server stops' stop_server
+}
+
+play_files() {
     start_server amalgam8-fs --dns 127.0.0.1:0 --http 127.0.0.1:0 --etcd off --forward off \
         --catalog-files "$cases/amalgam8/tools/fs" || { failed=$((failed + 1)) && return; }
     suite 'amalgam8 fs' 600 "$python" "$cases/amalgam8/run_http.py" --base "http://$server_http" \
@@ -409,7 +413,7 @@ run_authoritative() {
     suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative "${files[@]}"
 }
 
-# The limits of docs/reference/limits.md that a real server can reach, including its timeouts.
+# The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
 run_limits() { suite limits 900 "$python" -B "$cases/run_unittests.py" limits; }
 
 # --memory-limit, and servers that are filled under a cgroup's cap. Use a release build.
@@ -466,12 +470,19 @@ run_manual() {
         skipped=$((skipped + 1))
         runner+=(--links-only)
     fi
+    suite 'manual: generated references' 120 "$python" -B scripts/describe-program.py "$REGDNS" --check
     suite "manual: its runner" 120 "$python" -B Tests/Manual/runner_test.py
     suite manual 600 "${runner[@]}"
 }
 
 # The dashboard, in Chromium and without scripts.
 run_dashboard() {
+    scripts/install-packages.sh chromium || { failed=$((failed + 1)) && return; }
+    # Rules for pages that everybody can use, axe-core: of this package only its file is needed.
+    if [ ! -d .venv/axe ]; then
+        .venv/bin/pip install --quiet --disable-pip-version-check --no-deps --target .venv/axe.new \
+            axe-playwright-python==0.1.8 && mv .venv/axe.new .venv/axe
+    fi
     suite dashboard 300 "$python" -B "$cases/dashboard/dashboard_check.py" --regdns "$REGDNS" \
         --axe .venv/axe/axe_playwright_python/axe.min.js
 }

@@ -1,22 +1,29 @@
 #!/usr/bin/env bash
-# What the tests need: dig and friends, a real etcd with its clients, a real Redis, Prometheus as a client of Eureka and of
-# our metrics, Go for a client in it, readers of dnstap, Chromium for the dashboard, what makes network namespaces and a
-# small library for them, valgrind, HAProxy, kdig, Unbound, secondary DNS servers, Kea, and Python packages in a
-# private environment.
+# Installs the programs that the tests run regdns against, and Python packages in a private environment. $TIER limits
+# them to those of `make test` (quick) or `make test-more` (more).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-scripts/install-packages.sh python3 python3-venv curl jq bind9-dnsutils procps \
-    etcd-server etcd-client redis-server openssl protobuf-compiler serf strace iproute2 gcc libc6-dev nginx-light prometheus golang-go \
-    fstrm-bin dnstap-ldns chromium lintian man-db systemd zsh valgrind sqlite3 haproxy knot knot-dnsutils unbound \
-    dnsperf bind9 bind9-utils nsd kea-dhcp-ddns-server
-# Made anew when the list of packages has changed.
-if ! cmp --silent scripts/requirements.txt .venv/requirements.txt; then
-    echo '== making .venv with the Python packages of scripts/requirements.txt'
-    rm -rf .venv
-    python3 -m venv .venv
-    .venv/bin/pip install --quiet --disable-pip-version-check --requirement scripts/requirements.txt
-    cp scripts/requirements.txt .venv/requirements.txt
+tier=${TIER:-long}
+packages=(python3 python3-venv curl openssl procps iproute2 bind9-dnsutils etcd-client redis-server binutils)
+requirements=(scripts/requirements.txt)
+if [ "$tier" != quick ]; then
+    packages+=(jq sqlite3 etcd-server strace nginx-light haproxy caddy prometheus golang-go fstrm-bin dnstap-ldns)
+    packages+=(knot knot-dnsutils unbound dnsperf bind9 bind9-utils nsd kea-dhcp-ddns-server)
+    packages+=(dpkg-dev lintian man-db systemd zsh valgrind)
+    requirements+=(scripts/requirements-more.txt)
 fi
+if [ "$tier" = long ]; then packages+=(protobuf-compiler serf gcc libc6-dev); fi
+scripts/install-packages.sh "${packages[@]}"
+
+for list in "${requirements[@]}"; do
+    if ! cmp --silent "$list" ".venv/${list##*/}"; then
+        echo "== installing the Python packages of $list into .venv"
+        [ -x .venv/bin/pip ] || python3 -m venv --clear .venv
+        .venv/bin/pip install --quiet --disable-pip-version-check --requirement "$list"
+        cp "$list" .venv
+    fi
+done
+[ "$tier" != quick ] || exit 0
 # Clients of Consul: each calls its module `consul`, and so has a folder of its own.
 for client in py-consul==1.8.0 python-consul2==0.1.5; do
     if [ ! -d ".venv/consul/$client" ]; then
@@ -24,8 +31,3 @@ for client in py-consul==1.8.0 python-consul2==0.1.5; do
         mv ".venv/consul/$client.new" ".venv/consul/$client"
     fi
 done
-# Rules for pages that everybody can use, axe-core: of this package only its file is needed.
-if [ ! -d .venv/axe ]; then
-    .venv/bin/pip install --quiet --disable-pip-version-check --no-deps --target .venv/axe.new axe-playwright-python==0.1.8
-    mv .venv/axe.new .venv/axe
-fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # memory.sh unit|view|server|optimised [COUNTS]: runs tests under AddressSanitizer, and fails on any report.
-#   unit       the Swift tests of `make test`
+#   unit       the Swift tests of `make test` and `make test-more`
 #   view       the tests of the DNS view, with $REGDNS_VIEW_STEPS (1,000,000) random steps
 #   server     the conformance suites ($ASAN_SUITES) and a long flood, against a debug build
 #   optimised  the same against an optimised build, which frees memory earlier
@@ -17,10 +17,12 @@ rm -rf "$reports" && mkdir -p "$reports"
 export ASAN_OPTIONS=detect_leaks=0:log_path=$reports/report
 # Reports need line numbers.
 export DEBUG_INFO=dwarf
+# The debug builds here optimize no module, so that the sanitizer sees every access.
+export INCREMENTAL=1
 
 run_suites() {
-    local suites='skydns amalgam8 openapi redis eureka consul docker kubernetes malformed compliance etcd cluster crash'
-    read -ra suites <<<"${ASAN_SUITES:-$suites health resolver authoritative xdp}"
+    local suites='skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance'
+    read -ra suites <<<"${ASAN_SUITES:-$suites etcd cluster crash health resolver authoritative xdp}"
     REGDNS=$PWD/$1 FLOOD=${FLOOD:-2000000} scripts/conformance.sh "$counts" "${suites[@]}"
 }
 

@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/install-packages.sh make
-      - run: make test
+      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

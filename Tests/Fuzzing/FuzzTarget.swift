@@ -15,7 +15,7 @@ package protocol FuzzPart: Sendable {
     /// Keywords that the fuzzer inserts into inputs. It rarely discovers those that Swift compares as strings.
     var dictionary: [String] { get }
 
-    /// Returns the initial corpus. `make test` runs every seed, so they must be quick in a debug build.
+    /// Returns the initial corpus. `make test-more` runs every seed, so each must be quick in a debug build.
     func seeds() throws -> [[UInt8]]
 
     /// Runs one input, independently of earlier ones. A parser may reject the input; any error thrown is a finding.
