@@ -1,0 +1,65 @@
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      options: --init
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: scripts/install-packages.sh make
+      - run: make release
+      - name: Check that the tag names this version
+        run: |
+          version=$(.build/release/regdns --version)
+          if [ "$version" != "regdns ${GITHUB_REF_NAME#v}" ]; then
+            echo "::error::the tag is $GITHUB_REF_NAME, but the binary is $version"
+            exit 1
+          fi
+      - name: Test the binary
+        run: TIER=quick REGDNS=$PWD/.build/release/regdns scripts/conformance.sh - released skydns archive
+      - name: Build the package, the tarball and the image
+        run: |
+          REGDNS=$PWD/.build/release/regdns make package image
+          cd .build/package
+          sha256sum -- *.deb *.tar.gz *.tar >SHA256SUMS
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: .build/package/*
+          include-hidden-files: true
+          if-no-files-found: error
+
+  # A separate job, so that the build and its dependencies never hold a token that can write to the repository.
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - run: sha256sum --check SHA256SUMS
+      - name: Attach the files to the tag's release
+        run: |
+          if gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1; then
+            gh release upload "$GITHUB_REF_NAME" --clobber ./*
+          else
+            gh release create "$GITHUB_REF_NAME" --verify-tag --title "regdns ${GITHUB_REF_NAME#v}" \
+              --notes "See the [changelog]($GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/CHANGELOG.md)." ./*
+          fi
