@@ -23,7 +23,7 @@ package enum AccessSettings {
         help: "File with the operator token, which authorizes cluster-wide operations. Needs --auth trusted or jwt.")
     package static let usersFile = Setting(
         "users-file", "FILE", .path,
-        help: "File of etcd users, one per line, as written by 'regdns keygen user'. Needs --auth trusted or jwt.")
+        help: "File of etcd and Eureka users, as written by 'regdns keygen user'. Needs --auth trusted or jwt.")
     package static let namespaceRate = Setting(
         "namespace-rate", "N", .integer(0...1_000_000), default: "0",
         reloadable: true,
