@@ -9,8 +9,9 @@ source scripts/lanes.sh
 # shellcheck source=scripts/tiers.sh
 source scripts/tiers.sh
 
+tier=${2:-all}
 skip='^TidyTests\.'
-if [ "${2:-}" != long ]; then
+if [ "$tier" != long ]; then
     skip+='|/planted(Bugs|Faults)\(|ClusterSimulationTests/shrinking|ViewFillingTests/filling|OrderedTreeTests/runs'
     skip+='|SerfTests|ConcurrencyTests/filling'
     export REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-10000}
@@ -18,8 +19,8 @@ if [ "${2:-}" != long ]; then
 else
     export REGDNS_SNAPSHOT_STEPS=${REGDNS_SNAPSHOT_STEPS:-5000} REGDNS_SERIAL_SEEDS=${REGDNS_SERIAL_SEEDS:-2000}
 fi
-quick="(($(joined '|' "${quick_targets[@]}"))Tests\.|RegdnsTests\.($(joined '|' "${quick_regdns_suites[@]}"))Tests/)"
-case ${2:-} in
+quick="(($(joined '|' "${quick_targets[@]}"))Tests\.|RegdnsTests\.($(joined '|' "${quick_regdns_suites[@]}"))Tests(/|$))"
+case $tier in
     quick) skip+="|^(?!$quick)" ;;
     more) skip+="|^$quick" ;;
 esac
@@ -27,8 +28,16 @@ esac
 first='^(RegdnsTests\.[A-F]|(ConsulAPI|EtcdAPI|GRPC|RedisStore|Replication)Tests\.)'
 second='^(RegdnsTests\.[^A-F]|(HTTPServer|Persistence|RegistryClient|RegistryStore|TLS)Tests\.)'
 
-run() { start_lane "$1" scripts/swift-test.sh "$1" "$lane_counts/$1" "${@:2}"; }
-run swift-1 --filter "$first" --skip "$skip"
-run swift-2 --filter "$second" --skip "$skip"
-run swift-3 --skip "$first|$second|$skip"
-finish_lanes "$1"
+run() { start_lane "$tier-$1" scripts/swift-test.sh "$tier-$1" "$lane_counts/$tier-$1" "${@:2}"; }
+run 1 --filter "$first" --skip "$skip"
+run 2 --filter "$second" --skip "$skip"
+run 3 --skip "$first|$second|$skip"
+finish_lanes "$1" || exit
+[ "$tier" = quick ] || exit 0
+# `make test-more` skips these, so one that did not run here would never run.
+for name in "${quick_targets[@]/%/Tests.}" "${quick_regdns_suites[@]/%/Tests\"}"; do
+    if ! grep --quiet --extended-regexp "classname=\"(RegdnsTests\.)?$name" .build/quick-?-report.xml; then
+        echo "FAIL scripts/tiers.sh lists ${name%?}, but none of its tests ran"
+        exit 1
+    fi
+done

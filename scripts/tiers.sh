@@ -13,8 +13,8 @@ quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
 more_lanes=(
-    'malformed manual health monitoring kubernetes amalgam8-clients'
-    'openapi redis eureka consul resolver authoritative crash docker'
+    'malformed manual health monitoring kubernetes amalgam8-clients authoritative'
+    'openapi redis eureka consul resolver crash docker'
 )
 
 # joined SEPARATOR WORD…
