@@ -37,7 +37,7 @@ extension ConsulChanges {
         var affectsServices: Bool
     }
 
-    /// Not inlined, because the optimizer copies `change` for each closure that is passed to it.
+    /// Plans one attempt of `change`.
     @inline(never)
     private func plan(
         node name: String, from known: NodeRecord?, to record: NodeRecord, in namespace: Namespace, cause: Cause,

@@ -49,7 +49,7 @@ extension ConsulChanges {
     ///   - updatesTTL: Whether to recompute the DNS TTL. A client's request always does.
     /// - Returns: False if there is no such Consul service. For `Cause.health`, that includes a value that was written
     ///   through the etcd API, which regdns never rewrites on its own initiative.
-    @discardableResult
+    @discardableResult @inline(never)
     func update(
         service storeID: String, in namespace: Namespace, cause: Cause, heartbeats: [String] = [],
         updatesTTL: Bool = false, by body: (inout ServiceRecord, Entry) throws(APIError) -> Void = { _, _ in }
@@ -57,33 +57,32 @@ extension ConsulChanges {
         if cause != .health { try await refresh(storeID, in: namespace) }
         var exists = false
         try await applyWithRetry { () throws(APIError) in
-            exists = false
-            guard let entry = registry.entry(namespace: namespace, id: storeID),
-                cause != .health || entry.storedValue == nil, let known = ServiceRecord(consul: entry)
-            else { return [] }
-            exists = true
-            var record = known
-            try body(&record, entry)
-            return updateIntents(record, over: entry, known, cause: cause, updatesTTL: updatesTTL)
-                + heartbeatIntents(
-                    heartbeats, node: record.node, service: storeID, from: known.checks, to: record.checks,
-                    in: namespace)
+            let intents = try plan(
+                service: storeID, in: namespace, cause: cause, heartbeats: heartbeats, updatesTTL: updatesTTL, by: body)
+            exists = intents != nil
+            return intents ?? []
         }
         return exists
     }
 
-    /// Returns the intents that write a service's modified checks or health.
-    ///
-    /// Not inlined, because the optimizer copies `update` for each closure that is passed to it.
+    /// Returns the intents of one attempt of `update`, or nil if there is no such service.
     @inline(never)
-    private func updateIntents(
-        _ record: ServiceRecord, over entry: Entry, _ known: ServiceRecord, cause: Cause, updatesTTL: Bool
-    ) -> [Intent] {
+    private func plan(
+        service storeID: String, in namespace: Namespace, cause: Cause, heartbeats: [String], updatesTTL: Bool,
+        by body: (inout ServiceRecord, Entry) throws(APIError) -> Void
+    ) throws(APIError) -> [Intent]? {
+        guard let entry = registry.entry(namespace: namespace, id: storeID),
+            cause != .health || entry.storedValue == nil, let known = ServiceRecord(consul: entry)
+        else { return nil }
+        var record = known
+        try body(&record, entry)
         let registration = registration(record, over: entry, known, updatesTTL: updatesTTL || cause == .request)
         let write = intent(
             writing: registration.map(PutValue.registration), over: entry, cause: cause,
             lease: Self.lease(from: known.checks, to: record.checks))
-        return write.map { [$0] } ?? []
+        return [write].compactMap(\.self)
+            + heartbeatIntents(
+                heartbeats, node: record.node, service: storeID, from: known.checks, to: record.checks, in: namespace)
     }
 
     /// Returns the intent that replaces an entry's value.
