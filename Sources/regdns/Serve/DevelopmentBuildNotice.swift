@@ -4,7 +4,7 @@ import ServerRuntime
 /// Reports in the log and in `regdns status` that this binary is only partly optimized, so that nobody deploys or
 /// benchmarks it by mistake.
 struct DevelopmentBuildNotice: ServerPart {
-    private static let text = "development build with slow HTTP APIs; use 'make release' for production"
+    private static let advice = "use 'make release' for production"
 
     /// Returns nil in a release build.
     init?() {
@@ -13,7 +13,8 @@ struct DevelopmentBuildNotice: ServerPart {
         #endif
     }
 
-    func log(to logger: Logger) { logger.info("this is a \(Self.text)") }
+    func log(to logger: Logger) { logger.info("this is a development build with slow HTTP APIs; \(Self.advice)") }
 
-    var statusFields: [StatusField] { [(name: "build", value: Self.text)] }
+    /// Short enough for a terminal of 80 columns.
+    var statusFields: [StatusField] { [(name: "build", value: "development build; \(Self.advice)")] }
 }
