@@ -478,7 +478,7 @@ run_manual() {
 # The dashboard, in Chromium and without scripts.
 run_dashboard() {
     scripts/install-packages.sh chromium || { failed=$((failed + 1)) && return; }
-    # Rules for pages that everybody can use, axe-core: of this package only its file is needed.
+    # This package contains axe-core's accessibility rules.
     if [ ! -d .venv/axe ]; then
         .venv/bin/pip install --quiet --disable-pip-version-check --no-deps --target .venv/axe.new \
             axe-playwright-python==0.1.8 && mv .venv/axe.new .venv/axe

@@ -1,8 +1,8 @@
 import Logging
 import ServerRuntime
 
-/// Reports in the log and in `regdns status` that this binary is only partly optimized, so that nobody deploys or
-/// benchmarks it by mistake.
+/// Reports in the log and in `regdns status` that this binary is only partly optimized, so that it is not deployed or
+/// benchmarked by mistake.
 struct DevelopmentBuildNotice: ServerPart {
     private static let advice = "use 'make release' for production"
 
