@@ -49,13 +49,21 @@ final class RegdnsProcess: Sendable {
 
     /// Waits for the first line on standard output that begins with `start`.
     func line(beginning start: String) async throws -> String {
-        try await child.output.line(beginning: start, within: child.patience)
+        do {
+            return try await child.output.line(beginning: start, within: child.patience)
+        } catch {
+            throw MissingLineError(description: "\(error)\nstandard error: \(child.errors.text)")
+        }
     }
 
     /// Waits for the first line on standard error that contains `text`.
     func error(containing text: String) async throws -> String {
         try await child.errors.line(containing: text, within: child.patience)
     }
+}
+
+private struct MissingLineError: Error, CustomStringConvertible {
+    let description: String
 }
 
 /// A running server on ports that the kernel chose.
