@@ -243,8 +243,8 @@ let discovery: [Target] = [
     module(
         "Discovery/DockerSource",
         [
-            "APISupport", "Basics", "Catalogs", "DNSWire", "HTTPClient", "HTTPServer", "HealthChecks", "JSON",
-            "Metrics", "Publishing", "RE2", "RegistryStore", "Settings", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
+            "Basics", "Catalogs", "DNSWire", "HTTPClient", "HealthChecks", "JSON", "Metrics", "Publishing", "RE2",
+            "RegistryStore", "Settings", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
     module(
         "Discovery/FileSource",

@@ -10,6 +10,9 @@ extension Registry {
     /// differs from the drain in `entry.health` until a registration has been amended.
     package func drain(for entry: Entry) -> Drain? { locked { $0.core.drains.drain(for: entry) } }
 
+    /// Tells the store which peers have just returned, so that their outdated health is corrected as it is merged.
+    package func setSeniority(_ seniority: NodeSeniority) { locked { $0.core.seniority = seniority } }
+
     /// The node name in the data directory at startup, if it differs from `node`.
     package var formerNode: String? { locked { $0.formerNode } }
 

@@ -13,10 +13,17 @@ import Testing
 struct ContainerChecksTests {
     private let clock = VirtualClock()
     private let scheduler = CheckScheduler()
+    private let running: RunningChecks
     private static let id = "h:web:80"
 
+    init() { running = RunningChecks(scheduler: scheduler, clock: clock.registryClock) }
+
+    private func heartbeat(_ state: HealthState, _ output: String = "", of id: String = Self.id) -> Bool {
+        running.report(state, output: output, of: id, in: .default)
+    }
+
     private func makeChecks(stored: InstanceAttributes? = nil, acceptsHeartbeats: Bool = true) -> ContainerChecks {
-        ContainerChecks(scheduler: scheduler, clock: clock.registryClock, acceptsHeartbeats: acceptsHeartbeats) { _ in
+        ContainerChecks(running: running, clock: clock.registryClock, acceptsHeartbeats: acceptsHeartbeats) { _ in
             stored
         }
     }
@@ -43,9 +50,9 @@ struct ContainerChecksTests {
         checks.setChecks(from: [item(words, endpoint: endpoint)], of: "c1")
         #expect(result(checks)?.isPending == true)
         let (reports, report) = AsyncStream.makeStream(of: String.self)
-        try await withThrowingDiscardingTaskGroup { [scheduler] group in
+        try await withThrowingDiscardingTaskGroup { [running] group in
             defer { group.cancelAll() }
-            group.addTask { await scheduler.run() }
+            group.addTask { await running.run() }
             group.addTask { await checks.run { report.yield($0) } }
             #expect(await reports.first { _ in true } == "c1")
             #expect(result(checks)?.state == .passing)
@@ -53,9 +60,9 @@ struct ContainerChecksTests {
             try await until { result(checks)?.state == .critical }
             #expect(result(checks)?.reason == "check tcp is critical: TCP connect \(endpoint): connection refused")
         }
-        #expect(checks.applyDeadlines() == 120_000)
+        #expect(running.applyDeadlines() == 120_000)
         clock.advance(milliseconds: 120_000)
-        checks.applyDeadlines()
+        running.applyDeadlines()
         #expect(checks.results(of: "c1").deregistered == [Self.id])
         #expect(scheduler.count == 0)
         checks.forget("c1")
@@ -67,23 +74,22 @@ struct ContainerChecksTests {
         let checks = makeChecks()
         let items = [item(#""check_ttl":"30s""#)]
         checks.setChecks(from: items, of: "c1")
-        #expect(!checks.recordHeartbeat("service:other", state: .passing))
-        #expect(!checks.recordHeartbeat(Self.id, state: .passing))
-        #expect(checks.recordHeartbeat("service:h:web:80", state: .warning, output: "slow"))
+        #expect(!heartbeat(.passing, of: "other"))
+        #expect(heartbeat(.warning, "slow"))
         // Submitting the same container again, as happens after each event, keeps its state.
         checks.setChecks(from: items, of: "c1")
         #expect(result(checks)?.reason == "check ttl is warning: slow")
         for _ in 0..<2 {
-            #expect(checks.recordHeartbeat("service:h:web:80", state: .passing))
+            #expect(heartbeat(.passing))
             clock.advance(milliseconds: 29_000)
-            #expect(checks.applyDeadlines() == 1_000)
+            #expect(running.applyDeadlines() == 1_000)
             #expect(result(checks)?.state == .passing)
         }
         clock.advance(milliseconds: 1_000)
-        checks.applyDeadlines()
+        running.applyDeadlines()
         #expect(result(checks)?.reason == "check ttl is critical: TTL expired")
         checks.forget("c1")
-        #expect(!checks.recordHeartbeat("service:h:web:80", state: .passing))
+        #expect(!heartbeat(.passing))
     }
 
     @Test(

@@ -62,14 +62,21 @@ struct ActiveCheckTests {
         let fixture = try ConsulFixture()
         try await fixture.register(Self.service(#","FailuresBeforeWarning":2,"FailuresBeforeCritical":5"#))
         await fixture.probe(.passing)
-        #expect(fixture.scheduler.targets.first?.check.fall == 2)
-        await fixture.probe(.critical)
-        for (milliseconds, state) in [(5_999, HealthState.warning), (1, .critical)] {
-            fixture.clock.advance(milliseconds: Int64(milliseconds))
-            fixture.api.checks.escalateWarnings()
-            await fixture.reconcile()
-            #expect(fixture.entry()?.health?.state == state)
-        }
+        #expect(fixture.scheduler.targets.map { [$0.check.fall, $0.warningProbes] } == [[2, 3]])
+    }
+
+    @Test("A heartbeat reaches the TTL check of a container, but only in its namespace")
+    func containerHeartbeat() async throws {
+        let fixture = try ConsulFixture()
+        var check = HealthCheck(id: "ttl", kind: .ttl)
+        check.ttl = .seconds(30)
+        let target = ProbeTarget(check: check, instanceHost: .none, instancePort: 0)
+        let (running, group) = (fixture.api.checks.running, RunningChecks.Group(.default, "container"))
+        running.set(group, to: [.init(target, initial: .pending(check, since: 0))], instance: "h:web:80") {}
+        try await fixture.put("/v1/agent/check/warn/service:h:web:80?note=slow")
+        #expect(running.status(of: group)["ttl"]?.result.reason == "check ttl is warning: slow")
+        #expect(await fixture.send(.put, "/v1/agent/check/pass/h:web:80").status == .notFound)
+        #expect(!running.report(.passing, output: "", of: "h:web:80", in: Namespace.default.with(.consul)))
     }
 
     @Test("A node's active check applies to its services")

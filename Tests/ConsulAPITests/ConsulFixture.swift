@@ -44,7 +44,8 @@ struct ConsulFixture {
             registry: registry, writer: writer?(registry) ?? registry,
             agent: ConsulAgent(node: node, address: "10.0.0.1", version: "1"), dialect: dialect,
             requiresTokens: requiresTokens, maxWaiting: maxWaiting, checkSigner: checkSigner,
-            scheduler: scheduler, membership: membership, clock: clock.registryClock,
+            running: RunningChecks(scheduler: scheduler, clock: clock.registryClock), membership: membership,
+            clock: clock.registryClock,
             roundTrips: { ["Far": 900, "mid": 20] })
         api.addRoutes(to: &routes)
         router = Router(

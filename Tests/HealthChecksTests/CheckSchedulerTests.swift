@@ -43,7 +43,7 @@ struct CheckSchedulerTests {
             var transitions = stream.makeAsyncIterator()
             #expect(await transitions.next()?.state == .passing)
             status.store(500, ordering: .relaxed)
-            #expect(await transitions.next()?.output.hasSuffix("500 Internal Server Error") == true)
+            #expect(await transitions.next()?.output?.hasSuffix("500 Internal Server Error") == true)
             #expect(silent.requests.count == 4)
             let gauge = scheduler.metrics().first { $0.name == "regdns_check_scheduled" }
             #expect(gauge?.samples.first?.value == 65)

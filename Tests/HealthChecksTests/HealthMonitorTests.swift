@@ -15,17 +15,16 @@ struct HealthMonitorTests {
         let node = try MonitorFixture()
         try node.register("a", [tcp])
         await node.settle()
-        #expect(node.service.scheduler.count == 1)
+        #expect(node.probes.count == 1)
         #expect(try node.entry().status == "DOWN")
-        for (state, status) in [(HealthState.passing, "UP"), (.critical, "DOWN"), (.warning, "UP")] {
-            node.probe("a", state)
-            await node.settle()
+        for (state, status) in [(ProbeOutcome.Kind.passing, "UP"), (.critical, "DOWN"), (.warning, "UP")] {
+            await node.probe(ProbeOutcome(state, "probed"))
             #expect(try node.entry().status == status)
         }
         #expect(node.service.statistics.summary == "1 warning")
         try node.deregister()
         await node.settle()
-        #expect(node.service.scheduler.count == 0 && node.service.statistics.summary == nil)
+        #expect(node.probes.count == 0 && node.service.statistics.summary == nil)
     }
 
     @Test("An instance that is registered again after a delete does not inherit the old result")
@@ -33,11 +32,9 @@ struct HealthMonitorTests {
         let node = try MonitorFixture()
         try node.register("a", [tcp])
         await node.settle()
-        node.probe("a", .passing)
+        node.probes.probe(.success)
         try node.deregister()
         try node.register("a", [tcp])
-        await node.settle()
-        node.probe("a", .passing, run: 1)
         await node.settle()
         #expect(try node.health().results.map(\.isPending) == [true])
     }
@@ -58,7 +55,7 @@ struct HealthMonitorTests {
         let node = try MonitorFixture()
         try node.register("a", [tcp])
         await node.settle()
-        node.probe("a", .critical)
+        node.probes.probe(.serverError)
         var corrections = 0
         for _ in 0..<200 {
             await node.settle(after: 100)
@@ -143,10 +140,10 @@ struct HealthMonitorTests {
         try node.register("local", host: "127.0.0.1", [tcp], node: "n2")
         node.see(["n2": .alive])
         await node.settle()
-        #expect(node.service.scheduler.count == 0)
+        #expect(node.probes.count == 0)
         node.see(["n2": state])
         await node.settle()
-        #expect(try node.health().node == "n1" && node.service.scheduler.count == 1)
+        #expect(try node.health().node == "n1" && node.probes.count == 1)
         #expect(try node.health("local").node == "n2")
         #expect(try node.health("local").results.map(\.type) == ["tcp", "node"])
     }
@@ -163,26 +160,8 @@ struct HealthMonitorTests {
             $0.results.append(CheckResult(id: "node", type: "node", state: .critical, output: "", since: 1))
         }
         await node.settle()
-        #expect(try node.health().node == "n2" && node.service.scheduler.count == 1)
+        #expect(try node.health().node == "n2" && node.probes.count == 1)
         #expect(try node.health("local").results.map(\.type) == ["tcp"])
-    }
-
-    @Test(
-        "After a partition, a node takes back the checks that pass here and failed on the other side",
-        arguments: [HealthState.passing, .critical], [HealthState.passing, .critical])
-    func healedPartition(own: HealthState, other: HealthState) async throws {
-        let node = try MonitorFixture(membership: .shared("n1"))
-        node.see(["n2": .alive])
-        try node.register("a", [tcp])
-        await node.settle()
-        node.probe("a", own)
-        await node.settle()
-        try node.overwrite { ($0.node, $0.results[0].state) = ("n2", other) }
-        await node.settle()
-        let isReclaimed = own == .passing && other == .critical
-        #expect(try node.health().node == (isReclaimed ? "n1" : "n2"))
-        #expect(try node.health().state == (isReclaimed ? own : other))
-        #expect(node.service.scheduler.count == (isReclaimed ? 1 : 0))
     }
 
     @Test("A renamed node adopts its loopback checks, but not before it has settled")
@@ -205,6 +184,6 @@ struct HealthMonitorTests {
         try node.registry.apply([.put(namespace: .default, key: node.key(), value: .bytes(bytes), lease: .permanent)])
         let revision = node.registry.revision
         await node.settle()
-        #expect(node.service.scheduler.count == 0 && node.registry.revision == revision)
+        #expect(node.probes.count == 0 && node.registry.revision == revision)
     }
 }

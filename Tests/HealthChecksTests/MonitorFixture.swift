@@ -1,20 +1,56 @@
 import DNSWire
 import RegdnsTestKit
 import RegistryStore
+import Synchronization
 import Testing
 
 @testable import HealthChecks
 
-/// One node whose monitor runs only in `settle`. Its scheduler does not run, so no probe is sent.
+/// A scheduler whose probes have the outcome that the test gives them.
+final class ManualProbes: ProbeScheduling {
+    let policy = TargetPolicy()
+    private let checks = Mutex<[CheckKey: (ProbeTarget, CheckState, @Sendable (CheckTransition) -> Void)]>([:])
+
+    var count: Int { checks.withLock { $0.count } }
+
+    func set(
+        _ key: CheckKey, target: ProbeTarget, initial: CheckResult?,
+        onTransition: @escaping @Sendable (CheckTransition) -> Void
+    ) {
+        checks.withLock { $0[key] = (target, CheckState(initial), onTransition) }
+    }
+
+    func remove(_ key: CheckKey) { checks.withLock { $0[key] = nil } }
+
+    /// Probes every check once.
+    func probe(_ outcome: ProbeOutcome) {
+        for (key, (target, old, report)) in checks.withLock({ $0 }) {
+            var state = old
+            let transition = state.record(outcome, of: target, at: key)
+            checks.withLock { $0[key] = (target, state, report) }
+            if let transition { report(transition) }
+        }
+    }
+}
+
+extension ProbeOutcome {
+    static let success = ProbeOutcome(.passing, "TCP connect: Success")
+    static let refused = ProbeOutcome(.critical, "TCP connect: connection refused")
+    static let serverError = ProbeOutcome(.critical, "HTTP GET: 502 Bad Gateway Output: connection refused")
+}
+
+/// One node whose monitor runs only in `settle`.
 final class MonitorFixture {
     let clock: VirtualClock
     let registry: Registry
     let service: HealthService
+    let probes = ManualProbes()
     private var monitor: HealthMonitor
 
     init(
         node: String = "n1", origin: UInt64 = 1, clock: VirtualClock = VirtualClock(),
         membership: NodeMembership? = nil, signer: HealthService.Signer? = nil,
+        bridges: [ContainerBridges.Network] = [],
         refusal: @escaping FakeExternalStore.Refusal = { _ in nil }
     ) throws {
         self.clock = clock
@@ -23,7 +59,7 @@ final class MonitorFixture {
             clock: clock.registryClock)
         service = HealthService(
             registry: registry, writer: FakeExternalStore(registry, refusal: refusal), clock: clock.registryClock,
-            membership: membership, signer: signer)
+            scheduler: probes, membership: membership, signer: signer, listBridges: { bridges })
         monitor = HealthMonitor(service)
     }
 
@@ -68,13 +104,12 @@ final class MonitorFixture {
         try registry.apply([try #require(try entry(id).amend(to: health))])
     }
 
-    /// Delivers a transition of the TCP check.
-    ///
-    /// - Parameter run: How many checks the node had started when it started this one.
-    func probe(_ id: String = "a", _ state: HealthState, run: UInt64 = 1) {
-        let transition = CheckTransition(
-            key: CheckKey(namespace: .default, instance: id, check: "tcp"), state: state, output: "", isPending: false)
-        service.inbox.add(HealthInbox.Transition(run: run, value: transition), of: EntryKey(.default, key(id)))
+    /// Probes every check often enough to change its state, and stores the result.
+    func probe(_ outcome: ProbeOutcome, times: Int = HealthCheck.defaultFall) async {
+        for _ in 0..<times {
+            probes.probe(outcome)
+            await settle()
+        }
     }
 
     /// Advances the clock, expires leases, and runs the monitor until it stops writing.

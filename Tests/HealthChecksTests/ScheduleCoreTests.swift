@@ -62,6 +62,19 @@ struct ScheduleCoreTests {
         #expect(fixture.play(results) == expected)
     }
 
+    @Test("A failing check is a warning for `warningProbes` more probes, and needs `rise` passes to recover")
+    func warningProbes() {
+        var target = ProbeTarget(check: HealthCheck(id: "tcp", kind: .tcp), instanceHost: .ipv4(1), instancePort: 80)
+        (target.warningProbes, target.check.rise) = (2, 2)
+        var state = CheckState(CheckResult(id: "tcp", type: "tcp", state: .passing, output: "ok", since: 1))
+        let key = CheckKey(namespace: .default, instance: "a", check: "tcp")
+        let outcomes: [ProbeOutcome] = [
+            .refused, .refused, .success, .refused, .refused, .serverError, .success, .success,
+        ]
+        let reported = outcomes.map { state.record($0, of: target, at: key)?.state }
+        #expect(reported == [nil, .warning, nil, nil, .critical, .critical, nil, .passing])
+    }
+
     @Test("A known result is reported again only if it has no output", arguments: [("ok", "-"), ("", "passing")])
     func initialResult(_ output: String, _ expected: String) {
         var fixture = Fixture()

@@ -1,4 +1,5 @@
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
@@ -175,6 +176,13 @@ extension ConsulAPI {
     func set(
         _ status: Check.Status, _ output: String, ofCheck id: String, _ request: ConsulRequest
     ) async throws(APIError) -> HTTPResponse {
+        // The TTL check of a discovered container has the ID that Registrator would give it in Consul.
+        if id.hasPrefix("service:"), let state = HealthState(rawValue: status.rawValue),
+            checks.running.report(
+                state, output: output, of: String(id.trimmingPrefix("service:")), in: request.namespace)
+        {
+            return Self.done
+        }
         guard let holder = inventory.holder(ofCheck: id, in: request.namespace) else {
             throw ConsulChanges.unknown(check: id)
         }

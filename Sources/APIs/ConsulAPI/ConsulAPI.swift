@@ -34,14 +34,14 @@ package struct ConsulAPI: Sendable {
     ///   - supportsConditionalWrites: Whether conditional writes are safe. False in a gossip cluster.
     ///   - maxWaiting: The maximum number of concurrent blocking queries, which `memory` may reduce.
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
-    ///   - scheduler: The server's scheduler, which runs the probes.
+    ///   - running: The server's checks, to which the agent adds its own.
     ///   - membership: The status of other nodes. The default is that of a standalone node.
     ///   - consistentReads: Required for `?consistent` when the registry mirrors an etcd cluster.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, dialect: any APIDialect,
         requiresTokens: Bool, supportsConditionalWrites: Bool = true, maxWaiting: Int = 16_384,
-        checkSigner: CheckSigner? = nil, scheduler: any ProbeScheduling = CheckScheduler(),
+        checkSigner: CheckSigner? = nil, running: RunningChecks = RunningChecks(),
         membership: NodeMembership? = nil, clock: RegistryClock = .system,
         consistentReads: ConsistentReads? = nil, memory: MemoryPlan = .unlimited,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
@@ -62,9 +62,9 @@ package struct ConsulAPI: Sendable {
         memberMonitor = MemberMonitor(changes: changes, membership: self.membership, cluster: agent.environment.cluster)
         agent.members.onChange { [weak index] in index?.membersChanged() }
         sessions = SessionMonitor(keys: keys, agent: agent, membership: self.membership)
-        targetPolicy = scheduler.policy
+        targetPolicy = running.scheduler.policy
         inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
-        checks = AgentChecks(changes: changes, inventory: inventory, scheduler: scheduler)
+        checks = AgentChecks(changes: changes, inventory: inventory, running: running)
         recovery = AgentRecovery(changes: changes, inventory: inventory, membership: self.membership)
         self.dialect = ConsulDialect(base: dialect, requiresTokens: requiresTokens)
     }

@@ -186,11 +186,11 @@ struct RegistratorProgram {
                 logger.info("registering containers from \(docker.origin) in \(address.origin)")
                 // Consul runs health checks itself. For a regdns target, this process runs them and reports the
                 // results.
-                let scheduler = target.supportsOutOfService ? CheckScheduler() : nil
-                let checks = scheduler.map { ContainerChecks(scheduler: $0, clock: .system, acceptsHeartbeats: false) }
+                let running = target.supportsOutOfService ? RunningChecks() : nil
+                let checks = running.map { ContainerChecks(running: $0, clock: .system, acceptsHeartbeats: false) }
                 let source = DockerCatalog(docker, clock: .system, checks: checks)
                 await withDiscardingTaskGroup { group in
-                    group.addTask { await scheduler?.run() }
+                    group.addTask { await running?.run() }
                     await Publisher(source, to: target, rules, logger: logger).run()
                     group.cancelAll()
                 }

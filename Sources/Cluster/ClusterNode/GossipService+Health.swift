@@ -33,10 +33,12 @@ extension GossipService {
             }
             list.nodes[name] = .alive
             let tags = PeerTags(member)
+            list.origins[name] = UInt64(tags.origin, radix: 16)
             if !tags.runsHealthChecks {
                 list.legacyNodes.insert(name)
             } else if tags.isReady == true {
                 list.successors.append(name)
+                if tags.confirmsFailures { list.witnesses.append(name) }
             }
         }
         return list

@@ -49,7 +49,8 @@ struct GossipTags: Hashable, Sendable {
 
     /// The tag that marks a node whose revisions follow the cluster-wide sequence. The first release does not send it.
     fileprivate static let commonRevisionsTag = "c"
-    /// The tag that marks a node that runs the checks in `InstanceHealth`. Earlier releases do not send it.
+    /// The tag that marks a node that runs the checks in `InstanceHealth`, with the value 2 if it also confirms other
+    /// nodes' failures. The first release does not send it.
     fileprivate static let healthChecksTag = "h"
 
     /// The encoded metadata: about 90 bytes, plus 9 per key, 10 per source and 14 per transferable zone.
@@ -57,7 +58,7 @@ struct GossipTags: Hashable, Sendable {
         var tags = ReplicationTags.tags(origin: origin)
         tags["v"] = version
         tags[Self.commonRevisionsTag] = "1"
-        tags[Self.healthChecksTag] = "1"
+        tags[Self.healthChecksTag] = "2"
         tags[ReplicationTags.readyTag] = isReady ? "1" : "0"
         if isFull { tags[ReplicationTags.fullTag] = "1" }
         if let adminPort { tags["a"] = "\(adminPort)" }
@@ -112,6 +113,7 @@ package struct PeerTags: Sendable {
     package var isRegdns: Bool { tags?["role"] == "regdns" }
     package var isReady: Bool? { tags?[ReplicationTags.readyTag].map { $0 == "1" } }
     var runsHealthChecks: Bool { isRegdns && tags?[GossipTags.healthChecksTag] != nil }
+    var confirmsFailures: Bool { tags?[GossipTags.healthChecksTag].flatMap { Int($0) } ?? 0 >= 2 }
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     package var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }

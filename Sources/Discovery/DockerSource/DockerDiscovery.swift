@@ -23,13 +23,12 @@ package struct DockerDiscovery: DiscoverySource {
         if configuration.cleansUp {
             rules.replaces = { [node = context.node] in configuration.containers.leftovers($0, node: node) }
         }
-        let checks = ContainerChecks(scheduler: context.health.scheduler, clock: context.clock) {
+        let checks = ContainerChecks(running: context.health.checks, clock: context.clock) {
             [registry = context.registry] id in registry.entry(namespace: .default, id: id)?.instance
         }
         let catalog = DockerCatalog(configuration, clock: context.clock, checks: checks)
         var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")
         source.reload = { [logger = context.logger] in configuration.tls?.reload(logger) }
-        source.intercept = { checks.interceptingHeartbeats($0, at: $1) }
         source.metrics = {
             [
                 MetricFamily(

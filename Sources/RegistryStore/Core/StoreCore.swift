@@ -53,6 +53,7 @@ struct StoreCore: ~Copyable {
     var replica: ReplicaIndex?
     private(set) var catalogs = CatalogIndex()
     var drains = DrainIndex()
+    var seniority = NodeSeniority()
     /// The queue of heartbeats for leases that other nodes own. If nil, such a heartbeat makes this node take
     /// ownership.
     var forwarding: HeartbeatQueue?

@@ -6,6 +6,8 @@ package struct InstanceHealth: Hashable, Sendable {
     package var results: [CheckResult]
     /// The node that runs the checks. Empty in a put, which lets the store choose.
     package var node: String
+    /// The node that received the registration, while another node runs the checks.
+    package private(set) var home: String?
     /// Proof that a client on the machine of `node` registered the checks, which lets them probe loopback addresses.
     /// Such checks never move to another node.
     package var localRegistrant: String?
@@ -13,15 +15,25 @@ package struct InstanceHealth: Hashable, Sendable {
     package var drain: Drain?
 
     package init(
-        checks: [HealthCheck] = [], results: [CheckResult] = [], node: String = "", localRegistrant: String? = nil,
-        drain: Drain? = nil
+        checks: [HealthCheck] = [], results: [CheckResult] = [], node: String = "", home: String? = nil,
+        localRegistrant: String? = nil, drain: Drain? = nil
     ) {
         self.checks = checks
         self.results = results
         self.node = node
+        self.home = home
         self.localRegistrant = localRegistrant
         self.drain = drain
     }
+
+    /// Lets another node run the checks. Their home stays, unless `isHome` makes that node the new one.
+    package mutating func move(to other: String, isHome: Bool = false) {
+        let origin = home ?? node
+        (node, home) = (other, isHome || origin == other || origin.isEmpty ? nil : origin)
+    }
+
+    /// Whether any result is unhealthy, regardless of the drain.
+    package var isFailing: Bool { results.contains { !$0.state.isHealthy } }
 
     /// Whether there is nothing to store.
     package var isEmpty: Bool { checks.isEmpty && results.isEmpty && drain == nil }

@@ -5,7 +5,8 @@ extension Registration {
     /// - Each check inherits its result from `previous` if the address and the check's target are the same. Otherwise
     ///   it keeps the result that the put gives, or else is pending.
     /// - Results without a definition are kept as given.
-    /// - An empty `node` becomes the previous one if the checks are unchanged, and otherwise `localNode`.
+    /// - An empty `node` becomes the previous one if the checks are unchanged and none has failed, and otherwise
+    ///   `localNode`, which is then their home.
     ///
     /// - Parameters:
     ///   - previous: The registration that had this instance ID.
@@ -19,8 +20,8 @@ extension Registration {
         let old = previous?.instance?.health
         var health = given ?? InstanceHealth()
         health.drain = drain
-        if health.node.isEmpty { health.node = health.defaultNode(after: old, localNode: localNode) }
         let isSameAddress = previous?.host.canonical == host.canonical && previous?.port == port
+        if health.node.isEmpty { health.chooseNode(after: isSameAddress ? old : nil, localNode: localNode) }
         health.results = health.resolvedResults(after: isSameAddress ? old : nil, now: now)
         return health == given ? self : withHealth(health)
     }
@@ -34,11 +35,17 @@ extension Registration {
 }
 
 extension InstanceHealth {
-    fileprivate func defaultNode(after old: InstanceHealth?, localNode: String) -> String {
+    fileprivate mutating func chooseNode(after old: InstanceHealth?, localNode: String) {
         // A new local registrant is on this node's machine, so only this node can reach its loopback address.
         let isUnchanged = old?.checks == checks && (localRegistrant == nil || localRegistrant == old?.localRegistrant)
-        if isUnchanged, let node = old?.node, !node.isEmpty { return node }
-        return checks.isEmpty && results.isEmpty ? "" : localNode
+        // A result without output is that of a check that has not run yet.
+        let hasFailed = old?.results.contains { !$0.state.isHealthy && !$0.output.isEmpty } == true
+        let moves = hasFailed && !checks.isEmpty && localRegistrant == nil
+        guard isUnchanged, !moves, let old, !old.node.isEmpty else {
+            return move(to: checks.isEmpty && results.isEmpty ? "" : localNode, isHome: true)
+        }
+        move(to: old.home ?? old.node, isHome: true)
+        move(to: old.node)
     }
 
     fileprivate func resolvedResults(after old: InstanceHealth?, now: Int64) -> [CheckResult] {

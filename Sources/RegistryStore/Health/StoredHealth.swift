@@ -22,6 +22,7 @@ final class StoredHealth: Sendable {
         self.value = value
         self.ownerStatus = ownerStatus
         var fields: [(String, JSONValue)] = [("status", .string(ownerStatus)), ("node", .string(value.node))]
+        if let home = value.home { fields.append(("home", .string(home))) }
         if let registrant = value.localRegistrant { fields.append(("registrant", .string(registrant))) }
         if !value.checks.isEmpty { fields.append(("checks", .array(value.checks.map(\.json)))) }
         if !value.results.isEmpty { fields.append(("results", .array(value.results.map(Self.json)))) }
@@ -47,8 +48,8 @@ final class StoredHealth: Sendable {
         else { return nil }
         let health = InstanceHealth(
             checks: checks, results: (json.member("results")?.arrayValue ?? []).compactMap(result),
-            node: json.member("node")?.stringValue ?? "", localRegistrant: json.member("registrant")?.stringValue,
-            drain: json.member("drain").flatMap { Drain($0) })
+            node: json.member("node")?.stringValue ?? "", home: json.member("home")?.stringValue,
+            localRegistrant: json.member("registrant")?.stringValue, drain: json.member("drain").flatMap { Drain($0) })
         let rest = document.dropFirst(prefix.count + reader.offset)
         // If the status is not the one that health implies, an owner changed it through an earlier version.
         let isOverridden = health.effectiveStatus(ownerStatus: ownerStatus) == status

@@ -1,5 +1,5 @@
 /// Identifies an entry across namespaces.
-package struct EntryKey: Hashable, Sendable {
+package struct EntryKey: Hashable, Comparable, Sendable {
     package let namespace: Namespace
     package let key: [UInt8]
 
@@ -9,4 +9,8 @@ package struct EntryKey: Hashable, Sendable {
     }
 
     init(_ entry: Entry) { self.init(entry.namespace, entry.key) }
+
+    package static func < (a: EntryKey, b: EntryKey) -> Bool {
+        a.namespace == b.namespace ? ByteOrder.compare(a.key, b.key) < 0 : a.namespace < b.namespace
+    }
 }

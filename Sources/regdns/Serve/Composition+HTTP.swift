@@ -47,11 +47,7 @@ extension Composition {
             memory: context.memory)
         parts.add(EurekaPart(api: eureka))
         eureka.addRoutes(to: &routes)
-        var consulRoutes = RouteTable<APISupport.Operation>()
-        consul.api.addRoutes(to: &consulRoutes)
-        for (method, pattern, operation) in consulRoutes.routes {
-            routes.add(method, pattern, discovery?.intercepting(operation, at: pattern) ?? operation)
-        }
+        consul.api.addRoutes(to: &routes)
         let transfer = TransferAPI(
             registry: registry, writer: writer, fullKeyspace: etcd.defaultHandler.fullKeyspace, consul: consul.api,
             health: health, leases: leases, clock: clock)

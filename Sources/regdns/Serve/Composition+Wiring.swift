@@ -67,14 +67,15 @@ extension Composition {
     }
 
     func makeHealth(
-        _ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?, _ store: ExternalStoreService?
+        _ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?, _ store: ExternalStoreService?,
+        _ view: DNSView
     ) -> HealthService {
         let sharing: HealthService.Sharing =
             store.map { .externalStore($0.store, isWritableByClients: settings.store.isEtcd) }
             ?? gossip.map { .gossip($0.nodeMembership) } ?? .standalone
         return HealthService(
             settings.health, context: context, registry: registry, writer: writer, sharing: sharing,
-            defaultTTL: settings.dns.ttl, clock: clock)
+            defaultTTL: settings.dns.ttl, clock: clock, withhold: { _ in /*WITHHOLD*/ })
     }
 
     func makeConsul(

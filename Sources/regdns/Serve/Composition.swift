@@ -122,7 +122,7 @@ struct Composition: Sendable {
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
         let authoritative = try makeAuthoritativeParts(dns.server, registry, writer, gossip)
-        let health = makeHealth(registry, writer, gossip, store)
+        let health = makeHealth(registry, writer, gossip, store, dns.view)
         let discovery = try CatalogsPart(
             settings.discovery,
             context: SourceContext(

@@ -123,14 +123,6 @@ package final class Operation: Sendable {
         return with(handler: cancellable) { $0.cancelsOnDisconnect = true }
     }
 
-    /// Returns a copy of this operation that first tries `other` and uses its response if there is one. `other` must
-    /// not block.
-    package func intercepted(_ other: @escaping @Sendable (Invocation) -> HTTPResponse?) -> Operation {
-        Operation(name, access, traits, dialect) { [handler] invocation in
-            other(invocation).map { .now(.success($0)) } ?? handler(invocation)
-        }
-    }
-
     /// Creates an operation with an asynchronous handler.
     ///
     /// - Parameter fastPath: A synchronous fast path that avoids starting a task. If it returns nil, `handle` runs.

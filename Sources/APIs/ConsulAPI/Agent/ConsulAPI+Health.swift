@@ -8,7 +8,7 @@ extension ConsulAPI {
     private static let maxConcurrentWrites = 16
     /// The pause after a batch of changes, so that a service with many checks is written once for many results.
     private static let writeInterval = Duration.milliseconds(20)
-    /// How often to retry failed writes, and to look for failed agents, removed services and expired warnings.
+    /// How often to retry failed writes, and to look for failed agents and removed services.
     private static let superviseInterval = Duration.milliseconds(500)
 
     /// Runs the active checks and handles the failure of agents until the task is cancelled. It learns of changes from
@@ -56,7 +56,6 @@ extension ConsulAPI {
 
     /// Does the periodic work. Returns the error of a write that has failed since the last call.
     func superviseOnce(_ failures: inout AgentFailures) async -> APIError? {
-        checks.escalateWarnings()
         var failure = checks.retryFailedWrites()
         do throws(APIError) { try await recovery.step() } catch { failure = error }
         do throws(APIError) { try await resyncServices() } catch { failure = error }

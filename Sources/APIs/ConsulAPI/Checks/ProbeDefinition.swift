@@ -8,9 +8,8 @@ import RegistryStore
 /// An HTTP, TCP or gRPC check, translated from Consul's fields for the server's scheduler.
 struct ProbeDefinition: Hashable, Sendable {
     private(set) var check: HealthCheck
-    /// How long the check is a warning before it becomes critical: the probes from `FailuresBeforeWarning` to
-    /// `FailuresBeforeCritical`.
-    private(set) var warningPeriod = Duration.zero
+    /// The probes from `FailuresBeforeWarning` to `FailuresBeforeCritical`.
+    private var warningProbes = 0
     private let outputBytes: Int
 
     /// The largest number of consecutive results that a check may wait for.
@@ -52,16 +51,18 @@ struct ProbeDefinition: Hashable, Sendable {
         let beforeCritical = count("FailuresBeforeCritical") ?? 1
         check.rise = count("SuccessBeforePassing") ?? 1
         check.fall = min(count("FailuresBeforeWarning") ?? beforeCritical, beforeCritical)
-        warningPeriod = check.interval * (beforeCritical - check.fall)
+        warningProbes = beforeCritical - check.fall
     }
 
     /// - Parameter address: The address of the check's service or node.
     func target(at address: String, hasLocalRegistrant: Bool) -> ProbeTarget {
         let isBracketed = address.hasPrefix("[") && address.hasSuffix("]")
-        return ProbeTarget(
+        var target = ProbeTarget(
             check: check,
             instanceHost: ServiceHost(text: isBracketed ? String(address.dropFirst().dropLast()) : address),
             instancePort: 0, hasLocalRegistrant: hasLocalRegistrant, outputBytes: outputBytes)
+        target.warningProbes = warningProbes
+        return target
     }
 
     /// Whether the target is loopback, or a name that could resolve to it.

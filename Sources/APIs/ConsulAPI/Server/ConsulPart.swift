@@ -25,7 +25,7 @@ package struct ConsulPart: Service, ServerPart {
     }
 
     package let api: ConsulAPI
-    private let scheduler: CheckScheduler
+    private let scheduler: any ProbeScheduling
     private let logger: Logger
 
     /// - Parameters:
@@ -38,12 +38,12 @@ package struct ConsulPart: Service, ServerPart {
         roundTrips: @escaping @Sendable () async -> [String: Int64]
     ) {
         logger = context.logs.logger("consul")
-        scheduler = health.scheduler
+        scheduler = health.checks.scheduler
         api = ConsulAPI(
             registry: registry, writer: writer, agent: configuration.agent, dialect: dialect,
             requiresTokens: configuration.requiresTokens,
             supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: health.signer,
-            scheduler: health.scheduler, membership: health.membership,
+            running: health.checks, membership: health.membership,
             consistentReads: consistentReads, memory: context.memory, roundTrips: roundTrips)
     }
 

@@ -29,11 +29,6 @@ package struct CatalogsPart: Service, ServerPart {
         for source in sources { source.addRoutes(&routes) }
     }
 
-    /// Lets the sources wrap the Consul API operation at the route `pattern`, to handle some of its requests.
-    package func intercepting(_ operation: Operation, at pattern: String) -> Operation {
-        sources.reduce(operation) { $1.intercept($0, pattern) }
-    }
-
     package func reload() async { for source in sources { await source.reload() } }
 
     // MARK: Status and metrics

@@ -17,8 +17,6 @@ package struct RunningSource: Sendable {
     package var metrics: @Sendable () -> [MetricFamily] = { [] }
     /// Adds the HTTP routes with which operators manage the source.
     package var addRoutes: @Sendable (inout RouteTable<Operation>) -> Void = { _ in }
-    /// Wraps the Consul API operation at a route pattern, so that the source can handle some of its requests.
-    package var intercept: @Sendable (Operation, _ pattern: String) -> Operation = { operation, _ in operation }
 
     package init(follower: CatalogFollower, location: String) {
         self.follower = follower

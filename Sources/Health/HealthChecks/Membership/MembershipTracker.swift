@@ -9,6 +9,12 @@ package struct MemberList: Hashable, Sendable {
     package var successors: [String] = []
     /// See `MembershipView.legacyNodes`.
     package var legacyNodes: Set<String> = []
+    /// The live nodes that can confirm a failure.
+    package var witnesses: [String] = []
+    /// The nodes that have announced a shutdown and are still listed as alive.
+    package var leaving: Set<String> = []
+    /// The origin of each live node's writes, in a gossip cluster.
+    package var origins: [String: UInt64] = [:]
 
     package init(nodes: [String: State] = [:], successors: [String] = []) {
         self.nodes = nodes
@@ -24,12 +30,21 @@ struct MembershipTracker {
     /// How long the former name can appear alive after a restart. If it stays alive, it belongs to another node, for
     /// example the one whose data directory this node was copied from.
     static let renameMilliseconds: Int64 = 300_000
+    /// How long after a clean shutdown a node's checks keep their state on a node that has never passed them.
+    static let graceMilliseconds: Int64 = 60_000
+    /// How long after its return a node may still send what it wrote while it was away.
+    static let returnMilliseconds: Int64 = 60_000
     /// The most nodes to remember. Beyond it, every unlisted node is `absent` immediately.
     static let maxNodes = 4_096
 
     private(set) var view: MembershipView
     /// The unlisted names that callers have looked up, with the monotonic time of the first list that lacked them.
     private var missing: [String: Int64?] = [:]
+    /// The nodes that the last list showed as leaving or left.
+    private var departed: Set<String> = []
+    /// The monotonic times of recent clean shutdowns, and of recent returns.
+    private var departedAt: [String: Int64] = [:]
+    private var returnedAt: [String: Int64] = [:]
     private var formerNode: String?
     /// The monotonic time since which the former name has been listed as alive.
     private var formerNodeAliveSince: Int64?
@@ -47,13 +62,19 @@ struct MembershipTracker {
         missing.updateValue(nil, forKey: node)
     }
 
-    /// - Parameter list: Nil while this node has not settled.
-    mutating func update(_ list: MemberList?, now: Moment) {
-        view.isSettled = list != nil
-        guard let list else {
+    /// - Parameter list: Nil while this node knows nothing about the others.
+    mutating func update(_ list: MemberList?, isSettled: Bool, now: Moment) {
+        if let list { trackDepartures(list, now: now.monotonic) }
+        departedAt = departedAt.filter { now.monotonic - $0.value < Self.graceMilliseconds }
+        view.restarting = Set(departedAt.keys)
+        view.witnesses = list?.witnesses.filter { $0 != view.localNode }.sorted() ?? []
+        guard let list, isSettled else {
+            (view.isSettled, view.seniority) = (false, NodeSeniority())
             missing = missing.mapValues { _ in nil }
             return
         }
+        trackReturns(list, now: now.monotonic)
+        view.isSettled = true
         view.successors = list.successors.sorted()
         view.legacyNodes = list.legacyNodes
         for (node, status) in view.nodes where status == .alive && list.nodes[node] == nil {
@@ -73,6 +94,29 @@ struct MembershipTracker {
             view.nodes = view.nodes.filter { list.nodes[$0.key] != nil || $0.value == .formerSelf }
             view.unlisted = .absent
         }
+    }
+
+    private mutating func trackDepartures(_ list: MemberList, now: Int64) {
+        let current = list.leaving.union(list.nodes.filter { $0.value == .left }.keys)
+        for node in current.subtracting(departed) { departedAt[node] = now }
+        // A node that came back and then crashed has no grace period.
+        for node in departedAt.keys where view.nodes[node] == .alive && list.nodes[node] != .alive {
+            if !current.contains(node), !departed.contains(node) { departedAt[node] = nil }
+        }
+        // A node stays departed after its record has expired, until the view has noticed.
+        departed = current.union(departed.filter { list.nodes[$0] == nil && view.nodes[$0] == .alive })
+    }
+
+    private mutating func trackReturns(_ list: MemberList, now: Int64) {
+        returnedAt = returnedAt.filter { now - $0.value < Self.returnMilliseconds }
+        var seniority = NodeSeniority()
+        for (node, origin) in list.origins where list.nodes[node] == .alive {
+            if view.isSettled, view.nodes[node] != .alive { returnedAt[node] = now }
+            seniority.byName[node] = returnedAt[node] ?? 0
+            seniority.byOrigin[origin] = returnedAt[node] ?? 0
+        }
+        seniority.byName[view.localNode] = 0
+        view.seniority = seniority
     }
 
     private mutating func trackFormerNode(now: Int64) {

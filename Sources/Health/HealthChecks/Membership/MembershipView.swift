@@ -1,4 +1,5 @@
 import Basics
+package import RegistryStore
 
 /// What this node knows about another node.
 package enum NodeStatus: Hashable, Sendable {
@@ -36,6 +37,14 @@ package struct MembershipView: Hashable, Sendable {
     package var successors: [String]
     /// The live nodes of releases that cannot run the checks in `InstanceHealth`.
     package var legacyNodes: Set<String> = []
+    /// The other live nodes that can confirm a failure. They can be known before this node has settled.
+    package var witnesses: [String] = []
+    /// The nodes that shut down cleanly less than `MembershipTracker.graceMilliseconds` ago, even if they are back.
+    package var restarting: Set<String> = []
+    package var seniority = NodeSeniority()
+
+    /// The most nodes that probe an instance to confirm another node's failure.
+    static let maxWitnesses = 3
 
     package init(
         localNode: String, nodes: [String: NodeStatus] = [:], unlisted: NodeStatus = .absent, successors: [String] = []
@@ -55,14 +64,26 @@ package struct MembershipView: Hashable, Sendable {
     package func isSuccessor(for key: String) -> Bool {
         guard isSettled else { return false }
         let prefix = FNV1a(key.utf8)
-        func rank(_ node: String) -> (UInt64, String) {
-            var hash = prefix
-            hash.add(node.utf8)
-            var random = SplitMix64(seed: hash.value)
-            return (random.next(), node)
-        }
+        func rank(_ node: String) -> (UInt64, String) { Self.rank(of: node, after: prefix) }
         // Stopping at the first node that ranks higher takes a few steps on average, however large the cluster is.
         let own = rank(localNode)
         return !successors.contains { rank($0) > own } && (successors.isEmpty || successors.contains(localNode))
+    }
+
+    /// Returns up to `maxWitnesses` of the nodes. Every node chooses the same ones for the same key and turn, and
+    /// consecutive turns go through all of them.
+    func chooseWitnesses(among nodes: [String], for key: String, turn: Int64) -> [String] {
+        let prefix = FNV1a(key.utf8)
+        let ranked = nodes.map { Self.rank(of: $0, after: prefix) }.sorted(by: >).map(\.1)
+        return ranked.indices.prefix(Self.maxWitnesses).map {
+            ranked[(Int(abs(turn)) * Self.maxWitnesses + $0) % ranked.count]
+        }
+    }
+
+    private static func rank(of node: String, after prefix: FNV1a) -> (UInt64, String) {
+        var hash = prefix
+        hash.add(node.utf8)
+        var random = SplitMix64(seed: hash.value)
+        return (random.next(), node)
     }
 }

@@ -16,6 +16,8 @@ package final class NodeMembership: Sendable {
     }
 
     package let localNode: String
+    /// False for a standalone node.
+    let isShared: Bool
     private let state: Mutex<State>
     /// Yields when `isInUse` or `needsPresence` changes.
     let demandChanges: AsyncStream<Void>
@@ -26,6 +28,7 @@ package final class NodeMembership: Sendable {
     /// - Parameter formerNode: The name that this node had before it restarted, if it differs.
     package init(_ view: MembershipView, formerNode: String? = nil) {
         localNode = view.localNode
+        isShared = view.unlisted != .formerSelf
         state = Mutex(State(tracker: MembershipTracker(view, formerNode: formerNode)))
         (demandChanges, demandContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
@@ -80,11 +83,13 @@ package final class NodeMembership: Sendable {
 
     /// Applies the current member list. Call it about once a second, and after each change.
     ///
-    /// - Parameter list: Nil while this node has not settled.
-    package func update(_ list: MemberList?, now: Moment) {
+    /// - Parameters:
+    ///   - list: Nil while this node knows nothing about the others.
+    ///   - isSettled: False while the list may lack live nodes.
+    package func update(_ list: MemberList?, isSettled: Bool = true, now: Moment) {
         let observers = state.withLock { state -> [@Sendable () -> Void] in
             let previous = state.tracker.view
-            state.tracker.update(list, now: now)
+            state.tracker.update(list, isSettled: isSettled, now: now)
             guard state.tracker.view != previous else { return [] }
             state.generation += 1
             return state.observers

@@ -24,7 +24,7 @@ struct PresenceMonitor {
     /// Whether the store denied the last write, as it does for a user that was set up for an earlier version.
     var isDenied = false
 
-    /// Runs until the task is cancelled. The record is left to expire, so that a quick restart moves no checks.
+    /// Runs until the task is cancelled.
     mutating func run() async {
         for await _ in membership.demandChanges {
             while membership.isInUse || membership.needsPresence {
@@ -33,6 +33,19 @@ struct PresenceMonitor {
             }
             (reachableSince, renewedAt) = (nil, nil)
         }
+    }
+
+    /// Tells the other nodes that this one is shutting down cleanly. The record is left to expire, so that a quick
+    /// restart moves no checks.
+    func announceShutdown() async {
+        guard isStoreCurrent(), PresenceRecord.exists(for: membership.localNode, in: registry) else { return }
+        _ = await writer.failure(applying: [put(PresenceRecord.leaving)])
+    }
+
+    private func put(_ value: [UInt8]) -> Intent {
+        .put(
+            namespace: PresenceRecord.namespace, key: PresenceRecord.key(of: membership.localNode),
+            value: .bytes(value), lease: .own(milliseconds: Self.leaseMilliseconds))
     }
 
     /// Renews this node's record if that is due, and updates the membership.
@@ -57,7 +70,7 @@ struct PresenceMonitor {
         let now = clock.now
         reachableSince = isReachable ? reachableSince ?? now.monotonic : nil
         let isSettled = now.monotonic - (reachableSince ?? now.monotonic) >= Self.settlingMilliseconds
-        membership.update(isSettled ? memberList : nil, now: now)
+        membership.update(isReachable ? memberList : nil, isSettled: isSettled, now: now)
     }
 
     /// Whether nothing requires this node's record. Any health record shows that another node has the permission, and
@@ -73,11 +86,7 @@ struct PresenceMonitor {
             return true
         }
         do {
-            try await writer.apply([
-                .put(
-                    namespace: PresenceRecord.namespace, key: key, value: .bytes(Array("{}".utf8)),
-                    lease: .own(milliseconds: Self.leaseMilliseconds))
-            ])
+            try await writer.apply([put(PresenceRecord.running)])
             return true
         } catch {
             if case .unavailable(let reason, _) = error { isDenied = reason.contains("denied the write") }
@@ -91,7 +100,14 @@ struct PresenceMonitor {
         let records = registry.range(
             namespace: PresenceRecord.namespace, lower: range.lower, upper: range.upper,
             limit: MembershipTracker.maxNodes)
-        let names = records.entries.map { KeyLayout.decode($0.key.dropFirst(PresenceRecord.keyPrefix.count)) }
-        return MemberList(nodes: Dictionary(names.map { ($0, .alive) }) { first, _ in first }, successors: names)
+        var list = MemberList()
+        for record in records.entries {
+            let name = KeyLayout.decode(record.key.dropFirst(PresenceRecord.keyPrefix.count))
+            list.nodes[name] = .alive
+            list.successors.append(name)
+            if record.storedValue == PresenceRecord.running { list.witnesses.append(name) }
+            if record.storedValue == PresenceRecord.leaving { list.leaving.insert(name) }
+        }
+        return list
     }
 }

@@ -4,6 +4,9 @@ package import RegistryStore
 package enum PresenceRecord {
     static let namespace = Namespace.default.with(.health)
     static let keyPrefix = Array("node/".utf8)
+    /// The values of the record. Releases that cannot confirm failures write `{}`.
+    static let running = Array(#"{"confirms":true}"#.utf8)
+    static let leaving = Array(#"{"leaving":true}"#.utf8)
 
     static func key(of node: String) -> [UInt8] { keyPrefix + KeyLayout.definitionKey(of: node) }
 

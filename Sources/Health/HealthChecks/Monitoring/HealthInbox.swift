@@ -1,20 +1,14 @@
 import RegistryStore
 import Synchronization
 
-/// Collects the work for `HealthMonitor`: changed entries, check transitions and membership changes.
+/// Collects the work for `HealthMonitor`: changed entries, probe results and membership changes.
 ///
 /// It runs under the store's lock, and ignores instances that are neither checked nor drained.
 final class HealthInbox: RegistryObserver {
-    /// A transition of a check, with the run that produced it. Transitions of a replaced check are discarded.
-    struct Transition {
-        let run: UInt64
-        let value: CheckTransition
-    }
-
     struct Work {
         var keys: Set<EntryKey> = []
-        /// The latest transition of each check, by instance and check ID.
-        var transitions: [EntryKey: [String: Transition]] = [:]
+        /// The instances for which `RunningChecks` has a new status.
+        var probed: Set<EntryKey> = []
         /// The instances that changed their key together with their health state, and the state before.
         var moves: [(entry: Entry, previous: HealthState)] = []
         var needsFullScan = false
@@ -94,12 +88,8 @@ final class HealthInbox: RegistryObserver {
         if hasWork { wake() }
     }
 
-    func add(_ transition: Transition, of key: EntryKey) {
-        state.withLock { state in
-            let check = transition.value.key.check
-            guard state.work.transitions[key]?[check]?.run ?? 0 <= transition.run else { return }
-            state.work.transitions[key, default: [:]][check] = transition
-        }
+    func addResult(of key: EntryKey) {
+        state.withLock { _ = $0.work.probed.insert(key) }
         wake()
     }
 

@@ -1,14 +1,15 @@
 import Basics
 import RegistryStore
 
-/// Follows the store, runs this node's checks, and writes what `HealthPlanner` decides.
+/// Follows the store, runs this node's checks, and writes what `CheckPlacement` and `HealthPlanner` decide.
 ///
-/// One task owns it. Its tables have at most one row for each instance with health and each drain.
-struct HealthMonitor {
+/// One task owns it. Its tables have at most one row for each instance with health and each health record.
+package struct HealthMonitor {
     private struct Write {
         let key: EntryKey
         let intent: Intent
         var isTakeover = false
+        var isConfirmation = false
     }
 
     /// The most entries that are examined before their writes are applied.
@@ -17,10 +18,13 @@ struct HealthMonitor {
     private static let rejectionDelay: Int64 = 10_000
     /// Long waits are split, so that they follow changes of the wall clock.
     private static let longestWait: Int64 = 3_600_000
+    /// The delay after a confirmation record could not be written.
+    private static let confirmationDelay: Int64 = 1_000
 
-    private let service: HealthService
-    private var registry: Registry { service.registry }
-    private var checks: RunningChecks
+    let service: HealthService
+    var registry: Registry { service.registry }
+    var placement: CheckPlacement
+    var confirmationRecords: Set<EntryKey> = []
     private var schedule = WriteSchedule()
     /// The last seen state of each instance that has health.
     private var states: [EntryKey: HealthState] = [:]
@@ -36,11 +40,16 @@ struct HealthMonitor {
     private var retryAt: Int64?
     private var hasLoaded = false
 
-    init(_ service: HealthService) {
+    package init(_ service: HealthService) {
         self.service = service
-        checks = RunningChecks(scheduler: service.scheduler, inbox: service.inbox, registrants: service.registrants)
-        service.registry.addObserver(service.inbox)
-        service.membership.onChange { [inbox = service.inbox] in inbox.membershipDidChange() }
+        placement = CheckPlacement(service)
+        let (registry, inbox) = (service.registry, service.inbox)
+        registry.addObserver(inbox)
+        registry.setSeniority(service.membership.view.seniority)
+        service.membership.onChange { [weak membership = service.membership] in
+            if let membership { registry.setSeniority(membership.view.seniority) }
+            inbox.membershipDidChange()
+        }
     }
 
     /// Runs until the task is cancelled.
@@ -64,15 +73,12 @@ struct HealthMonitor {
     }
 
     /// Handles everything that has changed or come due since the last call.
-    mutating func step() async {
+    package mutating func step() async {
         let work = service.inbox.take()
         let now = service.clock.now
         var keys = work.keys.union(schedule.takeDue(now: now.monotonic))
-        for (key, transitions) in work.transitions {
-            for transition in transitions.values { checks.record(transition, of: key, now: now.unix) }
-            urgent.insert(key)
-            keys.insert(key)
-        }
+        urgent.formUnion(work.probed)
+        keys.formUnion(work.probed)
         // `recordState` follows keys, so it cannot see these transitions.
         for (entry, previous) in work.moves {
             service.statistics.recordTransition(of: entry, from: previous, to: entry.health?.state ?? .passing)
@@ -81,6 +87,7 @@ struct HealthMonitor {
         if work.needsFullScan || work.hasMembershipChanged {
             keys.formUnion(states.keys)
             keys.formUnion(drainRecords)
+            keys.formUnion(confirmationRecords)
         }
         if work.needsFullScan {
             for namespace in registry.namespaces() {
@@ -95,14 +102,22 @@ struct HealthMonitor {
                 keys.formUnion(inbox.relevant(among: $0).map { EntryKey(namespace, $0.key) })
             }
         }
-        await process(Array(keys))
+        // The order makes a simulation repeatable.
+        await process(keys.sorted())
+        scheduleConfirmations()
         hasLoaded = service.writer.hasContent
         service.membership.setNeedsPresence(!checked.isEmpty, for: "checks")
         service.statistics.setDrainCount(drainRecords.count)
+        service.statistics.update(from: placement)
     }
 
     /// Adds the instances that a record in the health namespace affects.
     private mutating func expand(record key: EntryKey, into keys: inout Set<EntryKey>, scans: inout Set<Namespace>) {
+        if let confirmation = ConfirmationKey(key) {
+            let instances = read(confirmation)
+            urgent.formUnion(instances)
+            return keys.formUnion(instances)
+        }
         let namespace = key.namespace.with(.registrations)
         func instance(_ id: String) -> EntryKey? {
             registry.entry(namespace: namespace, id: id).map { EntryKey(namespace, $0.key) }
@@ -130,9 +145,7 @@ struct HealthMonitor {
             let planner = HealthPlanner(view: service.membership.view, now: now.unix)
             var writes: [Write] = []
             for key in keys[start...].prefix(Self.batchSize) {
-                let write =
-                    key.namespace.kind == .health
-                    ? examine(drainRecord: key, planner, now: now) : examine(instance: key, planner, now: now)
+                let write = examine(key, planner, now: now)
                 let isUrgent = urgent.remove(key) != nil
                 guard let write else { continue }
                 if let retryAt, now.monotonic < retryAt {
@@ -141,12 +154,24 @@ struct HealthMonitor {
                     writes.append(write)
                 }
             }
-            await apply(writes)
+            // A store that refuses confirmation records must still get the results.
+            await apply(writes.filter(\.isConfirmation))
+            await apply(writes.filter { !$0.isConfirmation })
             await Task.yield()
         }
     }
 
     // MARK: Deciding
+
+    private mutating func examine(_ key: EntryKey, _ planner: HealthPlanner, now: Moment) -> Write? {
+        guard key.namespace.kind == .health else { return examine(instance: key, planner, now: now) }
+        guard let confirmation = ConfirmationKey(key) else { return examine(drainRecord: key, planner, now: now) }
+        guard let intent = examine(confirmation, planner) else {
+            if !confirmationRecords.contains(key) { schedule.remove(key) }
+            return nil
+        }
+        return Write(key: key, intent: intent, isConfirmation: true)
+    }
 
     private mutating func examine(instance key: EntryKey, _ planner: HealthPlanner, now: Moment) -> Write? {
         let entry = registry.entry(namespace: key.namespace, key: key.key)
@@ -160,27 +185,26 @@ struct HealthMonitor {
             checked.remove(key)
         }
         guard let entry, health != nil || drain != nil else {
-            checks.remove(key)
+            placement.remove(key)
             schedule.remove(key)
             staleDrains[key] = nil
             return nil
         }
         let role = planner.role(for: entry)
-        var results: [String: CheckResult] = [:]
+        var decision =
+            role == .runner
+            ? placement.run(entry, at: key, planner, now: now)
+            : placement.standBy(for: entry, at: key, planner, now: now)
         if role == .runner {
-            checks.update(key, to: entry, now: now.unix)
             let hasAllRecords = registry.isMirror ? service.writer.hasContent : planner.view.isSettled
-            results = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
-            results.merge(checks.results(of: key)) { $1 }
-        } else if let intent = planner.reclaim(entry, results: checks.results(of: key, ifRunningChecksOf: entry)) {
-            return Write(key: key, intent: intent, isTakeover: true)
-        } else {
-            checks.remove(key)
+            let reported = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
+            decision.results.merge(reported) { probed, _ in probed }
         }
+        if let time = decision.revisitAt { schedule.revisit(key, at: min(time, now.monotonic + Self.longestWait)) }
         if health?.drain != nil { service.membership.markInUse() }
         let dueDrain = self.drain(of: key, stored: health?.drain, recorded: drain, now: now.monotonic)
-        return planner.amend(entry, drain: dueDrain, results: results).map {
-            Write(key: key, intent: $0, isTakeover: role == .takingOver)
+        return planner.amend(entry, drain: dueDrain, results: decision.results, movingTo: decision.movesTo).map {
+            Write(key: key, intent: $0, isTakeover: role == .takingOver || decision.movesTo == planner.view.localNode)
         }
     }
 
@@ -253,6 +277,9 @@ struct HealthMonitor {
         case .preconditionFailed?, .notFound?:
             // The entry has changed. A mirror may not have received the change yet, so do not rely on its event.
             time = now + WriteSchedule.shortestHold
+        case let error? where writes.contains(where: \.isConfirmation):
+            time = now + Self.confirmationDelay
+            service.statistics.recordFailure(error)
         case .unavailable?:
             if retryAt ?? now <= now {
                 var random = SystemRandomNumberGenerator()
@@ -267,7 +294,7 @@ struct HealthMonitor {
         for write in writes { retry(write.key, at: time) }
     }
 
-    private mutating func retry(_ key: EntryKey, at time: Int64) {
+    mutating func retry(_ key: EntryKey, at time: Int64) {
         schedule.revisit(key, at: time)
         // A write that was not applied does not count as a repeated correction.
         urgent.insert(key)

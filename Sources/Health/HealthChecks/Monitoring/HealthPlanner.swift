@@ -1,12 +1,12 @@
-package import RegistryStore
+import RegistryStore
 
 /// Decides what this node must write so that an instance's stored health is true. It has no state and does no I/O.
 ///
 /// Decisions depend only on the current state, never on events. After a lost write or a healed partition, planning
 /// again therefore converges on one node that runs the checks, and on that node's results.
-package struct HealthPlanner: Sendable {
+struct HealthPlanner: Sendable {
     /// This node's responsibility for an instance.
-    package enum Role: Hashable, Sendable {
+    enum Role: Hashable, Sendable {
         /// Another node is responsible, or this node cannot tell yet.
         case observer
         /// This node runs the checks and applies the drain.
@@ -21,20 +21,15 @@ package struct HealthPlanner: Sendable {
 
     /// How long an instance's drain must differ from the records before it is removed or replaced. Records and
     /// instances replicate separately, so the record may still be on its way.
-    package static let drainDelayMilliseconds: Int64 = 3_000
+    static let drainDelayMilliseconds: Int64 = 3_000
     /// How long a drain outlives its instance.
-    package static let drainRetentionMilliseconds: Int64 = 24 * 3_600_000
+    static let drainRetentionMilliseconds: Int64 = 24 * 3_600_000
 
-    package let view: MembershipView
+    let view: MembershipView
     /// The current time in Unix milliseconds.
-    package let now: Int64
+    let now: Int64
 
-    package init(view: MembershipView, now: Int64) {
-        self.view = view
-        self.now = now
-    }
-
-    package func role(for entry: Entry) -> Role {
+    func role(for entry: Entry) -> Role {
         // Raw etcd values belong to their writer.
         guard entry.storedValue == nil, entry.instance != nil else { return .observer }
         guard let health = entry.health, !health.checks.isEmpty else {
@@ -44,8 +39,21 @@ package struct HealthPlanner: Sendable {
         let status = view.state(of: health.node)
         if status == .formerSelf { return .takingOver }
         guard status.isGone || view.legacyNodes.contains(health.node), isSuccessor(for: entry) else { return .observer }
-        let probesLoopback = entry.registration.map(health.checks.probeLoopback) ?? false
-        return health.localRegistrant != nil || probesLoopback ? .reportingNodeFailure : .takingOver
+        return isMovable(entry) ? .takingOver : .reportingNodeFailure
+    }
+
+    /// Returns whether the instance has checks that any node can run.
+    func isMovable(_ entry: Entry) -> Bool {
+        guard entry.storedValue == nil, let health = entry.health, let registration = entry.registration else {
+            return false
+        }
+        return !health.checks.isEmpty && health.localRegistrant == nil && !health.checks.probeLoopback(of: registration)
+    }
+
+    /// Returns whether this node received the registration, possibly under its former name.
+    func isHome(of health: InstanceHealth) -> Bool {
+        let home = health.home ?? health.node
+        return home == view.localNode || view.state(of: home) == .formerSelf
     }
 
     /// Returns the write that corrects an instance's health, or nil if there is nothing for this node to write.
@@ -53,12 +61,14 @@ package struct HealthPlanner: Sendable {
     /// - Parameters:
     ///   - drain: The drain that the instance should have. See `drainDelayMilliseconds`.
     ///   - results: The latest results that this node knows, by check ID. Other checks retain their stored result.
-    package func amend(_ entry: Entry, drain: Drain?, results: [String: CheckResult]) -> Intent? {
+    ///   - node: The node that the checks move to, if `CheckPlacement` has decided that they do.
+    func amend(_ entry: Entry, drain: Drain?, results: [String: CheckResult], movingTo node: String?) -> Intent? {
         var health = entry.health ?? InstanceHealth()
-        switch role(for: entry) {
+        switch node == nil ? role(for: entry) : .takingOver {
         case .observer: return nil
         case .runner, .takingOver:
-            health.node = view.localNode
+            health.move(to: view.localNode, isHome: isHome(of: health))
+            if let node { health.move(to: node) }
             health.results = health.checks.map { check in
                 let stored = health.result(of: check) ?? .pending(check, since: now)
                 return results[check.id].map(stored.updated) ?? stored
@@ -76,26 +86,8 @@ package struct HealthPlanner: Sendable {
         return entry.amend(to: health)
     }
 
-    /// Returns the write that takes checks back from another node that reports a failure which this node does not see.
-    ///
-    /// A node that is cut off from the network takes over every check and fails it. Without this write, those results
-    /// would remove healthy instances from the whole cluster when the partition heals. The other node sees no failure
-    /// to correct afterwards, so the checks do not move back and forth.
-    ///
-    /// - Parameter results: The results of the active checks that this node is still running, by check ID.
-    func reclaim(_ entry: Entry, results: [String: CheckResult]) -> Intent? {
-        guard var health = entry.health, let registration = entry.registration, health.localRegistrant == nil,
-            results.values.allSatisfy({ $0.state != .critical }),
-            health.results.contains(where: { $0.state == .critical && results[$0.id] != nil }),
-            !health.checks.probeLoopback(of: registration)
-        else { return nil }
-        health.node = view.localNode
-        health.results = health.results.map { results[$0.id] ?? $0 }
-        return entry.amend(to: health)
-    }
-
     /// Returns the write that records whether a drained instance exists, or removes a drain that has outlived it.
-    package func amend(drainRecord entry: Entry, instanceExists: Bool) -> Intent? {
+    func amend(drainRecord entry: Entry, instanceExists: Bool) -> Intent? {
         guard var record = DrainRecord(entry), case .instance = record.target, isSuccessor(for: entry) else {
             return nil
         }
@@ -111,7 +103,7 @@ package struct HealthPlanner: Sendable {
             namespace: entry.namespace, key: entry.key, value: .bytes(record.value), modRevision: entry.modRevision)
     }
 
-    private func isSuccessor(for entry: Entry) -> Bool {
+    func isSuccessor(for entry: Entry) -> Bool {
         view.isSuccessor(for: entry.namespace.text + "\n" + String(decoding: entry.key, as: UTF8.self))
     }
 

@@ -10,6 +10,9 @@ final class HealthStatistics: Sendable {
         var instances: [HealthState: Int] = [:]
         var transitions: [HealthState: Int] = [:]
         var drains = 0
+        var inquiries = 0
+        var inquiryOverflows = 0
+        var unreachable = 0
         var takeovers = 0
         var writeFailures = 0
         /// The last failed write, until a later one succeeds.
@@ -45,6 +48,28 @@ final class HealthStatistics: Sendable {
     }
 
     func setDrainCount(_ count: Int) { state.withLock { $0.drains = count } }
+
+    /// Copies the counts, and logs when this node starts or stops being the only one that cannot reach instances.
+    func update(from placement: CheckPlacement) {
+        let (count, inquiries, overflows) =
+            (placement.unreachable.count, placement.inquiries.count, placement.inquiries.overflows)
+        let before = state.withLock { state in
+            defer { (state.unreachable, state.inquiries, state.inquiryOverflows) = (count, inquiries, overflows) }
+            return state.unreachable
+        }
+        if before == 0, let key = placement.unreachable.first {
+            logger.warning(
+                "this node cannot reach instances that other nodes can; their checks have moved",
+                metadata: [
+                    "namespace": "\(key.namespace.tenant)", "key": "\(String(decoding: key.key, as: UTF8.self))",
+                ])
+        } else if before > 0, count == 0 {
+            logger.notice("this node no longer fails checks that pass on other nodes")
+        }
+    }
+
+    /// The number of instances that pass on another node, and that this one cannot connect to.
+    var unreachableCount: Int { state.withLock { $0.unreachable } }
 
     func recordTransition(of entry: Entry, from previous: HealthState, to current: HealthState) {
         let second = clock.monotonicMilliseconds() / 1_000
@@ -128,6 +153,16 @@ final class HealthStatistics: Sendable {
             .counter(
                 "regdns_health_transitions_unlogged_total", "Health transitions that the log's rate limit omitted.",
                 state.unloggedTotal),
+            .gauge(
+                "regdns_health_checks_unreachable",
+                "Instances whose checks moved away because this node cannot connect to them.", state.unreachable),
+            .gauge(
+                "regdns_health_confirmations", "Instances whose connection failure is waiting for other nodes' probes.",
+                state.inquiries),
+            .counter(
+                "regdns_health_confirmation_overflows_total",
+                "Connection failures that no other node was asked about, because too many requests were open.",
+                state.inquiryOverflows),
             .gauge("regdns_health_drains", "Instance and host drains.", state.drains),
             .counter(
                 "regdns_health_takeovers_total", "Instances whose checks this node took over from another node.",

@@ -5,9 +5,9 @@ import RegistryStore
 import TLS
 
 /// The result of one probe.
-struct ProbeOutcome: Hashable, Sendable {
+package struct ProbeOutcome: Hashable, Sendable {
     /// The raw values are the `result` label of the probe counter.
-    enum Kind: String, CaseIterable, Sendable {
+    package enum Kind: String, CaseIterable, Sendable {
         case passing, warning, critical
         /// The target did not respond in time.
         case timeout
@@ -20,7 +20,7 @@ struct ProbeOutcome: Hashable, Sendable {
     var kind: Kind
     var output: String
 
-    init(_ kind: Kind, _ output: String) {
+    package init(_ kind: Kind, _ output: String) {
         self.kind = kind
         self.output = output
     }

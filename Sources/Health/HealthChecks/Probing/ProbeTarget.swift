@@ -11,6 +11,10 @@ package struct ProbeTarget: Hashable, Sendable {
     package var otherOwnHosts: [ServiceHost]
     /// The maximum length of a probe's output in bytes, up to `maxOutputBytes`.
     package var outputBytes: Int
+    /// How many more probes must fail after `fall` before the check is critical. Until then it is a warning.
+    package var warningProbes = 0
+    /// Whether the scheduler also reports changes of `ProbeHistory`, which decide where a check runs.
+    var reportsHistory = false
 
     package static let defaultOutputBytes = 512
     package static let maxOutputBytes = 4_096
@@ -49,5 +53,13 @@ package struct ProbeTarget: Hashable, Sendable {
     /// Returns whether `host` is one of the instance's own hosts.
     func owns(_ host: ServiceHost) -> Bool {
         host.isSame(as: instanceHost) || otherOwnHosts.contains { host.isSame(as: $0) }
+    }
+}
+
+extension ProbeTarget {
+    init(_ check: HealthCheck, of registration: Registration, hasLocalRegistrant: Bool) {
+        self.init(
+            check: check, instanceHost: registration.host, instancePort: registration.port,
+            hasLocalRegistrant: hasLocalRegistrant)
     }
 }

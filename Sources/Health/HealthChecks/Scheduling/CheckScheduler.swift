@@ -8,7 +8,7 @@ import Synchronization
 /// Probes active checks at their intervals and reports their transitions. One scheduler serves every API and source.
 ///
 /// `ScheduleCore` makes the decisions. This class drives it from one event loop, which also runs the probes.
-package final class CheckScheduler: Sendable {
+package final class CheckScheduler: ProbeScheduling {
     private struct State {
         var core: ScheduleCore
         var isRunning = false

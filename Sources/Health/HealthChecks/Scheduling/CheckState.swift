@@ -1,32 +1,65 @@
-import RegistryStore
+package import RegistryStore
+
+/// What a check's recent probes say, whether or not they have changed its state.
+package struct ProbeHistory: Hashable, Sendable {
+    /// The number of consecutive passes, up to `HealthCheck.passesToTakeOver`.
+    package var passes = 0
+    /// Whether any probe has passed since this node started to run the check.
+    package var hasPassed = false
+    /// The cause of the last failure. Nil again once a probe has passed and the state is healthy.
+    package var failure: ProbeFailure?
+
+    package init() {}
+}
+
+extension HealthCheck {
+    /// How many passes let another node take over a failing check. It is more than `rise`, so that the check stays
+    /// where it is if its backend has merely recovered.
+    var passesToTakeOver: Int { max(fall, rise + 1) }
+}
 
 /// Applies a check's rise and fall thresholds to the results of its probes.
-struct CheckState {
+package struct CheckState {
     private(set) var state: HealthState
-    private(set) var isPending: Bool
+    private var isPending: Bool
+    private var history = ProbeHistory()
     /// Whether to report the next result that confirms the state, because nothing explains that state yet.
     private var needsOutput: Bool
     /// The number of consecutive results that contradict the state.
     private var streak = 0
+    /// How many more failures are reported as a warning, although `state` is critical.
+    private var warningsLeft = 0
 
     /// - Parameter initial: The last known result, or nil for a check that has never run.
-    init(_ initial: CheckResult?) {
+    package init(_ initial: CheckResult?) {
         state = min(initial?.state ?? .critical, .critical)
         isPending = initial?.isPending ?? true
         needsOutput = isPending || initial?.output.isEmpty == true || initial?.state == .maintenance
+        if state == .critical, !needsOutput { history.failure = initial.map { ProbeFailure(output: $0.output) } }
     }
 
-    /// Records a probe's outcome, and returns whether to report it.
-    mutating func record(_ outcome: ProbeOutcome, rise: Int, fall: Int) -> Bool {
-        guard let observed = outcome.state else { return false }
-        if observed.isHealthy != state.isHealthy {
-            streak += 1
-            // Probing again cannot change the policy's decision.
-            guard streak >= (observed.isHealthy ? rise : fall) || outcome.kind == .blocked else { return false }
+    private var reportedState: HealthState { warningsLeft > 0 ? .warning : state }
+
+    /// Records a probe's outcome, and returns the transition to report, if there is one.
+    package mutating func record(_ outcome: ProbeOutcome, of target: ProbeTarget, at key: CheckKey) -> CheckTransition?
+    {
+        guard let observed = outcome.state else { return nil }
+        let (stateBefore, historyBefore, check) = (reportedState, history, target.check)
+        history.passes = observed.isHealthy ? min(history.passes + 1, check.passesToTakeOver) : 0
+        if observed.isHealthy { history.hasPassed = true } else { history.failure = .init(output: outcome.output) }
+        var hasResult = false
+        streak = observed.isHealthy == state.isHealthy ? 0 : streak + 1
+        // Probing again cannot change the policy's decision.
+        if streak == 0 || streak >= (observed.isHealthy ? check.rise : check.fall) || outcome.kind == .blocked {
+            warningsLeft = observed.isHealthy ? 0 : state.isHealthy ? target.warningProbes : max(0, warningsLeft - 1)
+            (state, streak) = (observed, 0)
+            if observed.isHealthy { (isPending, history.failure) = (false, nil) }
+            // Other nodes read from the output whether they should try to reach the target.
+            let hasNewCause = !observed.isHealthy && history.failure != historyBefore.failure
+            (hasResult, needsOutput) = (reportedState != stateBefore || needsOutput || hasNewCause, false)
         }
-        let isReported = observed != state || needsOutput
-        (state, streak, needsOutput) = (observed, 0, false)
-        if observed.isHealthy { isPending = false }
-        return isReported
+        guard hasResult || target.reportsHistory && history != historyBefore else { return nil }
+        let output = hasResult ? outcome.printableOutput(limit: target.outputLimit) : nil
+        return CheckTransition(key: key, state: reportedState, output: output, isPending: isPending, history: history)
     }
 }

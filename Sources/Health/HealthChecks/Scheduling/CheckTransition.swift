@@ -1,5 +1,15 @@
 package import RegistryStore
 
+struct InstanceID: Hashable, Sendable {
+    let namespace: Namespace
+    let id: String
+
+    init(_ namespace: Namespace, _ id: String) {
+        self.namespace = namespace
+        self.id = id
+    }
+}
+
 /// Identifies a check in the scheduler.
 package struct CheckKey: Hashable, Sendable {
     package var namespace: Namespace
@@ -15,16 +25,20 @@ package struct CheckKey: Hashable, Sendable {
     }
 }
 
-/// A change of a check's state, or the first output of a check that had none.
+/// A change of a check's state, of the cause of its failure or of its history, or the first output of a check.
 package struct CheckTransition: Hashable, Sendable {
     package var key: CheckKey
     package var state: HealthState
-    /// The output of the probe that caused the transition.
-    package var output: String
+    /// The output of the probe that caused the transition, or nil if only the history has changed.
+    package var output: String?
     /// Whether the check has never passed.
     package var isPending: Bool
+    package var history: ProbeHistory
 
-    package init(key: CheckKey, state: HealthState, output: String, isPending: Bool) {
+    package init(
+        key: CheckKey, state: HealthState, output: String?, isPending: Bool, history: ProbeHistory = ProbeHistory()
+    ) {
+        self.history = history
         self.key = key
         self.state = state
         self.output = output

@@ -180,17 +180,12 @@ struct ScheduleCore {
         // Intervals that have passed entirely are skipped, so that a delay does not cause a burst of probes.
         let interval = TimeAmount(check.target.interval).nanoseconds
         check.due = check.due + .nanoseconds(max(1, (now - check.due).nanoseconds / interval) * interval)
-        let isReported = check.state.record(outcome, rise: check.target.check.rise, fall: check.target.check.fall)
+        let transition = check.state.record(outcome, of: check.target, at: check.key)
         // While a healthy target hangs, probes start early enough to time out when they are due. Otherwise the last
         // timeout would delay the transition, compared with a target that refuses connections.
         let lead = check.isHanging && check.state.state.isHealthy ? TimeAmount(check.target.timeout) : .zero
         schedule(check, early: lead, now: now)
-
-        guard isReported else { return nil }
-        let transition = CheckTransition(
-            key: check.key, state: check.state.state, output: outcome.printableOutput(limit: check.target.outputLimit),
-            isPending: check.state.isPending)
-        return (transition, check.onTransition)
+        return transition.map { ($0, check.onTransition) }
     }
 
     /// Cancels every running probe. Its check is due again immediately.

@@ -17,7 +17,7 @@ extension HealthService {
     /// - Parameter defaultTTL: The DNS TTL, in seconds, of a registration that sets none.
     package convenience init(
         _ configuration: HealthConfiguration, context: ServerContext, registry: Registry, writer: any RegistryWriter,
-        sharing: Sharing, defaultTTL: UInt32, clock: RegistryClock
+        sharing: Sharing, defaultTTL: UInt32, clock: RegistryClock, withhold: @escaping Withholder
     ) {
         let logger = context.logs.logger("health")
         let membership: NodeMembership
@@ -38,6 +38,7 @@ extension HealthService {
         self.init(
             registry: registry, writer: writer, clock: clock, targetPolicy: configuration.targetPolicy,
             scheduler: CheckScheduler(policy: configuration.targetPolicy, slots: slots), membership: membership,
-            signer: signer, defaultTTL: defaultTTL, isStoreCurrent: isStoreCurrent, logger: logger)
+            signer: signer, defaultTTL: defaultTTL, isStoreCurrent: isStoreCurrent, withhold: withhold,
+            listBridges: ContainerBridges.ofThisMachine, logger: logger)
     }
 }

@@ -12,9 +12,11 @@ import ServiceLifecycle
 package final class HealthService: Service, ServerPart {
     /// Returns a signature that only this machine can make.
     package typealias Signer = @Sendable ([UInt8]) -> String
+    /// Makes this node's DNS responses omit the instances with these IDs, instead of those of the previous call.
+    package typealias Withholder = @Sendable ([Namespace: Set<String>]) -> Void
 
-    /// Runs the probes of the whole server, including those of the Consul API.
-    package let scheduler: CheckScheduler
+    /// Runs the checks of the whole server, including those of the Consul API and of containers.
+    package let checks: RunningChecks
     package let targetPolicy: TargetPolicy
     package let membership: NodeMembership
     /// Nil unless clients can write the store directly, as with etcd.
@@ -26,8 +28,10 @@ package final class HealthService: Service, ServerPart {
     let registrants: LocalRegistrants
     let inbox = HealthInbox()
     let statistics: HealthStatistics
+    let isStoreCurrent: (@Sendable () -> Bool)?
+    let listBridges: @Sendable () -> [ContainerBridges.Network]
+    private let withhold: Withholder
     private let defaultTTL: UInt32
-    private let isStoreCurrent: (@Sendable () -> Bool)?
 
     /// The defaults are those of a standalone node.
     ///
@@ -37,20 +41,23 @@ package final class HealthService: Service, ServerPart {
     ///     `membership` from presence records.
     package init(
         registry: Registry, writer: any RegistryWriter, clock: RegistryClock = .system,
-        targetPolicy: TargetPolicy = TargetPolicy(), scheduler: CheckScheduler? = nil,
+        targetPolicy: TargetPolicy = TargetPolicy(), scheduler: (any ProbeScheduling)? = nil,
         membership: NodeMembership? = nil, signer: Signer? = nil, defaultTTL: UInt32 = 3_600,
-        isStoreCurrent: (@Sendable () -> Bool)? = nil,
+        isStoreCurrent: (@Sendable () -> Bool)? = nil, withhold: @escaping Withholder = { _ in },
+        listBridges: @escaping @Sendable () -> [ContainerBridges.Network] = { [] },
         logger: Logger = Logger(label: "health") { _ in SwiftLogNoOpLogHandler() }
     ) {
         self.registry = registry
         self.writer = writer
         self.clock = clock
         self.targetPolicy = targetPolicy
-        self.scheduler = scheduler ?? CheckScheduler(policy: targetPolicy)
+        checks = RunningChecks(scheduler: scheduler ?? CheckScheduler(policy: targetPolicy), clock: clock)
         self.membership = membership ?? .standalone(registry.node)
         self.signer = signer
         self.defaultTTL = defaultTTL
         self.isStoreCurrent = isStoreCurrent
+        self.withhold = withhold
+        self.listBridges = listBridges
         registrants = LocalRegistrants(sign: signer)
         statistics = HealthStatistics(clock: clock, logger: logger)
     }
@@ -88,28 +95,51 @@ package final class HealthService: Service, ServerPart {
     }
 
     package func run() async throws {
+        let presence = isStoreCurrent.map {
+            PresenceMonitor(
+                registry: registry, writer: writer, membership: membership, clock: clock, isStoreCurrent: $0,
+                onFailure: statistics.recordFailure)
+        }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                group.addTask { await self.scheduler.run() }
-                group.addTask { await self.monitorPresence() }
+                group.addTask { await self.checks.run() }
+                if let presence {
+                    group.addTask {
+                        var monitor = presence
+                        await monitor.run()
+                    }
+                    group.addTask { await self.withholdFailures(presence.isStoreCurrent) }
+                }
                 var monitor = HealthMonitor(self)
                 await monitor.run()
             }
         }
+        await presence?.announceShutdown()
     }
 
-    private func monitorPresence() async {
-        guard let isStoreCurrent else { return }
-        var monitor = PresenceMonitor(
-            registry: registry, writer: writer, membership: membership, clock: clock, isStoreCurrent: isStoreCurrent,
-            onFailure: statistics.recordFailure)
-        await monitor.run()
+    /// Keeps the instances that fail on this node out of its DNS responses while the store cannot record that. Each
+    /// stays out for as long as it fails here, which covers the time until the store has the result.
+    private func withholdFailures(_ isStoreCurrent: () -> Bool) async {
+        var withheld: Set<InstanceID> = []
+        while (try? await Task.sleep(for: .milliseconds(500))) != nil {
+            let isDown = !isStoreCurrent() || statistics.writeProblem != nil
+            guard isDown || !withheld.isEmpty else { continue }
+            let failing = isDown ? checks.failingInstances : checks.failingInstances.intersection(withheld)
+            guard failing != withheld else { continue }
+            withheld = failing
+            withhold(Dictionary(grouping: failing, by: \.namespace).mapValues { Set($0.map(\.id)) })
+        }
     }
 
     package var statusFields: [StatusField] { statistics.summary.map { [(name: "instance_health", value: $0)] } ?? [] }
 
     package var degradations: [Degradation] {
-        statistics.writeProblem.map { [Degradation(what: "health checks", why: "cannot store results: \($0)")] } ?? []
+        let count = statistics.unreachableCount
+        let reasons = [
+            statistics.writeProblem.map { "cannot store results: \($0)" },
+            count == 0 ? nil : "cannot connect to instances that other nodes reach (\(count)); their checks have moved",
+        ]
+        return reasons.compactMap { $0.map { Degradation(what: "health checks", why: $0) } }
     }
 
     package func metrics() -> [MetricFamily] {
@@ -117,6 +147,6 @@ package final class HealthService: Service, ServerPart {
             "regdns_health_queue_overflows_total",
             "Times that the queue of changed instances was full, so that the store was scanned instead.",
             inbox.overflows)
-        return statistics.metrics() + [overflows] + scheduler.metrics()
+        return statistics.metrics() + [overflows] + checks.scheduler.metrics()
     }
 }

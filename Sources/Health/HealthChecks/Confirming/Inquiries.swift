@@ -1,0 +1,128 @@
+import Basics
+import RegistryStore
+
+/// The instances that this node cannot connect to, its requests to other nodes about them, and their replies. It has no
+/// clock and does no I/O.
+struct Inquiries {
+    enum Finding: Equatable {
+        /// The failure counts from this monotonic time, unless a reply changes that.
+        case counts(at: Int64)
+        /// This node has passed the checks `fall` times in a row.
+        case reachable(from: String)
+    }
+
+    private struct Inquiry {
+        var startedAt: Int64
+        /// Nil while there is nobody to ask, or no free slot.
+        var place: (batch: ConfirmationKey, index: Int)?
+    }
+
+    private struct Batch {
+        var request: ConfirmationRequest
+        /// The instances whose inquiry is still open.
+        var open: Set<EntryKey> = []
+        var bytes = 0
+        var verdicts: [String: [Verdict]] = [:]
+    }
+
+    /// The time that a request and its reply may take, in addition to the probe.
+    static let replyMilliseconds: Int64 = 2_000
+    /// The most open requests of one namespace.
+    static let maxRequests = 4_096
+    /// A request of this size fits into one gossip packet.
+    private static let maxRequestBytes = 800
+
+    private var inquiries: [EntryKey: Inquiry] = [:]
+    private var batches: [ConfirmationKey: Batch] = [:]
+    /// The request of each namespace that has not been written yet, and can still take instances.
+    private var unwritten: [Namespace: ConfirmationKey] = [:]
+    /// How many slots each namespace has used since it last had no request, and those of them that are free.
+    private var slots: [Namespace: (count: Int, free: [Int])] = [:]
+    private var lastSerial: Int64 = 0
+    /// The requests to write or delete. The caller removes them.
+    var changed: Set<ConfirmationKey> = []
+    /// How many inquiries found no free slot.
+    private(set) var overflows = 0
+
+    var count: Int { inquiries.count }
+
+    /// Asks about an instance unless this node already has, and returns what is known so far.
+    mutating func inquire(
+        about key: EntryKey, id: String, checks: [HealthCheck], view: MembershipView, now: Moment
+    ) -> Finding {
+        var inquiry = inquiries[key] ?? Inquiry(startedAt: now.monotonic)
+        if inquiry.place == nil, !view.witnesses.isEmpty {
+            inquiry.place = place(key, id: id, view: view, now: now.unix)
+            if inquiry.place != nil {
+                inquiry.startedAt = now.monotonic
+            } else if inquiries[key] == nil {
+                overflows += 1
+            }
+        }
+        inquiries[key] = inquiry
+        // A node that has not settled may not know its peers yet.
+        var verdicts: [Verdict] = view.isSettled && view.witnesses.isEmpty ? [] : [.pending]
+        if let (slot, index) = inquiry.place, let batch = batches[slot] {
+            let witnesses = batch.request.witnesses.filter(view.witnesses.contains)
+            verdicts = witnesses.map { batch.verdicts[$0]?[index] ?? .pending }
+            if let first = verdicts.firstIndex(of: .steady) { return .reachable(from: witnesses[first]) }
+        }
+        guard verdicts.contains(where: { $0 != .failing }) else { return .counts(at: now.monotonic) }
+        // A backend that passes only now and then never becomes steady, so the wait for that has a limit too.
+        let waitsForPasses = verdicts.contains(.passing)
+        let probing = checks.map { $0.timeout + $0.interval * (waitsForPasses ? $0.fall : 0) }.max() ?? .zero
+        return .counts(at: inquiry.startedAt + probing.wholeMilliseconds + Self.replyMilliseconds)
+    }
+
+    mutating func close(_ key: EntryKey) {
+        guard let slot = inquiries.removeValue(forKey: key)?.place?.batch else { return }
+        batches[slot]?.open.remove(key)
+        guard batches[slot]?.open.isEmpty == true else { return }
+        batches[slot] = nil
+        slots[slot.namespace]?.free.append(slot.slot)
+        if let used = slots[slot.namespace], used.free.count == used.count { slots[slot.namespace] = nil }
+        if unwritten[slot.namespace] == slot { unwritten[slot.namespace] = nil }
+        changed.insert(slot)
+    }
+
+    /// Returns the value that the store should have for a request. The request takes no more instances afterwards.
+    mutating func seal(_ key: ConfirmationKey) -> [UInt8]? {
+        if unwritten[key.namespace] == key { unwritten[key.namespace] = nil }
+        return batches[key]?.request.value
+    }
+
+    /// Records a witness's reply, and returns the instances to examine again.
+    mutating func receive(_ reply: ConfirmationReply, at key: ConfirmationKey) -> Set<EntryKey> {
+        let slot = key.written(by: key.asker)
+        guard let request = batches[slot]?.request, request.serial == reply.serial,
+            request.instances.count == reply.verdicts.count
+        else { return [] }
+        batches[slot]?.verdicts[key.writer] = reply.verdicts
+        return batches[slot]?.open ?? []
+    }
+
+    private mutating func place(
+        _ key: EntryKey, id: String, view: MembershipView, now: Int64
+    ) -> (batch: ConfirmationKey, index: Int)? {
+        let (namespace, bytes) = (key.namespace.with(.health), id.utf8.count + 3)
+        if unwritten[namespace].flatMap({ batches[$0]?.bytes }) ?? Self.maxRequestBytes > Self.maxRequestBytes - bytes {
+            let number = slots[namespace]?.free.popLast() ?? slots[namespace]?.count ?? 0
+            guard number < Self.maxRequests else { return nil }
+            if number == slots[namespace]?.count ?? 0 { slots[namespace] = (number + 1, []) }
+            let slot = ConfirmationKey(
+                namespace: namespace, writer: view.localNode, asker: view.localNode, slot: number)
+            // The time keeps the serials of a restarted node apart from its earlier ones.
+            lastSerial = max(lastSerial + 1, now)
+            let witnesses = view.chooseWitnesses(among: view.witnesses, for: view.localNode, turn: lastSerial)
+            batches[slot] = Batch(request: ConfirmationRequest(serial: lastSerial, witnesses: witnesses))
+            unwritten[namespace] = slot
+            changed.insert(slot)
+        }
+        guard let slot = unwritten[namespace], var batch = batches.removeValue(forKey: slot) else { return nil }
+        batch.request.instances.append(id)
+        batch.open.insert(key)
+        batch.bytes += bytes
+        batches[slot] = batch
+        return (slot, batch.request.instances.count - 1)
+    }
+}

@@ -1,0 +1,43 @@
+import NIOCore
+import RegistryStore
+
+/// The networks of this machine's container bridges. Other machines use the same addresses for other containers, so a
+/// probe from here says nothing about an instance that another node checks.
+package struct ContainerBridges {
+    package struct Network: Sendable {
+        let address: UInt128
+        let mask: UInt128
+    }
+
+    private static let namePrefixes = ["docker", "podman", "cni", "nerdctl", "cbr", "lxcbr", "lxdbr", "virbr"]
+    private static let refreshMilliseconds: Int64 = 5_000
+
+    private let list: @Sendable () -> [Network]
+    private var networks: [Network] = []
+    private var listedAt: Int64?
+
+    init(list: @escaping @Sendable () -> [Network]) { self.list = list }
+
+    /// - Parameter now: The monotonic time.
+    mutating func contains(_ host: ServiceHost, now: Int64) -> Bool {
+        guard let number = host.canonical.addressNumber else { return false }
+        if listedAt.map({ now - $0 >= Self.refreshMilliseconds }) ?? true { (networks, listedAt) = (list(), now) }
+        return networks.contains { (number ^ $0.address) & $0.mask == 0 }
+    }
+
+    /// Docker names the bridge of a user-defined network `br-` and 12 hex digits. Others, such as `br-lan`, are shared.
+    static func isBridge(_ name: String) -> Bool {
+        namePrefixes.contains(where: name.hasPrefix)
+            || name.hasPrefix("br-") && name.count == 15 && name.dropFirst(3).allSatisfy(\.isHexDigit)
+    }
+
+    static func ofThisMachine() -> [Network] {
+        func number(_ address: SocketAddress?) -> UInt128? {
+            address?.ipAddress.flatMap { ServiceHost(text: $0).addressNumber }
+        }
+        return ((try? System.enumerateDevices()) ?? []).filter { isBridge($0.name) }.compactMap { device in
+            guard let address = number(device.address), let mask = number(device.netmask) else { return nil }
+            return Network(address: address, mask: device.address?.protocol == .inet ? mask | ~0 << 32 : mask)
+        }
+    }
+}
