@@ -97,7 +97,7 @@ struct ConfirmationTests {
 
     @Test("An error response needs no confirmation, and neither does a node that has only released peers")
     func unconfirmed() async throws {
-        for (outcome, released) in [(ProbeOutcome.serverError, []), (.refused, [2, 3])] as [(ProbeOutcome, Set<Int>)] {
+        for (outcome, released) in [(ProbeOutcome.serverError, Set<Int>()), (.refused, [2, 3])] {
             let cluster = try await ClusterFixture()
             cluster.show(released: released)
             await cluster[1].probe(outcome)
@@ -107,7 +107,7 @@ struct ConfirmationTests {
 
     @Test("A failure counts after a bounded time without a verdict, or while the backend passes only now and then")
     func bounded() async throws {
-        for (passes, limit) in [(false, 7_000), (true, 27_000)] as [(Bool, Int64)] {
+        for (passes, limit) in [(false, Int64(7_000)), (true, 27_000)] {
             let cluster = try await ClusterFixture()
             try await cluster.probe([1: .refused], times: 2)
             if passes {
@@ -136,6 +136,7 @@ struct ConfirmationTests {
         #expect(try cluster.summary() == "passing n3" && cluster[1].health().home == "n1")
         #expect(cluster.nodes.map(\.service.degradations.count) == [1, 0, 0])
         try cluster[2].register("a", [MonitorFixture.tcp])
+        try await cluster.sync()
         #expect(try cluster.summary(at: 2) == "passing n3" && cluster[2].health().home == "n1")
         try await cluster.probe([1: .success])
         #expect(try cluster.summary() == "passing n1" && cluster[1].health().home == nil)

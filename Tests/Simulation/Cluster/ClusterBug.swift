@@ -66,6 +66,10 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case oldDiskWiped
     /// A drain is applied with an ordinary put, whose version comes from the clock.
     case amendmentAsPut
+    /// A node that cannot connect to a backend asks no other node.
+    case failuresUnconfirmed
+    /// The health that a node wrote while it was cut off is merged like any other write.
+    case returningNodeTrusted
 
     /// Adjusts a scenario so that it triggers the bug.
     package func prepare(_ scenario: inout ClusterScenario) {
@@ -153,6 +157,10 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             scenario.writers = ClusterResource.API.allCases.count
             scenario.checked = 1
             scenario.faults = [ClusterFault(.split, at: warm + 10_000, length: scenario.chaos - 10_000, amount: 1)]
+        case .failuresUnconfirmed, .returningNodeTrusted:
+            (scenario.nodes, scenario.checked, scenario.chaos) = (3, 6, 90_000)
+            scenario.faults =
+                self == .failuresUnconfirmed ? [] : [ClusterFault(.isolate, at: warm + 9_000, length: 30_000)]
         case .equalWriteIgnored, .unseenDeleteIgnored, .oldDiskWiped:
             scenario.writers = ClusterResource.API.allCases.count
             scenario.hasDisk = true

@@ -3,17 +3,45 @@ import Memberlist
 import RegdnsTestKit
 import RegistryStore
 
-/// Health checks and drains, and invariant H1: in the end, the stored health is true on every node.
-///
-/// Each node runs the server's `HealthPlanner` and `NodeMembership`. A probe is a look at `failedBackends`.
+/// The program behind a checked instance. Times are in microseconds.
+struct SimulatedBackend {
+    enum State: CaseIterable { case up, down, failingRequests }
+
+    var state = State.up
+    /// The nodes that have no route to it.
+    var blindNodes: Set<Int> = []
+    var stateChangedAt: Int64 = 0
+    /// When its routes or its registration last changed.
+    var disturbedAt: Int64 = 0
+    /// When it was last registered, or changed its routes while some node had none.
+    var confusedAt: Int64 = 0
+}
+
+/// The backends, and what the health invariants remember. Times are in microseconds.
+struct ClusterHealth {
+    var backends: [SimulatedBackend] = []
+    /// The values of the health writers in the last backup, and the node of each pinned instance.
+    var backup: [(writer: Int, value: Int, pinnedTo: String?)] = []
+    var rounds = 0
+    /// Since when a node has been wrong about a backend, by node and backend number.
+    var wrongSince: [[Int]: Int64] = [:]
+    /// When a node last wrote health, and when the world last gave it a reason to.
+    var writtenAt: Int64 = 0
+    var causedAt: Int64 = 0
+    var lossyAt: Int64 = 0
+    var leavingAt: Int64 = .min / 2
+}
+
+/// Backends, their routes, drains and restores. Each node runs the server's `HealthMonitor` and `NodeMembership`.
 extension ClusterWorld {
-    /// The microseconds between two rounds of planning.
-    static let healthInterval: Int64 = 700_000
+    /// The microseconds between two rounds of probing and monitoring.
+    static let healthInterval: Int64 = 250_000
 
     /// Adds writers for checked instances and for drains. The drains also cover the instances of other writers and
     /// clients, so that leases, raw values and every API are exposed to amendments.
     func makeHealthWriters() {
         guard scenario.checked > 0 else { return }
+        health.backends = Array(repeating: SimulatedBackend(), count: scenario.checked)
         var resources: [HealthResource] = (0..<scenario.checked).map { number in
             let id = "h\(number)"
             return .instance(id: id, key: layout.primaryKey(service: "checked", id: id), isPinned: number % 3 == 2)
@@ -24,46 +52,112 @@ extension ClusterWorld {
         writers += resources.map { ClusterWriter(subject: .health($0)) }
     }
 
+    func startHealthMonitor(of process: ClusterProcess, on node: ClusterNode) {
+        guard scenario.checked > 0 else { return }
+        let writer = FakeExternalStore(
+            process.registry,
+            refusal: { [registry = process.registry, bug] intents in
+                guard bug == .amendmentAsPut,
+                    case .amend(let namespace, let key, let value, _, let lease)? = intents.last,
+                    registry.entry(namespace: namespace, key: key)?.health?.checks.isEmpty ?? true
+                else { return nil }
+                _ = try? registry.apply([.put(namespace: namespace, key: key, value: value, lease: lease)])
+                return .notFound(key: key)
+            })
+        let service = HealthService(
+            registry: process.registry, writer: writer, clock: node.registryClock, scheduler: process.probes,
+            membership: process.membership)
+        process.monitor = HealthMonitor(service)
+    }
+
     func stepHealth() async {
         heap.insert(.health, at: now + Self.healthInterval)
-        if now < scenario.calmAt * 1_000 {
-            let id = "h\(healthRandom.below(scenario.checked))"
-            if healthRandom.oneIn(2), failedBackends.remove(id) == nil { failedBackends.insert(id) }
-            if healthRandom.oneIn(2) {
-                let index = scenario.writers + healthRandom.below(writers.count - scenario.writers)
-                await write(healthRandom.oneIn(3) ? nil : healthRandom.below(2), as: index)
-            }
+        health.rounds += 1
+        if health.rounds == 1 {
+            for number in health.backends.indices { await write(0, as: scenario.writers + number) }
         }
+        // Backends also change early in the quiet phase, when the tighter time limits apply.
+        if now < (scenario.calmAt + 25_000) * 1_000 { changeBackend() }
+        if now < scenario.calmAt * 1_000 { await operate() }
         for (node, process) in live {
             node.setClock(now)
-            for intent in plan(at: node, process) { apply(intent, at: node, process) }
+            var list = process.isReady && !node.isLeaving ? memberList(of: node, process) : nil
+            if bug == .failuresUnconfirmed { list?.witnesses = [] }
+            process.membership.update(list, now: node.moment)
+            if bug == .returningNodeTrusted { process.registry.setSeniority(NodeSeniority()) }
+            process.probes.probe(at: now) { outcome(ofProbing: $0, from: node) }
+            let revision = process.registry.revision
+            await process.monitor?.step()
+            guard process.registry.revision != revision else { continue }
+            figures.amendments += 1
+            health.writtenAt = now
+            drain(node)
+        }
+        checkHealth(live)
+    }
+
+    // MARK: Backends
+
+    private func changeBackend() {
+        guard healthRandom.oneIn(12) else { return }
+        let number = healthRandom.below(health.backends.count)
+        var backend = health.backends[number]
+        if healthRandom.oneIn(3) {
+            // Every node has a route, one has none, or only one has.
+            let node = healthRandom.below(nodes.count)
+            if !backend.blindNodes.isEmpty { backend.confusedAt = now }
+            backend.blindNodes =
+                [[], [], [node], [node], Set(nodes.indices).subtracting([node])][healthRandom.below(5)]
+            backend.disturbedAt = now
+        } else if backend.state != .up || healthRandom.oneIn(2) {
+            backend.state = backend.state != .up ? .up : healthRandom.oneIn(3) ? .failingRequests : .down
+            backend.stateChangedAt = now
+        }
+        tell("h\(number) is \(backend.state), and has no route from \(backend.blindNodes.sorted())")
+        (health.backends[number], health.causedAt) = (backend, now)
+    }
+
+    /// An isolated node loses its backends together with its peers.
+    func hasRoute(from node: ClusterNode, to backend: SimulatedBackend) -> Bool {
+        !backend.blindNodes.contains(node.number)
+            && !active.contains { scenario.faults[$0].kind == .isolate && scenario.faults[$0].node == node.number }
+    }
+
+    private func outcome(ofProbing key: CheckKey, from node: ClusterNode) -> ProbeOutcome {
+        let backend = health.backends[Int(key.instance.split(separator: "h").last ?? "") ?? 0]
+        guard hasRoute(from: node, to: backend) else { return ProbeOutcome(.critical, "probe: no route to host") }
+        return switch backend.state {
+        case .up: ProbeOutcome(.passing, "probe: Success")
+        case .down: ProbeOutcome(.critical, "probe: connection refused")
+        case .failingRequests: ProbeOutcome(.critical, "probe: 500 Internal Server Error")
         }
     }
 
-    // MARK: Planning
+    // MARK: Operators
 
-    private func plan(at node: ClusterNode, _ process: ClusterProcess) -> [Intent] {
-        let (registry, membership) = (process.registry, process.membership)
-        let instances = registry.instances(namespace: .default)
-        // Looking a node up starts the wait after which an unknown name counts as absent.
-        for health in instances.compactMap(\.health) where !health.checks.isEmpty {
-            _ = membership.state(of: health.node)
+    /// Sometimes changes a drain or an instance, makes a backup, or restores the last one.
+    private func operate() async {
+        let drains = scenario.writers + scenario.checked..<writers.count
+        guard let (node, process) = live.randomElement(using: &healthRandom), process.isReady, !node.isLeaving else {
+            return
         }
-        membership.update(process.isReady && !node.isLeaving ? memberList(of: node, process) : nil, now: node.moment)
-        let planner = HealthPlanner(view: membership.view, now: node.moment.unix)
-        let amendments = instances.compactMap { entry -> Intent? in
-            let result = CheckResult(
-                id: HealthResource.check.id, type: "tcp", state: backendState(of: entry), output: "", since: planner.now
-            )
-            return planner.amend(entry, drain: registry.drain(for: entry), results: [result.id: result])
-        }
-        let records = registry.range(namespace: Namespace.default.with(.health), lower: [], upper: nil).entries
-        return amendments
-            + records.compactMap { entry -> Intent? in
-                guard case .instance(let id)? = DrainRecord.Target(key: entry.key) else { return nil }
-                let exists = registry.entry(namespace: .default, id: id) != nil
-                return planner.amend(drainRecord: entry, instanceExists: exists)
+        switch healthRandom.below(100) {
+        case 0..<12:
+            await write(healthRandom.oneIn(2) ? nil : 1, as: drains.lowerBound + healthRandom.below(drains.count))
+        case 12..<14: await write(healthRandom.below(2), as: scenario.writers + healthRandom.below(scenario.checked))
+        case 14..<16:
+            health.backup = (scenario.writers..<writers.count).compactMap { index in
+                guard case .health(let resource) = writers[index].subject else { return nil }
+                let stored = process.registry.entry(resource.key)?.health
+                return resource.value(in: process.registry).map { (index, $0, stored?.localRegistrant) }
             }
+        case 16:
+            tell("n\(node.number) restores a backup")
+            for item in health.backup where item.pinnedTo ?? node.name == node.name {
+                await write(item.value, as: item.writer, at: node)
+            }
+        default: break
+        }
     }
 
     private func memberList(of node: ClusterNode, _ process: ClusterProcess) -> MemberList {
@@ -71,59 +165,14 @@ extension ClusterWorld {
         for member in process.member.core.members where member.name != NodeName(node.name) {
             let name = member.name.description
             list.nodes[name] = member.state == .left ? .left : member.state == .dead ? .failed : .alive
-            if !member.state.isDeadOrLeft { list.successors.append(name) }
+            guard !member.state.isDeadOrLeft else {
+                process.missedAt[name] = now
+                continue
+            }
+            list.successors.append(name)
+            list.witnesses.append(name)
+            list.origins[name] = numbers[member.address].flatMap { nodes[$0].process?.origin }
         }
         return list
-    }
-
-    private func backendState(of entry: Entry) -> HealthState {
-        failedBackends.contains(entry.instance?.id ?? "") ? .critical : .passing
-    }
-
-    /// Like the server, it does not wait for the disk, so a crash can lose the write.
-    private func apply(_ intent: Intent, at node: ClusterNode, _ process: ClusterProcess) {
-        var intent = intent
-        if bug == .amendmentAsPut, case .amend(let namespace, let key, let value, _, let lease) = intent,
-            process.registry.entry(namespace: namespace, key: key)?.health?.checks.isEmpty ?? true
-        {
-            intent = .put(namespace: namespace, key: key, value: value, lease: lease)
-        }
-        do throws(RegistryError) {
-            try process.registry.apply([intent])
-            figures.amendments += 1
-        } catch {
-            fail(.health, "n\(node.number) rejects an amendment: \(error)")
-        }
-        drain(node)
-    }
-
-    // MARK: Checking
-
-    func checkHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
-        guard scenario.checked > 0 else { return }
-        let names = Set(live.map(\.node.name))
-        for (node, process) in live {
-            if let problem = process.registry.inconsistency { fail(.health, "n\(node.number): \(problem)") }
-            for entry in process.registry.instances(namespace: .default) {
-                figures.healthChecks += 1
-                guard let problem = problem(with: entry, in: process.registry, liveNodes: names) else { continue }
-                fail(.health, "\(entry.identity?.id ?? "") at n\(node.number) \(problem) in the end")
-            }
-        }
-    }
-
-    private func problem(with entry: Entry, in registry: Registry, liveNodes: Set<String>) -> String? {
-        let health = entry.health ?? InstanceHealth()
-        let drain = registry.drain(for: entry)
-        if health.drain != drain { return drain == nil ? "is drained without a record" : "lacks its drain" }
-        var expected = HealthState.passing
-        if !health.checks.isEmpty {
-            let isChecked = liveNodes.contains(health.node)
-            if !isChecked, health.localRegistrant == nil { return "is still checked by \(health.node)" }
-            expected = isChecked ? backendState(of: entry) : .critical
-        }
-        let state = health.results.map(\.state).max() ?? .passing
-        if state != expected { return "is \(state) instead of \(expected)" }
-        return entry.isAnswered == (drain == nil && expected == .passing) ? nil : "has the status \(entry.status)"
     }
 }

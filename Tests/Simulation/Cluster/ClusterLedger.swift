@@ -27,8 +27,14 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case preservation = "C8"
         /// A converged cluster returns the last acknowledged write.
         case acknowledgedWrite = "C9"
-        /// Every node ends up with the true health of each instance.
+        /// Every node gets the true health of each instance within the time limit.
         case health = "H1"
+        /// A backend that fails in a healthy cluster is withheld within the documented time.
+        case detection = "H2"
+        /// One node without a route to a backend does not fail it.
+        case confirmation = "H3"
+        /// A returning node's failures and drains do not replace current ones.
+        case healing = "H4"
     }
 
     package let invariant: Invariant

@@ -64,6 +64,11 @@ final class ClusterProcess {
     let registry: Registry
     let observer: ClusterObserver
     let membership: NodeMembership
+    let probes = SimulatedProbes()
+    /// Nil unless the scenario has checked instances.
+    var monitor: HealthMonitor?
+    /// When it last saw each peer as failed or left, in microseconds.
+    var missedAt: [String: Int64] = [:]
     /// Nil unless the scenario uses the APIs.
     var apis: ClusterAPIServer?
     /// The boot number on its machine, starting at 1.

@@ -36,7 +36,7 @@ package struct ClusterStatistics: Sendable {
     /// Writes that the APIs acknowledged to writers, and reads that checked them.
     package var acknowledgedWrites = 0
     package var writeChecks = 0
-    /// Amendments of health and drains, and instances whose final health was checked.
+    /// Rounds in which a node wrote health, and comparisons of a stored health with its backend.
     package var amendments = 0
     package var healthChecks = 0
     package var faults: [ClusterFault.Kind: Int] = [:]
@@ -125,7 +125,7 @@ package struct ClusterStatistics: Sendable {
             leases: \(adopted) adopted, \(expiredAsSuccessor) expired by successors, \
             \(lostRegistrations) registered again, \(stickChecks) checks of clients that stay with one node
             APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
-            health: \(amendments) amendments, \(healthChecks) instances checked
+            health: \(amendments) writes, \(healthChecks) comparisons
             preservation: \(preservingRuns) runs, \(preserved) leases kept, \(preservationChecks) ends looked at
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \
             \(lateKeys)

@@ -60,8 +60,7 @@ package final class ClusterWorld {
     var ledger: ClusterLedger
     var clients: [ClusterClient] = []
     var writers: [ClusterWriter] = []
-    /// The IDs of the checked instances whose backend is down.
-    var failedBackends: Set<String> = []
+    var health = ClusterHealth()
     var watch = InvariantChecker()
     var timeline = ClusterTimeline()
     package var figures = ClusterStatistics()
@@ -215,6 +214,7 @@ package final class ClusterWorld {
             member: member, replicator: replicator, registry: registry, observer: observer, boot: node.boots,
             startedAt: now)
         if scenario.usesAPIs { process.apis = ClusterAPIServer(registry, on: node) }
+        startHealthMonitor(of: process, on: node)
         node.process = process
         ledger.begin(node.number, boot: node.boots, registry, isEmpty: content == nil)
         registry.addObserver(observer)
@@ -387,7 +387,10 @@ package final class ClusterWorld {
         let batches = process.observer.take()
         for batch in batches {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
-                tell("n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)")
+                tell(
+                    "n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)\(change.healthText)"
+                )
+                checkHealth(after: change, at: node, process)
                 if change.kind == .expiry {
                     if change.version.origin == process.origin {
                         if scenario.preservation > 0, let ended = change.previous, ended.lease != nil {

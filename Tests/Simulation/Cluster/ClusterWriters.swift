@@ -61,9 +61,9 @@ extension ClusterWorld {
     }
 
     /// Puts a value, or deletes the resource if the value is nil.
-    func write(_ value: Int?, as index: Int) async {
+    func write(_ value: Int?, as index: Int, at given: ClusterNode? = nil) async {
         let targets = nodes.filter { $0.running?.isReady == true && !$0.isLeaving }
-        guard let node = targets.randomElement(using: &writerRandom) else { return }
+        guard let node = given ?? targets.randomElement(using: &writerRandom) else { return }
         switch writers[index].subject {
         case .api(let resource):
             if await isIgnoredByPlantedBug(value, of: resource, at: node) { break }
@@ -72,6 +72,10 @@ extension ClusterWorld {
             let intent = resource.intent(writing: value, at: node.name)
             guard call(node, { (registry) throws(RegistryError) in try registry.apply([intent]) }) == .done else {
                 return
+            }
+            if case .instance = resource {
+                health.backends[index - scenario.writers].disturbedAt = now
+                health.backends[index - scenario.writers].confusedAt = now
             }
         }
         tell("n\(node.number) acknowledges \(writers[index].name) = \(value.map { "\($0)" } ?? "deleted")")

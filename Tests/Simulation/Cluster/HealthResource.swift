@@ -7,7 +7,11 @@ enum HealthResource {
     /// A drain. The value is its reason.
     case drain(DrainRecord.Target)
 
-    static let check = HealthCheck(id: "tcp", kind: .tcp)
+    private static let check = {
+        var check = HealthCheck(id: "tcp", kind: .tcp)
+        (check.interval, check.timeout) = (.seconds(1), .milliseconds(500))
+        return check
+    }()
     private static let firstPort = 80
 
     var key: EntryKey {

@@ -63,7 +63,9 @@ extension ClusterWorld {
         guard now >= scenario.calmAt * 1_000 else { return }
         checkEquality(live)
         let rest = staleBound + 2_000_000
-        if let since = watch.calmSince, now >= max(since, scenario.calmAt * 1_000) + rest, haveExpiriesSettled {
+        if let since = watch.calmSince, now >= max(since, scenario.calmAt * 1_000) + rest, haveExpiriesSettled,
+            hasHealthSettled
+        {
             checkEnd(live)
             watch.isOver = true
         } else if watch.calmSince == nil, now > scenario.calmAt * 1_000 + Self.healBound {
@@ -358,7 +360,7 @@ extension ClusterWorld {
             checkLastWriter(of: key, shown, contexts)
         }
         checkTruth(live)
-        checkHealth(live)
+        checkFinalHealth(live)
     }
 
     /// Checks that the final value has the highest version ever created, except for versions lost in a crash before

@@ -1,0 +1,142 @@
+import HealthChecks
+import RegistryStore
+
+/// Invariants H1 to H4: no dead instance is served, and none that a live node can reach is withheld, for longer than
+/// documented. Times are in microseconds.
+extension ClusterWorld {
+    private static let second: Int64 = 1_000_000
+    /// How long nothing else must have happened before the limits for a single failure apply.
+    private static let quietTime = 15 * second
+    /// Interval × fall + timeout + 1 s. The simulated nodes also need a round for each of the four steps.
+    private static let detectionTime = 3_500_000 + 4 * healthInterval
+
+    /// The limit after any sequence of faults: a check may be taken over, handed on and confirmed, its writes may be
+    /// held back, and in a larger cluster every node needs its turn to try the backend.
+    private var recoveryTime: Int64 {
+        let turns = nodes.count > 4 ? Int64(nodes.count + 1) / 3 + 1 : 0
+        return 15 * Self.second + 2 * bound + turns * 30 * Self.second
+    }
+
+    /// When the grace period after the last clean shutdown ends.
+    private var graceEnd: Int64 { health.leavingAt + 60 * Self.second + bound }
+
+    /// Whether every node is right, and all writes have had time to spread.
+    var hasHealthSettled: Bool {
+        scenario.checked == 0 || health.wrongSince.isEmpty && now - max(health.writtenAt, health.causedAt) > bound
+    }
+
+    func checkHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
+        if network.lossPercent > 0 { health.lossyAt = now }
+        if nodes.contains(where: \.isLeaving) { health.leavingAt = now }
+        guard let calm = watch.calmSince else { return health.wrongSince = [:] }
+        if health.writtenAt > max(calm, health.causedAt, scenario.calmAt * 1_000, graceEnd) + recoveryTime + 60
+            * Self.second
+        {
+            fail(.health, "the nodes never stop writing health")
+        }
+        var wrongSince: [[Int]: Int64] = [:]
+        for (number, backend) in health.backends.enumerated() {
+            let probers = live.filter { hasRoute(from: $0.node, to: backend) }.map(\.node.name)
+            for (node, process) in live {
+                guard let stored = process.registry.entry(namespace: .default, id: "h\(number)")?.health else {
+                    continue
+                }
+                figures.healthChecks += 1
+                let isReached = stored.localRegistrant == nil ? !probers.isEmpty : probers.contains(stored.node)
+                guard stored.isFailing == (backend.state == .up && isReached) else { continue }
+                let since = max(
+                    health.wrongSince[[node.number, number]] ?? now, backend.stateChangedAt, backend.disturbedAt)
+                wrongSince[[node.number, number]] = since
+                let what =
+                    "n\(node.number) \(stored.isFailing ? "withholds" : "serves") h\(number) since \(since / 1_000) ms"
+                if now > max(since, stored.isFailing ? 0 : graceEnd) + recoveryTime { fail(.health, what) }
+                if backend.state != .up, backend.blindNodes.isEmpty, isQuiet(backend, calm: calm),
+                    now > max(since, graceEnd) + Self.detectionTime
+                {
+                    fail(.detection, what)
+                }
+            }
+        }
+        health.wrongSince = wrongSince
+    }
+
+    /// Whether messages are prompt, and nothing but the backend's state has changed for a while.
+    private func isQuiet(_ backend: SimulatedBackend, calm: Int64, routesMayChange: Bool = false) -> Bool {
+        let isPrompt = scenario.queue > 1_500 && scenario.rate > 3_000 && scenario.hasEqualClocks
+        let changedAt = routesMayChange ? backend.stateChangedAt : backend.disturbedAt
+        return isPrompt && network.flipPercent == 0 && now - max(calm, health.lossyAt, changedAt) > Self.quietTime
+    }
+
+    /// Checks a change of a checked instance as a node's DNS server would see it.
+    func checkHealth(after change: Change, at node: ClusterNode, _ process: ClusterProcess) {
+        guard scenario.checked > 0, let previous = change.previous, let entry = change.current,
+            change.version.isSameClientWrite(as: previous.version), entry.storedValue == nil
+        else { return }
+        let (before, after) = (previous.health ?? InstanceHealth(), entry.health ?? InstanceHealth())
+        let writer = nodes.first { $0.process?.origin == change.version.origin }
+        let isFromReturningNode =
+            writer.flatMap { process.missedAt[$0.name] }.map { now - $0 < 30 * Self.second } == true
+            && process.membership.view.isSettled
+        let id = entry.identity?.id ?? ""
+        let recorded = process.registry.drain(for: entry)
+        if isFromReturningNode, before.drain == recorded, after.drain != recorded {
+            fail(.healing, "n\(node.number) takes an outdated drain of \(id) from \(writer?.name ?? "")")
+        }
+        guard !before.checks.isEmpty, !before.isFailing, after.isFailing, let number = Int(id.dropFirst()) else {
+            return
+        }
+        if isFromReturningNode, before.node == node.name {
+            fail(.healing, "n\(node.number) takes a failure of \(id), which it probes, from \(writer?.name ?? "")")
+        }
+        let backend = health.backends[number]
+        guard let calm = watch.calmSince, backend.state == .up, backend.blindNodes.count == 1,
+            before.localRegistrant == nil,
+            now - backend.confusedAt > Self.quietTime, live.count > 2,
+            isQuiet(backend, calm: calm, routesMayChange: true)
+        else { return }
+        fail(.confirmation, "\(id) fails at n\(node.number), although only one node cannot reach it")
+    }
+
+    func checkFinalHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
+        guard scenario.checked > 0 else { return }
+        let names = Set(live.map(\.node.name))
+        for (node, process) in live {
+            if let problem = process.registry.inconsistency { fail(.health, "n\(node.number): \(problem)") }
+            let records = process.registry.range(namespace: Namespace.default.with(.health), lower: [], upper: nil)
+            if records.entries.contains(where: { $0.key.starts(with: "confirm/".utf8) }) {
+                fail(.health, "n\(node.number) has a confirmation record in the end")
+            }
+            for entry in process.registry.instances(namespace: .default) {
+                guard let problem = problem(with: entry, in: process.registry, liveNodes: names) else { continue }
+                fail(.health, "\(entry.identity?.id ?? "") at n\(node.number) \(problem) in the end")
+            }
+        }
+    }
+
+    private func problem(with entry: Entry, in registry: Registry, liveNodes: Set<String>) -> String? {
+        let stored = entry.health ?? InstanceHealth()
+        let drain = registry.drain(for: entry)
+        if stored.drain != drain { return drain == nil ? "is drained without a record" : "lacks its drain" }
+        if !stored.checks.isEmpty, !liveNodes.contains(stored.node), stored.localRegistrant == nil {
+            return "is still checked by \(stored.node)"
+        }
+        if let home = stored.home, let node = nodes.first(where: { $0.name == home }), liveNodes.contains(home),
+            let backend = Int(entry.identity?.id.dropFirst() ?? "").map({ health.backends[$0] }), backend.state == .up,
+            hasRoute(from: node, to: backend)
+        {
+            return "has not returned to \(home)"
+        }
+        return entry.isAnswered == (drain == nil && !stored.isFailing) ? nil : "has the status \(entry.status)"
+    }
+}
+
+extension Change {
+    /// The health that the change stores, for the event log.
+    var healthText: String {
+        if namespace.kind == .health, let value = current?.storedValue {
+            return " " + String(decoding: value, as: UTF8.self)
+        }
+        guard let health = current?.health else { return "" }
+        return " \(health.results.map(\.state)) on \(health.node), home \(health.home ?? "-"), \(health.state)"
+    }
+}
