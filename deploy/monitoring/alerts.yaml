@@ -209,6 +209,17 @@ groups:
             reached `regdns_check_probe_slots`, raise `--check-concurrency` or shorten the checks' timeouts.
           runbook: docs/reference/alerts.md#regdnshealthstale
 
+      - alert: RegdnsBackendsUnreachable
+        expr: regdns_health_checks_unreachable > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: regdns on {{ $labels.instance }} cannot connect to {{ $value }} instances that other nodes reach
+          description: >-
+            The instances still resolve, because other nodes have taken over their checks. Check this node's routes,
+            firewall and `--check-targets`. The checks return when it can connect again.
+          runbook: docs/reference/alerts.md#regdnsbackendsunreachable
+
       - alert: RegdnsRegistryNearlyFull
         expr: |
           regdns_memory_registry_bytes / regdns_memory_registry_limit_bytes > 0.85

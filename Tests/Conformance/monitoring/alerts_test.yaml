@@ -298,6 +298,17 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsInstancesCritical", alertstate="firing", job="regdns", severity="warning"}', value: 1}
 
+  - name: one node cannot reach backends
+    interval: 1m
+    input_series:
+      - {series: 'regdns_health_checks_unreachable{job="regdns", instance="a"}', values: 2+0x30}
+      - {series: 'regdns_health_checks_unreachable{job="regdns", instance="b"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsBackendsUnreachable", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+
   - name: health writes fail, or probes are late
     interval: 1m
     input_series:
