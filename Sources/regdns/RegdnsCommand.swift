@@ -30,6 +30,7 @@ struct RegdnsCommand: AsyncParsableCommand {
 @main
 enum Main {
     static func main() async {
+        ProgramWatchdog.runIfRequested(by: CommandLine.arguments)
         do throws(UserError) {
             let arguments = try arguments(CommandLine.arguments)
             guard let (program, programArguments) = ReplacedProgram.called(by: CommandLine.arguments) else {

@@ -14,6 +14,9 @@ struct ChildProgram: Sendable {
         if !hasOwnGroup || kill(-pid, signal) != 0 { send(signal) }
     }
 
+    /// Whether the process or a member of its own group exists.
+    var exists: Bool { hasOwnGroup && kill(-pid, 0) == 0 || kill(pid, 0) == 0 }
+
     /// Calls `handler` on another thread when the process has exited.
     ///
     /// Meanwhile it reaps other children, because PID 1 of a container inherits all orphaned processes.

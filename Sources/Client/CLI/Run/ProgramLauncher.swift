@@ -56,9 +56,44 @@ struct ProgramLauncher: Sendable {
     ///
     /// It gets its own process group, so that a signal to this process's group does not stop it before the instance is
     /// deregistered. If standard input is a terminal, it stays in the foreground group instead, to be able to read it.
-    func launch() throws(LaunchError) -> ChildProgram {
-        let path = try locate()
+    ///
+    /// - Parameter watchdog: Stops the program within `stopTimeout` if this process dies.
+    func launch(watchedBy watchdog: ProgramWatchdog?, stopTimeout: Duration) throws(LaunchError) -> ChildProgram {
         let hasOwnGroup = isatty(STDIN_FILENO) != 1
+        let pid: pid_t = try Self.spawn(
+            try locate(), command, hasOwnGroup: hasOwnGroup,
+            closing: Self.openDescriptors().subtracting(inheritedDescriptors))
+        let child = ChildProgram(pid: pid, hasOwnGroup: hasOwnGroup)
+        if let watchdog {
+            let message: String = ProgramWatchdog.message(child, stopTimeout: stopTimeout)
+            // SAFETY: the call reads the string's bytes only while it runs. The pipe is empty, so it writes them all.
+            _ = unsafe write(watchdog.pipe, message, message.utf8.count)
+        }
+        return child
+    }
+
+    /// Starts a watchdog. It has its own process group and blocks signals, so that it outlives this process.
+    func launchWatchdog() throws(LaunchError) -> ProgramWatchdog {
+        var ends: [Int32] = [-1, -1]
+        // SAFETY: the call writes two descriptors to the array, and keeps no pointer.
+        guard unsafe pipe(&ends) == 0 else { throw LaunchError(program: ProgramWatchdog.processName, code: errno) }
+        defer { close(ends[0]) }
+        do throws(LaunchError) {
+            let pid: pid_t = try Self.spawn(
+                "/proc/self/exe", [ProgramWatchdog.processName], hasOwnGroup: true, blocksSignals: true, input: ends[0],
+                closing: Self.openDescriptors().subtracting([STDIN_FILENO, STDERR_FILENO]))
+            return ProgramWatchdog(pid: pid, pipe: ends[1])
+        } catch {
+            close(ends[1])
+            throw error
+        }
+    }
+
+    /// - Parameter input: The descriptor that replaces standard input, if any.
+    private static func spawn(
+        _ path: String, _ command: [String], hasOwnGroup: Bool, blocksSignals: Bool = false, input: Int32? = nil,
+        closing descriptors: Set<Int32>
+    ) throws(LaunchError) -> pid_t {
         // An inherited SIG_IGN would make the kernel discard the exit status.
         signal(SIGCHLD, SIG_DFL)
         // SAFETY: every pointer refers to a local or to a copy from `strdup`. All are released after `posix_spawn` has
@@ -73,20 +108,22 @@ struct ProgramLauncher: Sendable {
             unsafe posix_spawn_file_actions_destroy(&actions)
             for index in command.indices { unsafe free(arguments[index]) }
         }
-        var (noSignals, allSignals) = (sigset_t(), sigset_t())
+        var (blocked, allSignals) = (sigset_t(), sigset_t())
+        if blocksSignals { unsafe sigfillset(&blocked) }
         // `sigfillset` omits the two signals that glibc reserves, which the program would then start with ignored.
         unsafe memset(&allSignals, 0xff, MemoryLayout<sigset_t>.size)
-        unsafe posix_spawnattr_setsigmask(&attributes, &noSignals)
+        unsafe posix_spawnattr_setsigmask(&attributes, &blocked)
         unsafe posix_spawnattr_setsigdefault(&attributes, &allSignals)
         let flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | (hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0)
         unsafe posix_spawnattr_setflags(&attributes, Int16(flags))
-        for descriptor in Self.openDescriptors().subtracting(inheritedDescriptors) {
+        if let input { unsafe posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO) }
+        for descriptor in descriptors {
             unsafe posix_spawn_file_actions_addclose(&actions, descriptor)
         }
         var pid: pid_t = 0
         let code = unsafe posix_spawn(&pid, path, &actions, &attributes, arguments, __environ)
-        guard code == 0 else { throw LaunchError(program: program, code: code) }
-        return ChildProgram(pid: pid, hasOwnGroup: hasOwnGroup)
+        guard code == 0 else { throw LaunchError(program: command.first ?? "", code: code) }
+        return pid
     }
 
     private static func openDescriptors() -> Set<Int32> {

@@ -39,6 +39,7 @@ struct ProgramSupervisor {
 
     private var phase = Phase.registering
     private var program: ChildProgram?
+    private var watchdog: ProgramWatchdog?
     private var registration: Task<Void, Never>?
     private var hasRegistrationEnded = false
     private var hasReceivedStopSignal = false
@@ -157,7 +158,12 @@ struct ProgramSupervisor {
 
     private mutating func start() {
         do throws(ProgramLauncher.LaunchError) {
-            let program = try launcher.launch()
+            watchdog = try launcher.launchWatchdog()
+        } catch {
+            notify(error.message.summary, "the program will keep running if this command is killed")
+        }
+        do throws(ProgramLauncher.LaunchError) {
+            let program = try launcher.launch(watchedBy: watchdog, stopTimeout: stopTimeout)
             program.onExit { [queue = events.continuation] in queue.yield(.programExited) }
             (self.program, phase) = (program, .running)
         } catch {
@@ -173,7 +179,8 @@ struct ProgramSupervisor {
     }
 
     private mutating func finish(status: Int32) {
-        (program, phase) = (nil, .exiting(status: status))
+        watchdog?.dismiss()
+        (program, watchdog, phase) = (nil, nil, .exiting(status: status))
         registration?.cancel()
     }
 
