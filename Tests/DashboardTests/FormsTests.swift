@@ -12,6 +12,18 @@ struct FormsTests {
         "lease": "", "id": "i1", "weight": "5", "metadata": #"{"team":"x"}"#,
     ]
 
+    @Test("A registration names the service whose instance it replaced")
+    func replacement() async throws {
+        let fixture = try DashboardFixture()
+        _ = await fixture.send("/ui/register", Self.filled)
+        let other: KeyValuePairs = [
+            "form": "mark", "service": "api", "type": "http", "endpoint": "10.0.0.8:80", "status": "UP", "id": "i1",
+        ]
+        let location = try #require(await fixture.send("/ui/register", other).headers[.location])
+        #expect(location == "/ui/instance?id=i1&done=registered&replaced=web")
+        #expect(await fixture.load(location).text.contains("It replaced the instance of"))
+    }
+
     @Test("An instance is registered, changed and deregistered")
     func life() async throws {
         let fixture = try DashboardFixture()

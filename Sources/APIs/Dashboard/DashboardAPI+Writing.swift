@@ -44,8 +44,10 @@ extension DashboardAPI {
         do throws(APIError) {
             let body = try RegisterPage.body(of: form)
             let response = try await api.send(.post, "/api/v1/instances", in: pageRequest.namespace, body: body)
-            let id = (try? JSONValue.parse(response.bytes))?.text("id")
-            return .redirect(to: Link(.instance, ["id": id, "done": "registered"]).text)
+            let json: JSONValue? = try? JSONValue.parse(response.bytes)
+            let replaced: String? = json?.member("replaced")?.member("service_name")?.stringValue
+            return .redirect(
+                to: Link(.instance, ["id": json?.text("id"), "done": "registered", "replaced": replaced]).text)
         } catch {
             return await registration(pageRequest, problem: error) { form[$0] }
         }

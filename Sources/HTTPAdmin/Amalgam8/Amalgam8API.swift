@@ -9,6 +9,7 @@ package import RegistryStore
 package struct Amalgam8API: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
+    private let registrar: InstanceRegistrar
     private let leases: LeasePolicy
     private let feed: EventFeed
     private let names: DNSNames?
@@ -25,6 +26,7 @@ package struct Amalgam8API: Sendable {
     ) {
         self.registry = registry
         self.writer = writer
+        registrar = InstanceRegistrar(registry: registry, writer: writer)
         self.leases = leases
         self.feed = feed
         self.names = names
@@ -59,7 +61,7 @@ package struct Amalgam8API: Sendable {
             try await renew(invocation)
         }
         routes.add(.put, "/api/v1/instances/{id}/heartbeat", renewal)
-        let heartbeats = BatchHeartbeatHandler(writer: writer)
+        let heartbeats = BatchHeartbeatHandler(writer: writer, registrar: registrar)
         add(.post, "/api/v1/heartbeats", "RenewMany") { invocation throws(APIError) in
             try await heartbeats.handle(invocation)
         }
@@ -80,10 +82,9 @@ package struct Amalgam8API: Sendable {
         let id = body.id
         let lease = leases.milliseconds(for: body.lease)
         let registration = try admit(body, id: id, for: invocation, failing: RegistrationBody.failed.message)
-        let intent = put(registration, body, id: id, lease: lease, in: invocation.namespace, preconditions: [])
-        try await apply([intent], failing: RegistrationBody.failed.message)
+        let grant = try await registrar.register(registration, body, lease: lease, in: invocation.namespace)
         let links = links(to: id, for: invocation)
-        var response = registrationResponse(id: id, lease: lease, links: links, status: .created)
+        var response = registrationResponse(id: id, grant, links: links, status: .created)
         response.headers[.location] = links.instanceURL
         return response
     }
@@ -116,15 +117,29 @@ package struct Amalgam8API: Sendable {
             intents.append(.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists]))
         }
         let preconditions: [Precondition] = key == entry.key ? [.exists] : []
-        let registration = try admit(body, id: id, replacing: entry, for: invocation, failing: failure)
+        var registration = try admit(body, id: id, replacing: entry, for: invocation, failing: failure)
+        if entry.isCopied(by: body) { registration = InstanceHolders(of: entry).stored(in: registration) }
         intents.append(
-            put(registration, body, id: id, lease: lease, in: invocation.namespace, preconditions: preconditions))
+            .put(
+                namespace: invocation.namespace, key: key, value: .registration(registration),
+                lease: body.leaseRequest(milliseconds: lease), preconditions: preconditions))
         try await apply(intents, failing: failure)
-        return registrationResponse(id: id, lease: lease, links: links(to: id, for: invocation), status: .ok)
+        let isSameService: Bool = entry.identity?.service.isExactly(body.service) ?? true
+        let grant = InstanceRegistrar.Grant(lease: lease, replaced: isSameService ? nil : entry)
+        return registrationResponse(id: id, grant, links: links(to: id, for: invocation), status: .ok)
     }
 
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to deregister instance"
+        if let holder = try Self.holder(of: invocation, failing: failure) {
+            let others: [String]
+            do throws(RegistryError) {
+                others = try await registrar.release(invocation.parameters[0], holder: holder, in: invocation.namespace)
+            } catch {
+                throw APIError(error, failing: failure)
+            }
+            return .json(.ok) { $0.member("holders", others) }
+        }
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure) else {
             throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
         }
@@ -138,8 +153,13 @@ package struct Amalgam8API: Sendable {
     }
 
     private func renew(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let holder: String? = try Self.holder(of: invocation, failing: Self.renewalFailure)
         do throws(RegistryError) {
-            try await writer.renew(namespace: invocation.namespace, id: invocation.parameters[0])
+            if let holder {
+                try await registrar.renew(invocation.parameters[0], holder: holder, in: invocation.namespace)
+            } else {
+                try await writer.renew(namespace: invocation.namespace, id: invocation.parameters[0])
+            }
         } catch {
             throw APIError(error, failing: Self.renewalFailure)
         }
@@ -149,6 +169,8 @@ package struct Amalgam8API: Sendable {
     /// The fast path for heartbeats, which usually find the store unlocked. Returns nil if the renewal would have to
     /// wait.
     private func tryRenew(_ invocation: Invocation) throws(APIError) -> HTTPResponse? {
+        // Checking a holder takes the store's lock.
+        guard invocation.call.query == nil else { return nil }
         do throws(RegistryError) {
             let isDone = try writer.tryRenew(namespace: invocation.namespace, id: invocation.parameters[0])
             return isDone ? HTTPResponse(status: .ok) : nil
@@ -158,6 +180,14 @@ package struct Amalgam8API: Sendable {
     }
 
     private static let renewalFailure = "Failed to renew instance registration"
+
+    /// Returns the `holder` parameter. Others are ignored, as in Amalgam8.
+    private static func holder(of invocation: Invocation, failing message: String) throws(APIError) -> String? {
+        let parameters: [Substring] = invocation.call.query?.split(separator: "&") ?? []
+        guard let parameter = parameters.first(where: { $0.hasPrefix("holder=") }) else { return nil }
+        let text: String = URLText.queryItems(String(parameter))?.first?.value ?? String(parameter)
+        return try InstanceHolders.name(text, failing: message)
+    }
 
     /// Returns the registration with its checks. Throws if the client may not have their targets probed.
     ///
@@ -186,23 +216,6 @@ package struct Amalgam8API: Sendable {
         } catch {
             throw APIError(error, failing: message)
         }
-    }
-
-    private func put(
-        _ registration: Registration, _ body: RegistrationBody, id: String, lease: Int64?, in namespace: Namespace,
-        preconditions: [Precondition]
-    ) -> Intent {
-        let request: LeaseRequest =
-            switch lease {
-            case nil: .permanent
-            // An instance that was deliberately taken out of service does not expire.
-            case let length? where body.status == "OUT_OF_SERVICE": .suspended(milliseconds: length)
-            case let length?: .own(milliseconds: length)
-            }
-        return .put(
-            namespace: namespace,
-            key: registry.layout.primaryKey(service: body.service, id: id),
-            value: .registration(registration), lease: request, preconditions: preconditions)
     }
 
     /// Returns the entry for an ID. On a miss it asks the writer to look for it remotely, because another node may have
@@ -361,17 +374,26 @@ package struct Amalgam8API: Sendable {
             instance: entry.flatMap { InstanceView($0, in: registry, names: names) })
     }
 
-    /// Returns the response to a registration or an update, with the granted `lease` converted to seconds.
-    private func registrationResponse(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPResponse {
+    /// Returns the response to a registration or an update, with the granted lease converted to seconds.
+    private func registrationResponse(
+        id: String, _ grant: InstanceRegistrar.Grant, links: Links, status: HTTPStatus
+    ) -> HTTPResponse {
         .json(status) { json in
             json.member("id", id)
-            if let lease { json.member("ttl", LeasePolicy.displaySeconds(lease)) }
+            if let lease = grant.lease { json.member("ttl", LeasePolicy.displaySeconds(lease)) }
             json.name("links")
             json.beginObject()
             json.member("self", links.instanceURL)
             json.member("heartbeat", links.heartbeat)
             json.endObject()
             links.instance?.writeRegistrationExtensions(into: &json)
+            if !grant.holders.isEmpty { json.member("holders", grant.holders) }
+            guard let replaced = grant.replaced else { return }
+            json.name("replaced")
+            json.object { json in
+                json.member("service_name", replaced.identity?.service ?? "")
+                json.member("endpoint", replaced.endpointText)
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import RegistryStore
 /// `POST /api/v1/heartbeats`: renews many instances in one request.
 struct BatchHeartbeatHandler: Sendable {
     let writer: any RegistryWriter
+    let registrar: InstanceRegistrar
 
     /// The maximum number of IDs per request. At the maximum ID length they fill a quarter of the body limit.
     static let maxIDs = 1000
@@ -20,15 +21,21 @@ struct BatchHeartbeatHandler: Sendable {
     /// Renews the known IDs and reports the unknown ones. The request fails only if the store rejects renewals, and can
     /// then be retried as a whole.
     func handle(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        guard let ids = try JSONMembers(parsing: invocation.call.body, failure: Self.failed).strings("ids") else {
-            throw Self.failed
-        }
+        let fields = try JSONMembers(parsing: invocation.call.body, failure: Self.failed)
+        guard let ids = try fields.strings("ids") else { throw Self.failed }
         guard ids.count <= Self.maxIDs else {
             throw Self.failed.with(detail: "ids: expected at most \(Self.maxIDs), got \(ids.count)")
         }
+        var holders: [String?] = Array(repeating: nil, count: ids.count)
+        if let names = try fields.strings("holders") {
+            guard names.count == ids.count else { throw Self.failed.with(detail: "holders: expected one for each ID") }
+            for index in names.indices {
+                holders[index] = try InstanceHolders.name(names[index], failing: Self.failed.message)
+            }
+        }
         let unknown: [String]
         do throws(RegistryError) {
-            unknown = try await renew(ids, in: invocation.namespace)
+            unknown = try await renew(ids, holders: holders, in: invocation.namespace)
         } catch {
             throw APIError(error, failing: Self.failed.message)
         }
@@ -38,33 +45,41 @@ struct BatchHeartbeatHandler: Sendable {
         }
     }
 
-    /// - Returns: The IDs that belong to no instance.
-    private func renew(_ ids: [String], in namespace: Namespace) async throws(RegistryError) -> [String] {
+    /// - Returns: The IDs that must be registered again.
+    private func renew(
+        _ ids: [String], holders: [String?], in namespace: Namespace
+    ) async throws(RegistryError) -> [String] {
         var unknown: [Int] = []
         var waiting: [Int] = []
         for position in ids.indices {
             if position % Self.idsPerYield == Self.idsPerYield - 1 { await Task.yield() }
             do throws(RegistryError) {
-                if try !writer.tryRenew(namespace: namespace, id: ids[position]) { waiting.append(position) }
+                if holders[position] == nil, try writer.tryRenew(namespace: namespace, id: ids[position]) { continue }
+                waiting.append(position)
             } catch .notFound {
                 unknown.append(position)
             }
         }
-        unknown += try await wait(for: waiting, of: ids, in: namespace)
+        unknown += try await wait(for: waiting, of: ids, holders: holders, in: namespace)
         return unknown.sorted().map { ids[$0] }
     }
 
     /// Concurrently renews the IDs that missed the fast path, and returns the indices of the unknown ones.
     private func wait(
-        for positions: [Int], of ids: [String], in namespace: Namespace
+        for positions: [Int], of ids: [String], holders: [String?], in namespace: Namespace
     ) async throws(RegistryError) -> [Int] {
         let outcomes = await withTaskGroup(of: (unknown: [Int], failure: RegistryError?).self) { group in
             for lane in 0..<min(Self.maxConcurrentRenewals, positions.count) {
-                group.addTask { [writer] in
+                group.addTask { [writer, registrar] in
                     var unknown: [Int] = []
                     for index in stride(from: lane, to: positions.count, by: Self.maxConcurrentRenewals) {
+                        let id: String = ids[positions[index]]
                         do throws(RegistryError) {
-                            try await writer.renew(namespace: namespace, id: ids[positions[index]])
+                            if let holder = holders[positions[index]] {
+                                try await registrar.renew(id, holder: holder, in: namespace)
+                            } else {
+                                try await writer.renew(namespace: namespace, id: id)
+                            }
                         } catch .notFound {
                             unknown.append(positions[index])
                         } catch {

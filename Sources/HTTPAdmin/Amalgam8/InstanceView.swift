@@ -65,7 +65,7 @@ struct InstanceView {
         json.name("endpoint")
         json.beginObject()
         json.member("type", endpointType)
-        json.member("value", endpoint)
+        json.member("value", entry.endpointText)
         json.endObject()
         if fields.wants(.ttl), let lease {
             json.member("ttl", externalLeaseSeconds ?? LeasePolicy.displaySeconds(lease.lengthMilliseconds))
@@ -156,11 +156,6 @@ struct InstanceView {
     private var endpointType: String {
         guard let type = registration.instance?.endpointType, !type.isEmpty else { return "tcp" }
         return type
-    }
-
-    private var endpoint: String {
-        if let endpoint = registration.instance?.endpoint, !endpoint.isEmpty { return endpoint }
-        return SkyDNSMessage.defaultEndpoint(registration.host, registration.port)
     }
 
     /// Nil if the lease was removed with the entry, as in expiry and deregistration events.

@@ -23,6 +23,10 @@ struct RegistrationBody: Sendable {
     let answerTTL: UInt32
     /// The health checks. `registration(id:)` omits them, because `HealthService` must admit them first.
     let checks: [HealthCheck]
+    /// The name under which the client keeps the instance registered (see `InstanceHolders`).
+    let holder: String?
+    /// Whether the registration may replace an instance that has another service or endpoint.
+    let replaces: Bool
 
     /// How strictly a body is validated. Imports must accept instances that were registered through other APIs.
     enum Rules {
@@ -51,6 +55,8 @@ struct RegistrationBody: Sendable {
         weight = try fields.integer("weight", in: 0...65_535).map(Int.init) ?? 0
         text = try fields.string("text") ?? ""
         answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
+        holder = try InstanceHolders.name(fields.string("holder"), failing: Self.failed.message)
+        replaces = try fields.bool("replace") ?? true
         let rawMetadata = fields.raw("metadata")
 
         guard !service.isEmpty else {
@@ -117,6 +123,13 @@ struct RegistrationBody: Sendable {
         return Registration(
             host: host, port: port, priority: priority, weight: weight, text: text, ttl: answerTTL,
             instance: attributes)
+    }
+
+    /// Returns the store's request for a granted lease, which is nil for a permanent instance.
+    func leaseRequest(milliseconds: Int64?) -> LeaseRequest {
+        guard let milliseconds else { return .permanent }
+        // An instance that was deliberately taken out of service does not expire.
+        return status == "OUT_OF_SERVICE" ? .suspended(milliseconds: milliseconds) : .own(milliseconds: milliseconds)
     }
 
     static let failed = APIError(

@@ -99,7 +99,8 @@ paths:
       tags: [instances]
       summary: Register an instance
       description: >-
-        Replaces any instance with the same ID. Without instance_id, the ID is derived from the service name and endpoint.
+        Replaces any instance with the same ID, unless replace is false. Without instance_id, the ID is derived from the
+        service name and endpoint. Holders that register the same ID, service and endpoint share the instance.
       requestBody: *registration
       responses:
         <<: *tenant
@@ -112,7 +113,7 @@ paths:
             get: {operationId: GetInstance, parameters: {id: '$response.body#/id'}}
             deregister: {operationId: Deregister, parameters: {id: '$response.body#/id'}}
         '403': {$ref: '#/components/responses/Full'}
-        '409': {$ref: '#/components/responses/Conflict'}
+        '409': {$ref: '#/components/responses/Taken'}
   /api/v1/instances/{id}:
     parameters: *id
     get:
@@ -145,9 +146,13 @@ paths:
       operationId: Deregister
       tags: [instances]
       summary: Deregister an instance
+      description: With holder, removes that holder, and deregisters the instance only if it was the last.
+      parameters:
+        - $ref: '#/components/parameters/holder'
       responses:
         <<: *tenant
-        '200': {$ref: '#/components/responses/Done'}
+        '200':
+          description: 'Success. The body is empty, or with holder an object whose holders field lists the remaining ones'
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
   /api/v1/instances/{id}/heartbeat:
@@ -157,6 +162,8 @@ paths:
       tags: [instances]
       summary: Renew the lease of an instance
       description: After a 410 response, register the instance again.
+      parameters:
+        - $ref: '#/components/parameters/holder'
       responses:
         <<: *tenant
         '200': {$ref: '#/components/responses/Done'}
@@ -179,6 +186,11 @@ paths:
               required: [ids]
               properties:
                 ids: {type: array, maxItems: 1000, items: {type: [string, 'null']}, description: 'Instance IDs'}
+                holders:
+                  type: [array, 'null']
+                  maxItems: 1000
+                  items: {type: [string, 'null'], pattern: '^[A-Za-z0-9-]{0,64}$'}
+                  description: 'The holder for each ID, in the same order; empty for none'
             example: {ids: [web-1, web-2]}
       responses:
         <<: *tenant
@@ -192,7 +204,7 @@ paths:
                 required: [renewed, gone]
                 properties:
                   renewed: {type: integer, description: 'Number of renewed leases'}
-                  gone: {type: array, items: {type: string}, description: 'IDs that no longer exist and must be registered again'}
+                  gone: {type: array, items: {type: string}, description: 'IDs that no longer exist, or not for their holder, and must be registered again'}
   /api/v1/services:
     get:
       operationId: ListServices
@@ -1000,6 +1012,7 @@ components:
       scheme: bearer
       description: 'The operator token (--operator-token-file). It acts for the namespace in the X-Regdns-Namespace header, or for the default namespace'
   parameters:
+    holder: {name: holder, in: query, description: 'Act only if this client holds the instance, and otherwise return 410', schema: {type: string, pattern: '^[A-Za-z0-9-]{0,64}$'}}
     id: {name: id, in: path, required: true, description: 'Instance ID', schema: {type: string, minLength: 1}, example: i1}
     fields:
       name: fields
@@ -1050,6 +1063,7 @@ components:
     Full: {<<: *error, description: 'The namespace is full (--namespace-capacity), or the Origin, Host or X-Regdns-Namespace header is not allowed'}
     NotFound: {<<: *error, description: 'The resource does not exist'}
     Conflict: {<<: *error, description: 'The entry is managed by another API or by a source, or was modified concurrently'}
+    Taken: {<<: *error, description: 'The request has replace set to false, and another service or endpoint has the ID; detail names it'}
     NoCluster: {<<: *error, description: 'The node is not in a cluster, or the cluster rejected the request'}
     Gone: {<<: *error, description: 'The instance has expired, was deregistered, or never existed'}
     TooMany:
@@ -1102,6 +1116,8 @@ components:
       properties:
         <<: *registered
         instance_id: {type: [string, 'null'], maxLength: 255, description: 'Instance ID; derived from the service name and endpoint if absent'}
+        holder: {type: [string, 'null'], pattern: '^[A-Za-z0-9-]{0,64}$', description: 'A unique name of the client, which it repeats in heartbeats and when it deregisters'}
+        replace: {type: [boolean, 'null'], description: 'Whether to replace an instance that has this ID and another service or endpoint. The default is true'}
       example:
         service_name: web
         instance_id: i1
@@ -1125,6 +1141,13 @@ components:
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
         health: {$ref: '#/components/schemas/Health'}
+        holders: {type: array, items: {type: string}, description: 'All holders of the instance; present only if the request names one'}
+        replaced:
+          type: object
+          description: The instance of another service that had the ID
+          additionalProperties: false
+          required: [service_name, endpoint]
+          properties: {service_name: {type: string}, endpoint: {type: string}}
     Instance:
       type: object
       description: A registered instance
@@ -1238,6 +1261,7 @@ components:
         host: {type: string, description: 'The drained host'}
         reason: {type: string}
         since: {type: string, description: 'RFC 3339 time'}
+        cache_seconds: {type: integer, description: 'How much longer DNS caches may hold the drained addresses; absent in the list of drains'}
     Policy:
       type: object
       description: 'A routing policy. The options apply in this order, and responses omit those that are off. Field names are case-sensitive'

@@ -25,7 +25,7 @@ extension JSONWriter {
         }
     }
 
-    mutating func write(_ record: DrainRecord) {
+    mutating func write(_ record: DrainRecord, cacheSeconds: Int64? = nil) {
         object { json in
             switch record.target {
             case .instance(let id): json.member("instance", id)
@@ -33,6 +33,7 @@ extension JSONWriter {
             }
             json.member("reason", record.drain.reason)
             json.since(record.drain.since)
+            if let cacheSeconds { json.member("cache_seconds", cacheSeconds) }
         }
     }
 

@@ -6,12 +6,13 @@ package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
 
-/// Reports the registry's status and metrics, and logs skipped values and expired instances once a second.
+/// Reports the registry's status and metrics, and logs skipped values and expired or replaced instances once a second.
 package struct RegistryReport: Service, ServerPart {
     private let registry: Registry
     private let store: String
     private let domains: [String]
     private let expiries = LeaseExpiryLogger()
+    private let replacements = ReplacementLogger()
     private let logger: Logger
 
     /// The maximum number of skipped values logged individually per second. The rest are logged as a count.
@@ -26,6 +27,7 @@ package struct RegistryReport: Service, ServerPart {
         self.domains = domains.map(\.textWithoutFinalDot)
         self.logger = logger
         registry.addObserver(expiries)
+        registry.addObserver(replacements)
     }
 
     package func run() async throws {
@@ -34,7 +36,9 @@ package struct RegistryReport: Service, ServerPart {
             while (try? await Task.sleep(for: .seconds(1))) != nil {
                 logSkippedValues(&logged)
                 expiries.log(logger)
+                replacements.log(logger)
             }
+            replacements.log(logger)
         }
     }
 

@@ -38,7 +38,8 @@ extension Composition {
             providers: providers, clock: clock)
         var routes = RouteTable<APISupport.Operation>()
         makeAmalgam8(registry, writer, dns.view, health).addRoutes(to: &routes)
-        HealthAPI(registry: registry, writer: writer, health: health).addRoutes(to: &routes)
+        HealthAPI(registry: registry, writer: writer, health: health) { [view = dns.view] in view.configuration.ttl }
+            .addRoutes(to: &routes)
         PoliciesAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         RecordsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)

@@ -29,6 +29,10 @@ def before_call(context, case, kwargs):
     # An empty ID means "choose one", so inferred links must not use it in a path.
     if isinstance(body, dict) and body.get("instance_id") == "" and case.path == "/api/v1/instances":
         case.body = {name: value for name, value in case.body.items() if name != "instance_id"}
+    # A bulk heartbeat has one holder for each ID.
+    is_valid_heartbeat = case.path == "/api/v1/heartbeats" and case.meta.generation.mode.is_positive
+    if is_valid_heartbeat and isinstance(body, dict) and isinstance(body.get("holders"), list):
+        case.body = {**body, "holders": (body["holders"] + [""] * len(body["ids"]))[: len(body["ids"])]}
     # The service in a policy must match the path.
     if isinstance(body, dict) and case.path.startswith("/api/v1/policies/") and isinstance(body.get("service"), str):
         case.body = {name: value for name, value in body.items() if name != "service"}

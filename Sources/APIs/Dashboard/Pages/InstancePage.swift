@@ -24,7 +24,11 @@ struct InstancePage {
             html.status(instance.status)
         }
         if let done = Self.done[pageRequest["done"]] {
-            html.add(.p, .class("done"), .init(.role, "status"), text: done)
+            let replaced: String = pageRequest["replaced"]
+            let note: String =
+                replaced.isEmpty
+                ? "" : " It replaced the instance of \(PlainText.quoted(replaced, limit: 64)) that had the same ID."
+            html.add(.p, .class("done"), .init(.role, "status"), text: done + note)
         }
         html.add(.dl, .class("facts")) { html in properties(&html) }
         if let health = instance.entry.health { html.checks(of: health) }
