@@ -43,6 +43,31 @@ struct ServerTests {
         #expect(failure?.code == .gone)
     }
 
+    @Test("Registrations share an instance, and wait while another service has their ID")
+    func holders() async throws {
+        let server = try await RegistryProcess()
+        let notices = Notices()
+        let client = try RegdnsClient(server.url, settings: notices.settings)
+        var instance = NewInstance("web", at: "10.0.0.1:80")
+        (instance.id, instance.lease) = ("one", .time(.seconds(3)))
+        let (first, second) = (try await client.register(instance), try await client.register(instance))
+        try await first.deregister()
+        #expect(try await client.instance("one")?.service == "web")
+
+        var other = NewInstance("api", at: "10.0.0.2:80")
+        other.id = "one"
+        #expect(try await client.registerOnce(other).replaced?.service == "web")
+        #expect(await notices.wait(for: .idTaken)?.id == "one")
+        await #expect(throws: RegdnsError.self) { try await second.setStatus(.starting) }
+        try await client.deregister("one")
+        #expect(await notices.wait(for: .idRegained)?.id == "one")
+
+        try await second.update { $0.endpoint = "10.0.0.3:80" }
+        _ = try await client.registerOnce(other)
+        try await second.deregister()
+        #expect(try await client.instance("one")?.service == "api")
+    }
+
     @Test("Definitions can be created, read and deleted, and keep their custom fields")
     func definitions() async throws {
         let server = try await RegistryProcess()

@@ -19,6 +19,14 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
         public static let shortLease = Kind(name: "shortLease")
         /// Deregistration failed, so the instance stays until its lease expires.
         public static let deregistrationFailed = Kind(name: "leftBehind")
+        /// A registration replaced the instance of another service that had the same ID.
+        public static let replacedInstance = Kind(name: "replacedInstance")
+        /// An instance with another service or endpoint has taken the ID, and the client waits until it is free.
+        public static let idTaken = Kind(name: "idTaken")
+        /// The ID is free again, and the client has registered the instance.
+        public static let idRegained = Kind(name: "idRegained")
+        /// The instance was not removed, because another client keeps the same service and endpoint registered.
+        public static let stillShared = Kind(name: "stillShared")
     }
 
     /// The kind of notice.
@@ -29,6 +37,8 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
     public let failure: RegdnsError?
     /// The server that the client now uses.
     public let server: String
+    /// For ``Kind/replacedInstance``, the instance that was replaced.
+    public internal(set) var replaced: RegdnsClient.ReplacedInstance?
 
     init(_ kind: Kind, id: String? = nil, failure: RegdnsError? = nil, server: String) {
         self.kind = kind
@@ -48,6 +58,11 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
             case .registeredAgain: "the instance is no longer registered; registering it again"
             case .shortLease: "the lease is shorter than the round trip; requesting a longer one"
             case .deregistrationFailed: "the instance stays registered until its lease expires"
+            case .replacedInstance:
+                "replaced the instance of \(replaced?.service ?? "") at \(replaced?.endpoint ?? ""), which had this ID"
+            case .idTaken: "waiting until the ID is free"
+            case .idRegained: "the ID is free, and the instance is registered again"
+            case .stillShared: "the instance stays registered, because another copy shares it"
             default: "\(kind)"
             }
         return [id, failure?.description, what].compactMap { $0 }.joined(separator: ": ")

@@ -2,10 +2,11 @@ import RegistryClient
 import Settings
 
 extension APIClient {
-    /// Drains an instance. Returns false if it is not registered.
-    func drain(_ id: String, reason: String) async throws(UserError) -> Bool {
+    /// Drains an instance and adds it to `caches`. Returns false if it is not registered.
+    func drain(_ instance: ListedInstance, reason: String, caches: inout CacheNotice) async throws(UserError) -> Bool {
         do throws(RegdnsError) {
-            try await http.client.drain(.instance(id), reason: reason)
+            let time: Duration? = try await http.client.drainReturningCacheTime(.instance(instance.id), reason: reason)
+            caches.add(time, of: [instance])
             return true
         } catch {
             guard error.code == .gone else { throw UserError(error) }

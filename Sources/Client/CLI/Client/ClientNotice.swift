@@ -1,3 +1,4 @@
+import Basics
 import RegistryClient
 import ServerRuntime
 import Settings
@@ -67,7 +68,12 @@ enum ClientNotice {
         case .registeredAgain:
             return notice.id.map { "regdns: \($0): the registration was lost; registering again" }
         case .deregistrationFailed: return withRemedy("the instance is removed when its lease expires")
-        default: return "regdns: \(notice)"
+        case .replacedInstance: return PlainText.oneLine("regdns: \(notice); use different IDs to register both")
+        case .idTaken:
+            return failure.map {
+                UserError(what: notice.id ?? "", why: $0.why, remedy: "waiting until the ID is free").description
+            }
+        default: return PlainText.oneLine("regdns: \(notice)")
         }
     }
 }

@@ -16,6 +16,10 @@ struct AddCommand: AsyncParsableCommand {
             instance, or --keep to stay in the foreground and send heartbeats. With --keep, the command registers \
             again if the registration is lost, and deregisters on SIGINT or SIGTERM.
 
+            IDs are unique across services: the command replaces an instance that has the same ID, and reports it if \
+            that was another service's. With --keep, it renews and removes only its own registration, as 'regdns run' \
+            does.
+
             With --check, the server probes the instance, which resolves only while its checks pass. It then needs no \
             heartbeats, and has no lease unless you pass --lease or --keep.
 
@@ -73,8 +77,13 @@ struct AddCommand: AsyncParsableCommand {
     private func report(_ grant: RegdnsClient.Grant, of instance: NewInstance) {
         let leaseSeconds = grant.lease?.components.seconds
         if client.output == .json {
-            let lease = leaseSeconds.map { [("ttl", JSONValue.number(String($0)))] } ?? []
-            StandardStreams.print(JSONValue.object([("id", .string(grant.id))] + lease).line)
+            var fields: [(String, JSONValue)] = [("id", .string(grant.id))]
+            if let leaseSeconds { fields.append(("ttl", .number(String(leaseSeconds)))) }
+            if let other = grant.replaced {
+                fields.append(
+                    ("replaced", ["service_name": .string(other.service), "endpoint": .string(other.endpoint)]))
+            }
+            StandardStreams.print(JSONValue.object(fields).line)
         } else {
             StandardStreams.print(grant.id)
         }

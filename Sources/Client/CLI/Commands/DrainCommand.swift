@@ -19,15 +19,21 @@ struct DrainCommand: AsyncParsableCommand {
             instances. A drain survives re-registration and restarts. It lasts until 'regdns undrain', or until its \
             instance has been gone for 24 hours.
 
+            DNS caches may hold a drained address until its TTL has passed. The command prints how long that is, and \
+            --wait waits that long.
+
             Without a target, the command lists the drains.
             """,
-            examples: "regdns drain web/web-1 --reason 'kernel upgrade'", "regdns drain --host 10.0.0.8", "regdns drain"
+            examples: "regdns drain web/web-1 --reason 'kernel upgrade'", "regdns drain --host 10.0.0.8 --wait",
+            "regdns drain"
         ))
 
     @OptionGroup var target: DrainTarget
 
     @Option(help: ArgumentHelp("Why the instances are drained.", valueName: "TEXT"))
     var reason: String?
+
+    @Flag(help: "Wait until cached DNS responses have expired.") var wait: Bool = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
@@ -36,9 +42,10 @@ struct DrainCommand: AsyncParsableCommand {
         case .instances(let target): try await drain(target, client.api())
         case .host(let host): try await drain(host: host, client.api())
         case nil:
-            guard reason == nil else {
+            guard reason == nil, !wait else {
                 throw UserError(
-                    what: "--reason", why: "has no effect without a target", remedy: "add SERVICE/ID or --host ADDRESS")
+                    what: wait ? "--wait" : "--reason", why: "has no effect without a target",
+                    remedy: "add SERVICE/ID or --host ADDRESS")
             }
             try await list(client.api())
         }
@@ -47,19 +54,25 @@ struct DrainCommand: AsyncParsableCommand {
     private func drain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
         let instances = try await api.instances(service: target.service)
         var drained: [String] = []
-        for instance in target.matches(among: instances) where try await api.drain(instance.id, reason: reason ?? "") {
-            drained.append(instance.id)
+        var caches = CacheNotice()
+        for instance in target.matches(among: instances) {
+            if try await api.drain(instance, reason: reason ?? "", caches: &caches) { drained.append(instance.id) }
         }
         DrainReport.print("drained", ids: drained, of: target.service, client.format)
         if drained.isEmpty { throw target.notRegistered(among: instances) }
+        await caches.report(drained.count == 1 ? "\(target.service)/\(drained[0])" : target.service, waits: wait)
     }
 
     private func drain(host: String, _ api: APIClient) async throws(UserError) {
         let reason = reason ?? ""
-        try await api.call { client throws(RegdnsError) in try await client.drain(.host(host), reason: reason) }
+        let time: Duration? = try await api.call { client throws(RegdnsError) in
+            try await client.drainReturningCacheTime(.host(host), reason: reason)
+        }
         let affected = try await api.instances().filter { $0.isOn(host: host) }
+        var caches = CacheNotice()
+        caches.add(time, of: affected)
         DrainReport.print("drained", host: host, instances: affected, client.format)
-        guard affected.isEmpty else { return }
+        guard affected.isEmpty, caches.seconds == 0 else { return await caches.report("host \(host)", waits: wait) }
         let notice = UserError(
             what: "host \(host)", why: "has no instances in this namespace",
             remedy: "the drain applies to those that are registered later")

@@ -19,8 +19,13 @@ struct RunCommand: AsyncParsableCommand {
             only once the program is ready. If the server rejects the first registration, the command stops the \
             program and exits with status 1.
 
+            Copies of this command with the same service, endpoint and ID share the instance until the last one exits. \
+            If another service or endpoint takes the ID, the command reports that, and registers again once the ID is \
+            free.
+
             The program runs in its own process group. If standard input is a terminal, it shares this command's \
-            group instead, and Ctrl-C reaches it directly, without the wait.
+            group instead, and Ctrl-C reaches it directly, without the wait. If this command is killed, the program \
+            gets SIGTERM, and SIGKILL after --stop-timeout. So does the rest of its group, if it has its own.
 
             The exit status is the program's, or 128 plus the signal that killed it. It is 127 if the program is not \
             found, and 126 if it cannot be started.

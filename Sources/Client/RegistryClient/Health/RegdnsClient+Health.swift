@@ -51,8 +51,16 @@ extension RegdnsClient {
     ///
     /// - Throws: `gone` if the instance does not exist.
     public func drain(_ target: ServiceDrain.Target, reason: String = "") async throws(RegdnsError) {
+        _ = try await drainReturningCacheTime(target, reason: reason)
+    }
+
+    /// Drains a target, and returns how long DNS caches may still hold it. Nil if the server is too old to report that.
+    package func drainReturningCacheTime(
+        _ target: ServiceDrain.Target, reason: String
+    ) async throws(RegdnsError) -> Duration? {
         let (reply, link) = try await sendHealthRequest(.PUT, Self.path(target), body: ["reason": .string(reason)])
         _ = try link.accepted(reply)
+        return (try? JSONValue.parse(reply.body))?.member("cache_seconds")?.int64Value.map { .seconds($0) }
     }
 
     /// Removes a drain, even if its instance no longer exists. Returns false if there was none.

@@ -14,6 +14,24 @@ extension RegdnsClient {
         public let dnsReason: String?
         /// The instance's health, or nil if it has no checks and is not drained.
         public let health: ServiceHealth?
+        /// The instance of another service that had the same ID, if any. Earlier releases of the server omit it.
+        public internal(set) var replaced: ReplacedInstance?
+        /// Whether the server recorded the request's holder, which earlier releases do not.
+        var isHeld: Bool = false
+    }
+
+    /// An instance that a registration replaced, because it had the same ID.
+    public struct ReplacedInstance: Hashable, Sendable {
+        /// The name of its service.
+        public let service: String
+        /// Its address.
+        public let endpoint: String
+    }
+
+    /// One instance to renew. With a holder, it is renewed only if it is still that holder's.
+    struct Renewal: Sendable {
+        let id: String
+        var holder: String?
     }
 
     private func path(_ id: String) -> String { "/api/v1/instances/\(PercentEncoding.part(id))" }
@@ -87,48 +105,75 @@ extension RegdnsClient {
     /// - Throws: `refused` if the instance has checks and the server is too old to run them. The instance is then
     ///   deregistered.
     public func registerOnce(_ instance: NewInstance) async throws(RegdnsError) -> Grant {
-        let (reply, link) = try await servers.send(.POST, "/api/v1/instances", json: instance.json.serialized())
-        let grant = try Self.grant(reply, link)
+        try await registerOnce(instance, adding: [])
+    }
+
+    /// - Parameter fields: Further fields of the request body.
+    func registerOnce(_ instance: NewInstance, adding fields: [(String, JSONValue)]) async throws(RegdnsError) -> Grant
+    {
+        var body: JSONValue = instance.json
+        if case .object(let members) = body { body = .object(members + fields) }
+        let (reply, link) = try await servers.send(.POST, "/api/v1/instances", json: body.serialized())
+        let grant = try self.grant(reply, link)
         if !instance.checks.isEmpty {
             try await confirmChecks(of: grant.id, reply: reply, link: link, deregistersOnFailure: true)
         }
         return grant
     }
 
-    private static func grant(_ reply: HTTPReply, _ link: ServerLink) throws(RegdnsError) -> Grant {
+    /// Decodes the response to a registration, and reports an instance that it replaced.
+    private func grant(_ reply: HTTPReply, _ link: ServerLink) throws(RegdnsError) -> Grant {
         let json = try link.document(reply)
         guard let id = json.member("id")?.stringValue else { throw link.unexpected(reply, "has no \"id\" field") }
+        let replaced: ReplacedInstance? = json.member("replaced").map {
+            ReplacedInstance(
+                service: $0.member("service_name")?.stringValue ?? "",
+                endpoint: $0.member("endpoint")?.stringValue ?? "")
+        }
+        if let replaced {
+            var notice = RegdnsNotice(.replacedInstance, id: id, server: link.address.description)
+            notice.replaced = replaced
+            report(notice)
+        }
         return Grant(
             id: id, lease: json.member("ttl")?.int64Value.map { .seconds($0) },
             names: json.member("dns_names")?.arrayValue?.compactMap(\.stringValue) ?? [],
             dnsReason: json.member("dns_reason")?.stringValue,
-            health: json.member("health").flatMap { ServiceHealth($0, of: id) })
+            health: json.member("health").flatMap { ServiceHealth($0, of: id) }, replaced: replaced,
+            isHeld: json.member("holders") != nil)
     }
 
     /// Sends a heartbeat, which resets the lease to its full length.
     ///
     /// - Throws: `gone` if the instance does not exist and must be registered again.
-    public func renew(_ id: String) async throws(RegdnsError) { try await renew(id, servers) }
+    public func renew(_ id: String) async throws(RegdnsError) { try await renew(Renewal(id: id), servers) }
 
-    func renew(_ id: String, _ servers: ServerLinks) async throws(RegdnsError) {
-        let (reply, link) = try await servers.send(.PUT, path(id) + "/heartbeat")
+    private func renew(_ renewal: Renewal, _ servers: ServerLinks) async throws(RegdnsError) {
+        let query: String = renewal.holder.map { "?holder=\($0)" } ?? ""
+        let (reply, link) = try await servers.send(.PUT, path(renewal.id) + "/heartbeat" + query)
         _ = try link.accepted(reply)
     }
 
     /// Sends heartbeats for several instances, up to 1,000 per request.
     ///
     /// - Returns: The IDs that no longer exist and must be registered again. All others were renewed.
-    public func renew(_ ids: [String]) async throws(RegdnsError) -> [String] { try await renew(ids, servers) }
+    public func renew(_ ids: [String]) async throws(RegdnsError) -> [String] {
+        try await renew(ids.map { Renewal(id: $0) }, servers)
+    }
 
-    func renew(_ ids: [String], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
+    func renew(_ renewals: [Renewal], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
         var gone: [String] = []
-        for start in stride(from: 0, to: ids.count, by: HeartbeatBatcher.max) {
-            let part = Array(ids[start..<min(start + HeartbeatBatcher.max, ids.count)])
+        for start in stride(from: 0, to: renewals.count, by: HeartbeatBatcher.max) {
+            let part = Array(renewals[start..<min(start + HeartbeatBatcher.max, renewals.count)])
             if part.count == 1 {
                 gone += try await renewSingly(part, servers)
                 continue
             }
-            let body = JSONValue.object([("ids", .array(part.map(JSONValue.string)))]).serialized()
+            var fields: [(String, JSONValue)] = [("ids", .array(part.map { .string($0.id) }))]
+            if part.contains(where: { $0.holder != nil }) {
+                fields.append(("holders", .array(part.map { .string($0.holder ?? "") })))
+            }
+            let body = JSONValue.object(fields).serialized()
             let (reply, link) = try await servers.send(.POST, "/api/v1/heartbeats", json: body)
             // Older servers lack the batch endpoint.
             if reply.status == 404 {
@@ -143,18 +188,18 @@ extension RegdnsClient {
     }
 
     /// Sends one request per ID, a few at a time.
-    private func renewSingly(_ ids: [String], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
-        let lanes = min(8, ids.count)
+    private func renewSingly(_ renewals: [Renewal], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
+        let lanes = min(8, renewals.count)
         let results = await withTaskGroup(of: Result<[String], RegdnsError>.self) { group in
             for lane in 0..<lanes {
                 group.addTask {
                     var gone: [String] = []
-                    for index in stride(from: lane, to: ids.count, by: lanes) {
+                    for index in stride(from: lane, to: renewals.count, by: lanes) {
                         do throws(RegdnsError) {
-                            try await renew(ids[index], servers)
+                            try await renew(renewals[index], servers)
                         } catch {
                             guard error.code == .gone else { return .failure(error) }
-                            gone.append(ids[index])
+                            gone.append(renewals[index].id)
                         }
                     }
                     return .success(gone)
@@ -175,7 +220,7 @@ extension RegdnsClient {
         var instance = instance
         instance.id = id
         let (reply, link) = try await servers.send(.PUT, path(id), json: instance.json.serialized())
-        let grant = try Self.grant(reply, link)
+        let grant = try self.grant(reply, link)
         if !instance.checks.isEmpty {
             try await confirmChecks(of: id, reply: reply, link: link, deregistersOnFailure: false)
         }
@@ -203,6 +248,18 @@ extension RegdnsClient {
         if Self.isGone(reply) { return false }
         _ = try link.accepted(reply)
         return true
+    }
+
+    /// Removes a holder from an instance, which the server deregisters with its last one.
+    ///
+    /// - Returns: The remaining holders. Empty if the instance is gone or is not this holder's.
+    func release(_ id: String, holder: String) async throws(RegdnsError) -> [String] {
+        let (reply, link) = try await servers.send(.DELETE, path(id) + "?holder=\(PercentEncoding.part(holder))")
+        if Self.isGone(reply) { return [] }
+        _ = try link.accepted(reply)
+        // An earlier release sends no body.
+        let json: JSONValue? = try? JSONValue.parse(reply.body)
+        return json?.member("holders")?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
     static func isGone(_ reply: HTTPReply) -> Bool { reply.status == 404 || reply.status == 410 }

@@ -3,6 +3,9 @@ import Synchronization
 
 /// Keeps one instance registered. It sends a heartbeat within each third of the lease, re-registers a lost instance,
 /// fails over between servers, and retries while none is reachable.
+///
+/// Requests name a holder, so the server never renews or removes an instance that has taken over the ID, and copies
+/// with the same service and endpoint share one instance. Only the first registration may replace another instance.
 final class LeaseRenewer: Sendable {
     private struct State {
         var desired: NewInstance
@@ -14,12 +17,17 @@ final class LeaseRenewer: Sendable {
         /// Whether the last heartbeat failed. Until one succeeds, this instance is not batched, so that during an
         /// outage each retry does not carry every other ID.
         var isUnbatched = false
+        /// Whether the server records holders. Earlier releases renew and remove by ID alone.
+        var isHeld: Bool
+        /// Whether another instance has the ID.
+        var isTaken: Bool = false
         var isStopped = false
     }
 
     /// The result of the first registration.
     let grant: RegdnsClient.Grant
     var id: String { grant.id }
+    private let holder: String
     private let client: RegdnsClient
     private let state: Mutex<State>
     /// Serializes registration requests, so that an older one never overwrites a newer one.
@@ -29,19 +37,26 @@ final class LeaseRenewer: Sendable {
     private static let permanentLease: Duration = .seconds(30)
     /// The lease to request for an actively checked instance, which the server would otherwise make permanent.
     private static let checkedInstanceLease: Duration = .seconds(30)
+    /// The longest time between attempts to register an ID that another instance has taken.
+    private static let takenRetryDelay: Duration = .seconds(2)
 
-    private init(_ client: RegdnsClient, _ desired: NewInstance, _ result: RegistrationResult) {
+    private init(_ client: RegdnsClient, _ desired: NewInstance, holder: String, _ result: RegistrationResult) {
+        self.holder = holder
         self.client = client
         grant = result.grant
         var desired = desired
         desired.id = grant.id
         if let lease = result.requestedLease { desired.lease = .time(lease) }
-        state = Mutex(State(desired: desired, lease: grant.lease, renewed: result.sent))
+        state = Mutex(State(desired: desired, lease: grant.lease, renewed: result.sent, isHeld: grant.isHeld))
     }
 
     /// The instance as it was last registered, which is what a re-registration sends.
     var desired: NewInstance { state.withLock { $0.desired } }
     var lease: Duration? { state.withLock { $0.lease } }
+    private var isTaken: Bool { state.withLock { $0.isTaken } }
+    private var renewal: RegdnsClient.Renewal {
+        RegdnsClient.Renewal(id: id, holder: state.withLock { $0.isHeld } ? holder : nil)
+    }
 
     // MARK: Registering
 
@@ -54,20 +69,25 @@ final class LeaseRenewer: Sendable {
 
     /// Registers the instance.
     static func make(_ desired: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> LeaseRenewer {
-        LeaseRenewer(client, desired, try await register(desired, client))
+        let holder: String = HolderName.make()
+        let result = try await register(desired, holder: holder, replaces: true, client)
+        return LeaseRenewer(client, desired, holder: holder, result)
     }
 
     /// Registers an instance. If its lease is shorter than the round trip, registers it again with a lease of four
     /// round trips.
-    private static func register(_ desired: NewInstance, _ client: RegdnsClient) async throws(RegdnsError)
-        -> RegistrationResult
-    {
+    ///
+    /// - Parameter replaces: Whether to replace an instance that has another service or endpoint, or else throw 409.
+    private static func register(
+        _ desired: NewInstance, holder: String, replaces: Bool, _ client: RegdnsClient
+    ) async throws(RegdnsError) -> RegistrationResult {
+        let fields: [(String, JSONValue)] = [("holder", .string(holder)), ("replace", .bool(replaces))]
         var desired = desired
         if desired.lease == .usual, desired.checks.contains(where: \.isActive) {
             desired.lease = .time(checkedInstanceLease)
         }
         let sent = client.time.now()
-        let grant = try await client.registerOnce(desired)
+        let grant = try await client.registerOnce(desired, adding: fields)
         let roundTrip = client.time.now() - sent
         guard let lease = grant.lease, roundTrip >= lease else { return RegistrationResult(grant: grant, sent: sent) }
         client.report(RegdnsNotice(.shortLease, id: grant.id, server: client.server))
@@ -76,16 +96,19 @@ final class LeaseRenewer: Sendable {
         longer.lease = .time(roundTrip * 4)
         let again = client.time.now()
         return RegistrationResult(
-            grant: try await client.registerOnce(longer), sent: again, requestedLease: roundTrip * 4)
+            grant: try await client.registerOnce(longer, adding: fields), sent: again, requestedLease: roundTrip * 4)
     }
 
-    private func registerAgain(_ desired: NewInstance) async throws(RegdnsError) {
-        let result = try await Self.register(desired, client)
-        state.withLock { state in
+    private func registerAgain(_ desired: NewInstance, replaces: Bool = false) async throws(RegdnsError) {
+        let result = try await Self.register(desired, holder: holder, replaces: replaces, client)
+        let wasTaken: Bool = state.withLock { state in
             state.desired = desired
             if let lease = result.requestedLease { state.desired.lease = .time(lease) }
-            (state.lease, state.renewed) = (result.grant.lease, result.sent)
+            (state.lease, state.renewed, state.isHeld) = (result.grant.lease, result.sent, result.grant.isHeld)
+            defer { state.isTaken = false }
+            return state.isTaken
         }
+        if wasTaken { client.report(RegdnsNotice(.idRegained, id: id, server: client.server)) }
     }
 
     /// Updates the registration. The change also applies to later re-registrations.
@@ -98,8 +121,20 @@ final class LeaseRenewer: Sendable {
             guard !state.withLock({ $0.isStopped }) else {
                 throw RegdnsError(.gone, servers: [], why: "\(id) was deregistered")
             }
-            try await registerAgain(desired)
+            // Without a recorded holder, a server that was upgraded since would reject a new endpoint.
+            try await registerAgain(desired, replaces: !state.withLock { $0.isHeld })
         }
+    }
+
+    /// Deregisters the instance, unless another copy shares it or the ID is now another instance's.
+    func release(with client: RegdnsClient) async throws(RegdnsError) {
+        guard state.withLock({ $0.isHeld }) else {
+            try await client.deregister(id)
+            return
+        }
+        var others: [String] = try await client.release(id, holder: holder)
+        for killed in others.filter(HolderName.hasExited) { others = try await client.release(id, holder: killed) }
+        if !others.isEmpty { client.report(RegdnsNotice(.stillShared, id: id, server: client.server)) }
     }
 
     /// Stops the renewals. No re-registration happens after this returns.
@@ -115,7 +150,7 @@ final class LeaseRenewer: Sendable {
         while await client.time.sleep(pause(after: failures)), !state.withLock({ $0.isStopped }) {
             do throws(RegdnsError) {
                 try await client.renewals.take { () async throws(RegdnsError) in try await renew() }
-                if failures > 0 { client.report(RegdnsNotice(.recovered, id: id, server: client.server)) }
+                if failures > 0, !isTaken { client.report(RegdnsNotice(.recovered, id: id, server: client.server)) }
                 failures = 0
             } catch {
                 if error.code == .cancelled { return }
@@ -140,6 +175,7 @@ final class LeaseRenewer: Sendable {
             let backoff = Duration.milliseconds(250) * (1 << min(failures, 10))
             return min(third, backoff * Double.random(in: 0.5...1))
         }
+        if isTaken { return min(third, Self.takenRetryDelay * Double.random(in: 0.5...1)) }
         return max(.zero, renewed + third - client.time.now())
     }
 
@@ -174,13 +210,14 @@ final class LeaseRenewer: Sendable {
     private func renew() async throws(RegdnsError) {
         let sent = client.time.now()
         guard begin(at: sent, asPartOfBatch: false) else { return }
+        if isTaken { return try await restore() }
         let isUnbatched = state.withLock { $0.isUnbatched }
         let heartbeatGroup = isUnbatched ? [self] : client.batcher.begin(with: self, at: sent)
         let gone: [String]
         do throws(RegdnsError) {
             // Leave enough time to try every server before the shortest lease expires.
             let time = heartbeatGroup.map { $0.lease ?? Self.permanentLease }.min() ?? Self.permanentLease
-            gone = try await client.renew(heartbeatGroup.map(\.id), client.servers.withTotalTimeout(time / 3))
+            gone = try await client.renew(heartbeatGroup.map(\.renewal), client.servers.withTotalTimeout(time / 3))
         } catch {
             for renewer in heartbeatGroup { renewer.end(nil) }
             throw error
@@ -193,13 +230,20 @@ final class LeaseRenewer: Sendable {
         if lost.contains(id) { try await restore() }
     }
 
-    /// Re-registers the instance after the server has lost it.
+    /// Re-registers the instance after the server has lost it, unless another instance has taken the ID.
     private func restore() async throws(RegdnsError) {
         defer { state.withLock { $0.isHeartbeatInFlight = false } }
         try await registrationLock.take { () async throws(RegdnsError) in
             guard !state.withLock({ $0.isStopped }) else { return }
-            client.report(RegdnsNotice(.registeredAgain, id: id, server: client.server))
-            try await registerAgain(desired)
+            let wasTaken: Bool = isTaken
+            if !wasTaken { client.report(RegdnsNotice(.registeredAgain, id: id, server: client.server)) }
+            do throws(RegdnsError) {
+                try await registerAgain(desired)
+            } catch {
+                guard error.status == 409 else { throw error }
+                state.withLock { ($0.isTaken, $0.isHeld, $0.isUnbatched) = (true, true, true) }
+                if !wasTaken { client.report(RegdnsNotice(.idTaken, id: id, failure: error, server: client.server)) }
+            }
         }
     }
 

@@ -3,6 +3,9 @@
 ///
 /// Call ``deregister()`` when you are done. If the object is released first, heartbeats stop and the instance expires
 /// with its lease.
+///
+/// Registrations with the same ID, service and endpoint share one instance until the last is deregistered. If another
+/// instance takes the ID, the client reports ``RegdnsNotice/Kind/idTaken`` and registers again once the ID is free.
 public final class ManagedRegistration: Sendable {
     private let client: RegdnsClient
     private let renewer: LeaseRenewer
@@ -32,20 +35,20 @@ public final class ManagedRegistration: Sendable {
 
     /// Changes any property except the ID and the service.
     ///
-    /// - Throws: `gone` after ``deregister()``.
+    /// - Throws: `gone` after ``deregister()``, and `refused` while another instance has the ID.
     public func update(_ change: @Sendable (inout NewInstance) -> Void) async throws(RegdnsError) {
         try await renewer.change(change)
     }
 
-    /// Stops the heartbeats and deregisters the instance. It runs even if the calling task is cancelled, and takes at
-    /// most ten seconds.
+    /// Stops the heartbeats and deregisters the instance, unless another registration shares it or has replaced it. It
+    /// runs even if the calling task is cancelled, and each request takes at most ten seconds.
     public func deregister() async throws(RegdnsError) {
         let (client, renewer, heartbeatTask) = (client, renewer, heartbeatTask)
         let ended = Task { () async -> Result<Void, RegdnsError> in
             await renewer.end()
             heartbeatTask.cancel()
             do throws(RegdnsError) {
-                try await client.withTotalTimeout(ServerLinks.failoverTimeout * 2).deregister(renewer.id)
+                try await renewer.release(with: client.withTotalTimeout(ServerLinks.failoverTimeout * 2))
                 return .success(())
             } catch {
                 return .failure(error)
