@@ -9,6 +9,7 @@ import urllib.request
 from pathlib import Path
 from unittest import mock
 
+from holder_cases import HolderCases
 from servers import enter_private_network, wait_for
 from support import HealthTest
 
@@ -25,7 +26,7 @@ def output(*command):
     return subprocess.run(command, capture_output=True, text=True, timeout=30, env=environment).stdout.strip()
 
 
-class StoreCases:
+class StoreCases(HolderCases):
     """The cases for every store. A subclass starts the store and reads it as another program would."""
 
     def setUp(self):
