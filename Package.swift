@@ -390,7 +390,7 @@ let testTargets: [Target] = [
         "HealthChecksTests",
         [
             "Basics", "DNSWire", "GRPC", "HealthChecks", "Metrics", "RegdnsTestKit", "RegistryStore", "TLS", "NIOCore",
-            "NIOPosix",
+            "NIOHTTP1", "NIOPosix",
         ]),
     tests(
         "DNSConnectionsTests",
@@ -502,9 +502,9 @@ let fuzzing = testSupport(
     "Fuzzing",
     [
         "AccessControl", "Backup", "Basics", "Catalogs", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer",
-        "DNSUpdate", "DNSWire", "DNSZones", "DockerSource", "Files", "GRPC", "HTTPServer", "JSON", "Memberlist",
-        "Persistence", "RE2", "RESP", "RegistryStore", "Replication", "SSDPSource", "TSIG", "Transfer", "XML",
-        "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
+        "DNSUpdate", "DNSWire", "DNSZones", "DockerSource", "Files", "GRPC", "HTTPServer", "HealthChecks", "JSON",
+        "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore", "Replication", "SSDPSource", "TSIG", "Transfer",
+        "XML", "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
     ],
     exclude: ["README.md", "Regressions"])
 

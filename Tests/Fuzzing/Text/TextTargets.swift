@@ -1,6 +1,6 @@
 /// The targets for the protocols and formats of the APIs and discovery sources.
 let textTargets: [any FuzzTarget] = [
-    TargetGroup(name: "http1", parsers: [.http1], parts: [HTTP1RequestPart(), HeaderValuePart()]),
+    TargetGroup(name: "http1", parsers: [.http1], parts: [HTTP1RequestPart(), HeaderValuePart(), ProbeResponsePart()]),
     TargetGroup(
         name: "grpc", parsers: [.grpcFraming, .http2Framing],
         parts: [GRPCServerPart(), GRPCClientPart(), GRPCMessagePart(), GRPCHeaderPart()]),
@@ -18,7 +18,8 @@ extension Parser {
         paths: files(
             in: "Networking/HTTPServer/Listener", "BodyReader", "ChunkLine", "HeadReader", "HostSyntax", "RequestReader"
         )
-            + files(in: "Networking/HTTPServer/Message", "Credentials", "HTTPFields", "HeaderText", "URLText"))
+            + files(in: "Networking/HTTPServer/Message", "Credentials", "HTTPFields", "HeaderText", "URLText")
+            + files(in: "Health/HealthChecks/Probing", "ProbeResponseReader"))
 
     fileprivate static let grpcFraming = Parser(
         "gRPC-framing", paths: files(in: "Networking/GRPC", "CallHeaders", "Client/ClientStatus", "MessageFraming"))

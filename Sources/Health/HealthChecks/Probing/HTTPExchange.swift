@@ -10,19 +10,21 @@ final class HTTPExchange {
     private static let bodyTimeout = TimeAmount.milliseconds(250)
     /// How much to read beyond the output limit, so that a credential is recognized even if the limit cuts it.
     private static let redactionMargin = 4_096
-    /// Shorter values are not redacted, because they would match ordinary text.
-    private static let minSecretBytes = 6
 
     private let probe: Probe
     private let request: HTTPProbeRequest
+    private var reader: ProbeResponseReader
+    /// The response that decides the probe, while its body arrives.
     private var response: HTTPResponseHead?
-    private var body: [UInt8] = []
 
     private var check: HealthCheck { probe.target.check }
 
     init(_ probe: Probe, request: HTTPProbeRequest? = nil) {
         self.probe = probe
         self.request = request ?? HTTPProbeRequest(probe.target)
+        reader = ProbeResponseReader(
+            isHeadRequest: self.request.message.method == .HEAD,
+            bodyLimit: probe.target.outputLimit + Self.redactionMargin)
         if request == nil { probe.summary = self.request.summary }
     }
 
@@ -45,32 +47,43 @@ final class HTTPExchange {
                 .secure(channel, host: check.tlsServerName ?? request.virtualHost)
         }
         let pipeline = channel.pipeline.syncOperations
-        try pipeline.addHTTPClientHandlers()
+        try pipeline.addHandler(HTTPRequestEncoder())
         try pipeline.addHandler(ResponseHandler(exchange: self))
     }
 
-    private func receive(_ part: HTTPClientResponsePart) {
-        switch part {
-        case .head(let head):
-            let isExpected = check.expectedStatuses.contains { $0.contains(Int(head.status.code)) }
-            switch check.followsRedirects && !isExpected ? request.redirect(for: head) : nil {
-            case .follow(let next): HTTPExchange(probe, request: next).start()
-            case .refuse(let reason): probe.finish(ProbeOutcome(.critical, "\(head.status.code): \(reason)"))
-            case nil where !probe.revealsBody: probe.finish(outcome(of: head))
-            case nil:
-                response = head
-                probe.finish(within: Self.bodyTimeout) { self.outcome(of: head) }
-            }
-        case .body(let bytes):
-            let limit = probe.target.outputLimit + Self.redactionMargin
-            body += bytes.readableBytesView.prefix(limit - body.count)
-            if body.count == limit { end(failure: .closed) }
-        case .end: end(failure: .closed)
+    private func receive(_ bytes: ByteBuffer) {
+        do throws(ProbeResponseReader.Failure) {
+            try reader.read(bytes.readableBytesView)
+        } catch {
+            return probe.finish(ProbeOutcome(error))
         }
+        guard let head = reader.head, response != nil || accept(head) else { return }
+        if reader.isDone || !probe.revealsBody { probe.finish(outcome(of: head)) }
     }
 
-    /// Finishes the probe with the response, or with `failure` if no status has arrived.
-    private func end(failure: ProbeOutcome) { probe.finish(response.map(outcome) ?? failure) }
+    /// Handles the end of the connection. `failure` is the outcome if no status has arrived.
+    private func end(failure: ProbeOutcome) {
+        do throws(ProbeResponseReader.Failure) {
+            try reader.readEnd()
+        } catch {
+            return probe.finish(ProbeOutcome(error))
+        }
+        guard let head = reader.head else { return probe.finish(failure) }
+        if response != nil || accept(head) { probe.finish(outcome(of: head)) }
+    }
+
+    /// Returns whether a response decides the probe. Otherwise follows or refuses its redirect.
+    private func accept(_ head: HTTPResponseHead) -> Bool {
+        let isExpected = check.expectedStatuses.contains { $0.contains(Int(head.status.code)) }
+        switch check.followsRedirects && !isExpected ? request.redirect(for: head) : nil {
+        case .follow(let next): HTTPExchange(probe, request: next).start()
+        case .refuse(let reason): probe.finish(ProbeOutcome(.critical, "\(head.status.code): \(reason)"))
+        case nil:
+            response = head
+            if probe.revealsBody, !reader.isDone { probe.finish(within: Self.bodyTimeout) { self.outcome(of: head) } }
+        }
+        return response != nil
+    }
 
     private func outcome(of response: HTTPResponseHead) -> ProbeOutcome {
         let code = Int(response.status.code)
@@ -81,26 +94,26 @@ final class HTTPExchange {
                 check.expectedStatuses.contains { $0.contains(code) } ? .passing : .critical
             }
         let status = "\(code) \(response.status.reasonPhrase)"
+        guard probe.revealsBody, !reader.body.isEmpty else { return ProbeOutcome(kind, status) }
+        // Some endpoints echo the request, and the output is shown to every reader of the namespace.
+        let body = Redactor.redact(secrets, in: reader.body, isTruncated: !reader.isComplete)
         var text = Substring(decoding: body, as: UTF8.self)
         while text.last?.isWhitespace == true { text.removeLast() }
-        guard !text.isEmpty else { return ProbeOutcome(kind, status) }
-        // Some endpoints echo the request, and the output is shown to every reader of the namespace.
-        for secret in secrets { text.replace(secret, with: "[redacted]") }
-        return ProbeOutcome(kind, "\(status) Output: \(text)")
+        return ProbeOutcome(kind, text.isEmpty ? status : "\(status) Output: \(text)")
     }
 
     /// The parts of the request that may be credentials: header values, their last words, and query values.
-    private var secrets: [Substring] {
+    private var secrets: [[UInt8]] {
         let values = check.headers.filter { !HTTPProbeRequest.isPublic(($0.name, $0.value)) }.map { $0.value[...] }
         let query = check.path.drop { $0 != "?" }.dropFirst().split(separator: "&")
         let candidates =
             values + values.compactMap { $0.split(separator: " ").last }
             + query.compactMap { $0.split(separator: "=", maxSplits: 1).last }
-        return candidates.filter { $0.utf8.count >= Self.minSecretBytes }
+        return candidates.map { Array($0.utf8) }
     }
 
     private final class ResponseHandler: ChannelInboundHandler {
-        typealias InboundIn = HTTPClientResponsePart
+        typealias InboundIn = ByteBuffer
 
         private let exchange: HTTPExchange
 

@@ -1,6 +1,5 @@
 import Glibc
 import NIOCore
-import NIOHTTP1
 import RegistryStore
 import TLS
 
@@ -32,9 +31,9 @@ struct ProbeOutcome: Hashable, Sendable {
         case let error as TLSError: self.init(.critical, error.description)
         case let error as TLSMaterialError: self.init(.critical, "the system trust store \(error.why)")
         case ChannelError.connectTimeout: self.init(.timeout, "connection timed out")
-        case is ChannelError, HTTPParserError.invalidEOFState: self = .closed
-        case HTTPParserError.headerOverflow: self.init(.critical, "the response headers are too large")
-        case is HTTPParserError, is NIOHTTPDecoderError: self.init(.critical, "the response is not valid HTTP")
+        case is ChannelError: self = .closed
+        case ProbeResponseReader.Failure.headersTooLarge: self.init(.critical, "the response headers are too large")
+        case ProbeResponseReader.Failure.notHTTP: self.init(.critical, "the response is not valid HTTP")
         default: self.init(.critical, "the connection failed")
         }
     }
