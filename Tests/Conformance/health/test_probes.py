@@ -109,6 +109,27 @@ class Probes(ProbeTest):
                 self.assertEqual(result["state"], "critical")
                 self.assertTrue(result["output"].endswith(reason), result)
 
+    def test_sloppy_responses_are_judged_by_their_status(self):
+        server = self.server()
+        for text, ending in (
+            ("HTTP/1.1 200 OK\nContent-Type: text/plain\n\nok\n", "200 OK Output: ok"),
+            ("HTTP/1.1 200 OK\r\nX-Note: one\r\n two\r\nContent-Length: 0\r\n\r\n", "200 OK"),
+            ("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\nX-A : b\r\n\r\nok", "200 OK Output: ok"),
+            ("HTTP/1.1 200 OK\n", "200 OK"),
+            ("HTTP/1.1 503\n\nsyncing", "503 Service Unavailable Output: syncing"),
+            ("HTTP/1.1 302 Found\nLocation:\n /ok\n", "204 No Content"),
+            ("ok\n", "the response is not valid HTTP"),
+        ):
+            web = self.listener(lambda request, text=text: response(204) if "/ok " in request else text)
+            output = self.first_result(server, server.register("web", web.endpoint, {"type": "http"}))["output"]
+            self.assertTrue(output.endswith(ending), (text, output))
+
+    def test_redaction_does_not_search_its_own_result(self):
+        server, web = self.server(), self.listener(lambda _: response(200, "[redacted]"))
+        check = {"type": "http", "path": "/?" + "a=[redac&" * 3}
+        result = self.first_result(server, server.register("web", web.endpoint, check))
+        self.assertTrue(result["output"].endswith("Output: [redacted]ted]"), result)
+
     def test_tcp_probe_times_out_while_the_backlog_is_full(self):
         server = self.server()
         with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.create_connection(full.getsockname()):
@@ -131,6 +152,43 @@ class Probes(ProbeTest):
         server = self.server("--check-targets", "127.0.0.1/32")
         instance_id = server.call("POST", "/api/v1/instances", body, REMOTE)["id"]
         self.assertEqual(self.first_result(server, instance_id)["state"], "passing")
+
+
+class LongOutputs(HealthTest):
+    """However long the outputs are, a failure is accepted and its reason is retained."""
+
+    def assert_fails(self, server, path):
+        self.assertEqual(server.addresses("web"), [])
+        (failing,) = (check for check in server.call("GET", path) if check["Status"] == "critical")
+        self.assertTrue(failing["Output"].startswith("y" * 4096), failing["Output"])
+
+    def test_ttl_checks_of_a_service(self):
+        checks = [{"CheckID": f"c{number}", "TTL": "1h", "Status": "passing"} for number in range(20)]
+        for route in ("update", "fail"):
+            server = self.server()
+            server.call("PUT", "/v1/agent/service/register", {"Name": "web", "Address": "127.0.0.1", "Checks": checks})
+            for number in range(1, 20):
+                server.call("PUT", f"/v1/agent/check/update/c{number}", {"Status": "passing", "Output": "x" * 4096})
+            report = {"Status": "critical", "Output": "y" * 5000}
+            server.call("PUT", f"/v1/agent/check/{route}/c0?note={report['Output']}", report)
+            self.assert_fails(server, "/v1/health/checks/web")
+
+    def test_ttl_checks_of_a_node(self):
+        server = self.server()
+        server.call("PUT", "/v1/agent/service/register", {"Name": "web", "Address": "127.0.0.1"})
+        # Together, these outputs almost fill the node's 1.5 MiB.
+        for number, size in enumerate((0, 785_000, 785_000)):
+            check = {"Name": f"c{number}", "TTL": "1h", "Status": "passing", "Output": "x" * size}
+            server.call("PUT", "/v1/agent/check/register", check)
+        server.call("PUT", "/v1/agent/check/update/c0", {"Status": "critical", "Output": "y" * 4096})
+        self.assert_fails(server, f"/v1/health/node/{server.name}")
+
+    def test_catalog_checks(self):
+        server, node = self.server(), {"Node": "far", "Address": "127.0.0.1"}
+        server.call("PUT", "/v1/catalog/register", {**node, "Service": {"Service": "web"}})
+        check = {"CheckID": "c", "ServiceID": "web", "Status": "critical", "Output": "y" * 100_000}
+        server.call("PUT", "/v1/catalog/register", {**node, "Check": check})
+        self.assert_fails(server, "/v1/health/checks/web")
 
 
 class Scheduling(ProbeTest):

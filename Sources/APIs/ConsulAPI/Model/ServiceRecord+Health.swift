@@ -55,7 +55,7 @@ extension ServiceRecord {
 
     /// The longest output in a typed result. The Consul API shows the whole output.
     private static let maxResultBytes = 1_024
-    /// The longest output in a service that is close to the size limit.
+    /// The longest output in the typed result of a service that is close to the size limit.
     private static let shortOutputBytes = 96
     /// The room that full results leave for a drain, which the store adds later.
     private static let drainBytes = 2 * Drain.maxReasonBytes
@@ -63,7 +63,7 @@ extension ServiceRecord {
     /// Returns `base` with this service's `extra`, status and typed health.
     ///
     /// The result loses detail as needed to fit the size limit: first the results other than the worst, then the end of
-    /// probe outputs, and finally the typed health, which leaves the format of earlier versions.
+    /// the outputs, and finally the typed health, which leaves the format of earlier versions.
     ///
     /// - Parameter known: The stored service, if there is one.
     func registration(from base: Registration, replacing known: ServiceRecord?, _ context: HealthContext)
@@ -79,10 +79,8 @@ extension ServiceRecord {
             essential.append(worst)
         }
         var record = self
-        for outputBytes in [Check.maxOutputBytes, Self.shortOutputBytes, 0] {
-            for (index, check) in checks.enumerated() where check.isOfAgent && check.ttl == nil {
-                record.checks[index].output = Check.truncated(output: check.output, to: outputBytes)
-            }
+        for limit in Check.OutputLimit.steps {
+            record.checks.shortenOutputs(to: limit)
             let reduced = record.registration(from: base, results: essential)
             if reduced.sizeBound <= context.maxBytes { return reduced }
         }
@@ -196,6 +194,29 @@ extension Check {
         self.init(
             id: Self.serviceMaintenance + service, name: Self.serviceMaintenanceName, status: .critical, output: reason)
         (notes, type) = (reason, Self.maintenanceType)
+    }
+}
+
+extension Check {
+    /// The longest outputs in a service or node that is close to its size limit.
+    struct OutputLimit {
+        let passingBytes: Int
+        let failingBytes: Int
+
+        /// The limits to try in turn. Passing checks lose their output first, because it explains no failure.
+        static let steps: [OutputLimit] = [
+            (.max, .max), (maxOutputBytes, maxOutputBytes), (1_024, maxOutputBytes), (96, maxOutputBytes), (96, 1_024),
+            (96, 96), (0, 96), (0, 0),
+        ].map { (passing: Int, failing: Int) in OutputLimit(passingBytes: passing, failingBytes: failing) }
+    }
+}
+
+extension [Check] {
+    mutating func shortenOutputs(to limit: Check.OutputLimit) {
+        for index in indices {
+            let maxBytes = self[index].status == .passing ? limit.passingBytes : limit.failingBytes
+            self[index].output = Check.truncated(output: self[index].output, to: maxBytes)
+        }
     }
 }
 

@@ -50,7 +50,11 @@ extension ConsulChanges {
         // The services of an agent resolve to the address that the agent itself reports.
         let isAgent = record.isOfAgent || agent.members.server(named: name) != nil
         let hasMoved = known != nil && known?.address != record.address && !isAgent
-        let value = record.value
+        var value = record.value
+        for limit in Check.OutputLimit.steps where value.count > registry.limits.maxValueBytes {
+            record.checks.shortenOutputs(to: limit)
+            value = record.value
+        }
         let write: Intent? =
             if let known, let entry = known.entry {
                 intent(writing: known.value == value ? nil : .bytes(value), over: entry, cause: cause, lease: .keep)
