@@ -77,6 +77,16 @@ struct TargetPolicyTests {
         try policy().validate(onNode)
     }
 
+    @Test("Only a local client may register a check of the machine's other addresses")
+    func machine() throws {
+        let policy = TargetPolicy(machineAddresses: .listed([ServiceHost(text: "10.0.0.2")]))
+        try policy.validate(target("10.0.0.2", isLocal: true))
+        try policy.validate(target(nil, own: "10.0.0.2"))
+        #expect(throws: RegistryError.self) { try policy.validate(target("10.0.0.2")) }
+        #expect(throws: RegistryError.self) { try policy.validate(target("10.0.0.3", isLocal: true)) }
+        #expect(policy.needsThisMachine(target("10.0.0.2")) && !policy.needsThisMachine(target(nil, own: "10.0.0.2")))
+    }
+
     @Test("A name is judged by its addresses")
     func names() throws {
         func refusal(_ address: String, _ target: ProbeTarget) -> TargetPolicy.Refusal? {

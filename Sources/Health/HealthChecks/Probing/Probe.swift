@@ -46,7 +46,7 @@ final class Probe {
     /// Starts the probe. The completion handler may be called before this returns.
     func start() {
         // `TCPConnector` enforces the deadline of its connections.
-        if target.check.kind != .tcp || target.host.isName { setTimer(deadline) }
+        if target.check.kind != .tcp || mayResolveName { setTimer(deadline) }
         switch target.check.kind {
         case .tcp:
             summary = "TCP connect \(HostPort.text(target.host.text, target.port))"
@@ -96,33 +96,56 @@ final class Probe {
         resolve { self.connect(to: $0, port: port, setup: setup, then: connected) }
     }
 
+    private var mayResolveName: Bool { target.host.isName || target.instanceHost.isName }
+
     /// Passes on the allowed addresses of the target's host, or finishes the probe if the policy allows none.
     private func resolve(then use: @escaping (ArraySlice<ServiceHost>) -> Void) {
-        let host = target.host
-        if let refusal = environment.policy.refusalWithoutResolving(target) {
+        let (host, policy) = (target.host, environment.policy)
+        if let refusal = policy.refusalWithoutResolving(target) {
             return finish(ProbeOutcome(.blocked, "\(host.text) \(refusal.explanation)"))
         }
+        guard mayResolveName else { return use([host]) }
+        lookUp(host) { [self] addresses in
+            let refusals = addresses.map { policy.refusal(of: $0, for: target) }
+            guard target.instanceHost.isName, refusals.contains(.foreign), !refusals.contains(nil) else {
+                return select(from: addresses, refusals: refusals, then: use)
+            }
+            lookUp(target.instanceHost) { [self] ownAddresses in
+                var resolved = target
+                resolved.otherOwnHosts += ownAddresses
+                select(from: addresses, refusals: addresses.map { policy.refusal(of: $0, for: resolved) }, then: use)
+            }
+        }
+    }
+
+    /// Passes on the addresses of a host, or finishes the probe if it cannot be resolved.
+    private func lookUp(_ host: ServiceHost, then use: @escaping ([ServiceHost]) -> Void) {
+        guard completion != nil else { return }
         guard case .name(let name) = host else { return use([host]) }
         pendingName = name
         environment.resolver.resolve(name, in: namespace, for: ObjectIdentifier(self)) { [self] result in
             pendingName = nil
             switch result {
             case .failed(let outcome): finish(outcome)
-            case .addresses(let addresses):
-                let refusals = addresses.map { environment.policy.refusal(of: $0, for: target) }
-                let allowed = zip(addresses, refusals).filter { $1 == nil }.map(\.0)
-                if allowed.isEmpty, let address = addresses.first, case let refusal?? = refusals.first {
-                    // A native check of a name may move between nodes, so even a local client must give the address.
-                    let explanation =
-                        refusal == .loopback
-                        ? "is a loopback address; register the check with that address, from the server's machine"
-                        : refusal.explanation
-                    let reason = "\(name) resolves to \(address.text), which \(explanation)"
-                    return finish(ProbeOutcome(.blocked, reason))
-                }
-                use(allowed.prefix(Self.maxAddresses))
+            case .addresses(let addresses): use(addresses)
             }
         }
+    }
+
+    private func select(
+        from addresses: [ServiceHost], refusals: [TargetPolicy.Refusal?], then use: (ArraySlice<ServiceHost>) -> Void
+    ) {
+        let allowed = zip(addresses, refusals).filter { $1 == nil }.map(\.0)
+        guard allowed.isEmpty, let address = addresses.first, case let refusal?? = refusals.first else {
+            return use(allowed.prefix(Self.maxAddresses))
+        }
+        // A native check of a name may move between nodes, so even a local client must give the address.
+        let explanation =
+            refusal == .loopback
+            ? "is a loopback address; register the check with that address, from the server's machine"
+            : refusal.explanation
+        let subject = target.host.isName ? "\(target.host.text) resolves to \(address.text), which" : address.text
+        finish(ProbeOutcome(.blocked, "\(subject) \(explanation)"))
     }
 
     /// Tries the addresses in order, and passes if one of them accepts a connection.

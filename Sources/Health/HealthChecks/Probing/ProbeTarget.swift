@@ -46,6 +46,9 @@ package struct ProbeTarget: Hashable, Sendable {
 
     var outputLimit: Int { min(max(outputBytes, 1), Self.maxOutputBytes) }
 
+    /// Whether the instance's host is a name, so that its own addresses are known only after a lookup.
+    var hasResolvableInstance: Bool { instanceHost.isName && !instanceHost.isLoopback }
+
     /// Returns whether `host` is one of the instance's own hosts.
     func owns(_ host: ServiceHost) -> Bool {
         host.isSame(as: instanceHost) || otherOwnHosts.contains { host.isSame(as: $0) }

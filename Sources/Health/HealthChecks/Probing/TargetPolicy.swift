@@ -5,6 +5,9 @@ package import RegistryStore
 ///
 /// A probe may go to the instance's own address, to an allowed network, and to loopback if a client on this machine
 /// registered the check. It never goes to one of the `ExcludedAddresses`.
+///
+/// A local client may also register a check of this machine's other addresses. Probes need no proof of that, because
+/// any client can reach those addresses by registering one as its instance's own.
 package struct TargetPolicy: Hashable, Sendable {
     /// Why an address may not be probed.
     enum Refusal: Hashable {
@@ -22,8 +25,12 @@ package struct TargetPolicy: Hashable, Sendable {
 
     /// The networks of `--check-targets`.
     package let allowedNetworks: [IPNetwork]
+    private let machineAddresses: MachineAddresses
 
-    package init(allowedNetworks: [IPNetwork] = []) { self.allowedNetworks = allowedNetworks }
+    package init(allowedNetworks: [IPNetwork] = [], machineAddresses: MachineAddresses = .listed([])) {
+        self.allowedNetworks = allowedNetworks
+        self.machineAddresses = machineAddresses
+    }
 
     /// Rejects a check that could never be probed. Names are not resolved: each probe verifies their addresses.
     package func validate(_ target: ProbeTarget) throws(RegistryError) {
@@ -32,7 +39,8 @@ package struct TargetPolicy: Hashable, Sendable {
         guard host != .none else {
             throw .invalid(field: field, value: "", expected: "a host in the check or in the instance's endpoint")
         }
-        if let refusal = refusalWithoutResolving(target) {
+        let needsLocalClient = !target.hasLocalRegistrant && !target.hasResolvableInstance && needsThisMachine(target)
+        if let refusal = needsLocalClient ? .foreign : refusalWithoutResolving(target) {
             throw .invalid(field: field, value: String(host.text.prefix(64)), expected: expectation(refusal, target))
         }
         guard 1...65_535 ~= target.port else {
@@ -40,6 +48,14 @@ package struct TargetPolicy: Hashable, Sendable {
                 field: field, value: String(host.text.prefix(64)),
                 expected: "a port in the check or in the instance's endpoint")
         }
+    }
+
+    /// Returns whether the check's host is allowed only because it is an address of this machine, so that other nodes
+    /// may not probe it.
+    func needsThisMachine(_ target: ProbeTarget) -> Bool {
+        let host = target.host
+        return target.check.isActive && !host.isName && !host.isLoopback && !target.owns(host)
+            && !isInAllowedNetwork(host) && refusal(of: host, for: target) == nil
     }
 
     /// Returns why the check may not connect to `address`, which is its host or an address that its host resolved to.
@@ -50,13 +66,17 @@ package struct TargetPolicy: Hashable, Sendable {
         if target.owns(address) { return nil }
         // The addresses of the instance's own name are its own addresses.
         let host = target.host
-        return host.isName && !host.isLoopback && target.owns(host) ? nil : .foreign
+        if host.isName, !host.isLoopback, target.owns(host) { return nil }
+        return machineAddresses.contains(address) ? nil : .foreign
     }
 
-    /// Returns why no probe of the check can be allowed, whatever its host resolves to.
+    /// Returns why no probe of the check can be allowed, whatever its host and its instance's host resolve to.
     func refusalWithoutResolving(_ target: ProbeTarget) -> Refusal? {
         let host = target.host
-        guard host.isName else { return refusal(of: host, for: target) }
+        guard host.isName else {
+            let reason = refusal(of: host, for: target)
+            return reason == .foreign && target.hasResolvableInstance ? nil : reason
+        }
         if host.isLoopback {
             return refusal(of: .ipv6(0, 1), for: target).flatMap { _ in refusal(of: .ipv4(0x7f00_0001), for: target) }
         }

@@ -11,7 +11,7 @@ package struct HealthConfiguration: Sendable {
     package var probeSlots: Int { concurrency.map(ProcessLimits.shareOfOpenFiles) ?? CheckScheduler.defaultSlots }
 
     package init(_ values: SettingValues) {
-        targetPolicy = TargetPolicy(allowedNetworks: values.list(HealthSettings.targets))
+        targetPolicy = TargetPolicy(allowedNetworks: values.list(HealthSettings.targets), machineAddresses: .interfaces)
         concurrency = values.value(HealthSettings.concurrency)
     }
 }

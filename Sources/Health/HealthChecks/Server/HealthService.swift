@@ -66,7 +66,10 @@ package final class HealthService: Service, ServerPart {
         _ checks: [HealthCheck], for registration: Registration, in namespace: Namespace, isLocalClient: Bool
     ) throws(RegistryError) -> Registration {
         var health = InstanceHealth(checks: checks)
-        if checks.probeLoopback(of: registration) {
+        let targets = checks.map { ProbeTarget($0, of: registration, hasLocalRegistrant: false) }
+        if checks.probeLoopback(of: registration)
+            || isLocalClient && targets.contains(where: targetPolicy.needsThisMachine)
+        {
             health.node = membership.localNode
             if isLocalClient { health.localRegistrant = registrants.mark(checks, of: registration, in: namespace) }
         }
