@@ -1,4 +1,5 @@
 package import HTTPServer
+import HealthChecks
 package import JSON
 package import RegistryStore
 
@@ -47,6 +48,8 @@ extension ConsulAPI {
         package let checkIntents: [Intent]
         /// Set if a check that was probed before will not be probed.
         package let warning: String?
+        /// The service's node, if it has a loopback check that this client may not restore. It must then be skipped.
+        package let requiredNode: String?
     }
 
     /// Prepares a service from a backup. Checks that still exist keep their current status.
@@ -67,23 +70,51 @@ extension ConsulAPI {
         record.checks = record.checks.keepingStatus(of: current)
         record.isNodeCritical = changes.node(record.node, in: namespace)?.checks.status == .critical
         let subject = record.checkSubject
+        let isAllowed = mayRestoreLoopbackChecks(of: record, current: current, isLocalClient: isLocalClient)
         let unauthorized = authorizeProbes(
             &record.checks, of: subject, current: current, isLocalClient: isLocalClient, in: namespace)
+        let hasNoAgent = lacksAgent(record, in: namespace)
 
         var base = saved
         if record.weight != savedWeight { base.weight = record.weight }
-        let registration = changes.registration(importing: record, from: base, in: namespace)
+        let registration = changes.registration(importing: record, from: base, lacksAgent: hasNoAgent, in: namespace)
         let intents = changes.heartbeatIntents(
             record.checks.idsWithNewTTL(comparedTo: current), node: record.node, service: record.storeID, from: current,
             to: record.checks, in: namespace)
-        let warning = unauthorized.map {
-            "check \"\($0)\" targets loopback or a host name and will not be probed; register the service again, or "
-                + "run the restore on node \(record.node) through its loopback address"
-        }
-        return RestoredService(registration: registration, checkIntents: intents, warning: warning)
+        let warning =
+            hasNoAgent
+            ? "it is critical until node \(record.node) joins and runs its checks; start a node with that name within "
+                + "72 hours, or register the service again"
+            : unauthorized.map { Self.warning(unauthorized: $0, node: record.node) }
+        return RestoredService(
+            registration: registration, checkIntents: intents, warning: warning,
+            requiredNode: isAllowed ? nil : record.node)
     }
 
-    /// Replaces every claim of a local registrant. Returns the ID of a check whose claim could not be confirmed.
+    private static func warning(unauthorized check: String, node: String) -> String {
+        "check \"\(check)\" may not probe loopback; if it must, register it again, or run the restore on node \(node) "
+            + "through its loopback address"
+    }
+
+    /// Returns whether the service, or its node, has checks that only an agent that is not alive can update.
+    func lacksAgent(_ record: ServiceRecord, in namespace: Namespace) -> Bool {
+        let checks = record.checks + (changes.node(record.node, in: namespace)?.checks ?? [])
+        return checks.contains(where: \.isOfAgent) && membership.state(of: record.node) != .alive
+    }
+
+    /// Returns whether each check of a loopback address already exists, or the client could register it here.
+    func mayRestoreLoopbackChecks(of record: ServiceRecord, current: [Check], isLocalClient: Bool) -> Bool {
+        let currentByID = current.byID
+        return record.checks.allSatisfy { check in
+            guard let target = ProbeDefinition(check)?.target(at: record.effectiveAddress, hasLocalRegistrant: false),
+                target.needsLocalRegistrant, currentByID[check.id]?.hasSameProbe(as: check) != true
+            else { return true }
+            return record.node == agent.node && (isLocalClient || (try? targetPolicy.validate(target)) != nil)
+        }
+    }
+
+    /// Replaces every claim of a local registrant, and makes the checks critical that no agent can run, such as
+    /// scripts. Returns the ID of a check whose claim could not be confirmed.
     @discardableResult
     func authorizeProbes(
         _ checks: inout [Check], of subject: CheckSubject, current: [Check], isLocalClient: Bool,
@@ -91,6 +122,11 @@ extension ConsulAPI {
     ) -> String? {
         var unauthorized: String?
         let currentByID = current.byID
+        for (index, check) in checks.enumerated()
+        where check.isOfAgent && check.ttl == nil && ProbeDefinition(check) == nil {
+            checks[index].status = .critical
+            checks[index].output = "Not probed: the definition is not a valid HTTP, TCP or gRPC check"
+        }
         for (index, saved) in checks.enumerated()
         where saved.needsLocalRegistrant && CheckRegistrants.claimsLocal(saved) {
             var check = saved
@@ -110,22 +146,36 @@ extension ConsulAPI {
     // MARK: Nodes
 
     /// Writes a node from a backup. Checks that still exist keep their current status.
+    ///
+    /// A loopback check that the client may not authorize is restored, and becomes critical. Without it, the node's
+    /// services would resolve whatever its result.
+    ///
+    /// - Returns: A warning about such a check.
     package func restoreNode(
         _ value: JSONValue, isDryRun: Bool, isLocalClient: Bool, in namespace: Namespace
-    ) async throws(APIError) {
+    ) async throws(APIError) -> String? {
         guard let saved = NodeRecord(stored: value), !saved.name.isEmpty,
             saved.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
         else { throw APIError(.badRequest, "Invalid Consul node", detail: "expected a name in Node, and valid Checks") }
-        guard !isDryRun else { return }
-        let started = saved.checks.idsWithNewTTL(comparedTo: changes.node(saved.name, in: namespace)?.checks ?? [])
-        try await changes.change(node: saved.name, in: namespace, cause: .request, heartbeats: started) { current in
+        var unauthorized: String?
+        func restored(over current: NodeRecord?) -> NodeRecord {
             var node = saved
             node.checks = saved.checks.keepingStatus(of: current?.checks ?? [])
-            authorizeProbes(
+            unauthorized = authorizeProbes(
                 &node.checks, of: saved.checkSubject, current: current?.checks ?? [], isLocalClient: isLocalClient,
                 in: namespace)
             return node
         }
+        let known = changes.node(saved.name, in: namespace)
+        if isDryRun {
+            _ = restored(over: known)
+        } else {
+            let started = saved.checks.idsWithNewTTL(comparedTo: known?.checks ?? [])
+            try await changes.change(node: saved.name, in: namespace, cause: .request, heartbeats: started) {
+                restored(over: $0)
+            }
+        }
+        return unauthorized.map { Self.warning(unauthorized: $0, node: saved.name) }
     }
 
     /// Deletes a node's record and checks. Unlike a catalog deregistration, this keeps the services on the node.

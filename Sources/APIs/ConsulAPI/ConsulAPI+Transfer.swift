@@ -56,6 +56,12 @@ extension ConsulAPI {
         APIError(.badRequest, "Invalid Consul entry", detail: detail)
     }
 
+    /// Returns the name of the only member with this address, unless it is this node.
+    package func otherMember(at host: ServiceHost) -> String? {
+        let members = agent.members.all.filter { ServiceHost(text: $0.address).canonical == host.canonical }
+        return members.count == 1 && members[0].name != agent.node ? members[0].name : nil
+    }
+
     /// Writes an exported service and starts the heartbeats of its TTL checks.
     ///
     /// - Parameter isLocalRequest: whether the importing client is on this machine, as checks of loopback targets
@@ -68,29 +74,28 @@ extension ConsulAPI {
         }
         try Check.checkCount(record.checks.count)
         let known = changes.record(ofService: record.storeID, in: namespace)
-        let subject = record.checkSubject
-        let knownChecks = (known?.checks ?? []).byID
-        for (index, check) in record.checks.enumerated() {
-            try checkTTLIsSupported(check)
-            guard check.needsLocalRegistrant, CheckRegistrants.claimsLocal(check) else { continue }
-            if record.node != agent.node {
-                // Being on this machine proves nothing about the machine of another node.
-                let same = knownChecks[check.id].flatMap { $0.hasSameProbe(as: check) ? $0 : nil }
-                record.checks[index].registrant = same.map(\.registrant) ?? CheckRegistrants.remote
-            } else if isLocalRequest {
-                changes.registrants.markLocal(&record.checks[index], of: subject, in: namespace)
-            } else {
-                throw Self.invalid(
-                    "check \"\(check.id)\" probes loopback or a host name; run the import on the server's machine")
-            }
+        let current = known?.checks ?? []
+        for check in record.checks { try checkTTLIsSupported(check) }
+        guard mayRestoreLoopbackChecks(of: record, current: current, isLocalClient: isLocalRequest) else {
+            throw Self.invalid(
+                "only node \(record.node) may run its loopback check; run the import on that node through its "
+                    + "loopback address")
         }
         record.readOwnerStatus(of: instance)
-        let registration = changes.registration(importing: record, from: registration, in: namespace)
+        let subject = record.checkSubject
+        let unauthorized = authorizeProbes(
+            &record.checks, of: subject, current: current, isLocalClient: isLocalRequest, in: namespace)
+        if let unauthorized, record.node == agent.node {
+            throw Self.invalid(
+                "check \"\(unauthorized)\" probes loopback or a host name; run the import on the server's machine")
+        }
+        let registration = changes.registration(
+            importing: record, from: registration, lacksAgent: lacksAgent(record, in: namespace), in: namespace)
         let put = Intent.put(
             namespace: namespace, key: changes.registry.layout.primaryKey(service: instance.service, id: instance.id),
             value: .registration(registration), lease: lease)
         let heartbeats = changes.heartbeatIntents(
-            record.checks.map(\.id), node: record.node, service: record.storeID, from: known?.checks ?? [],
+            record.checks.map(\.id), node: record.node, service: record.storeID, from: current,
             to: record.checks, in: namespace)
         try await changes.apply([put] + heartbeats)
     }

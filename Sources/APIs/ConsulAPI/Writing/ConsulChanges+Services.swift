@@ -135,8 +135,12 @@ extension ConsulChanges {
     ///
     /// A service in the format of an earlier version stays in it, so that importing it twice changes nothing and
     /// exporting it again yields the same file.
-    func registration(importing saved: ServiceRecord, from base: Registration, in namespace: Namespace) -> Registration
-    {
+    ///
+    /// - Parameter lacksAgent: Whether its checks need an agent that is not alive. It is then critical like the
+    ///   services of a failed agent, until that agent clears the mark.
+    func registration(
+        importing saved: ServiceRecord, from base: Registration, lacksAgent: Bool, in namespace: Namespace
+    ) -> Registration {
         let entry = registry.entry(namespace: namespace, id: saved.storeID)
         let known = entry.flatMap { ServiceRecord(consul: $0) }
         var record = saved
@@ -147,7 +151,9 @@ extension ConsulChanges {
         let lacksNodeCheck = record.isNodeCritical && nodeChecks.status != .critical
         let untyped = record.untypedRegistration(from: base)
         let isUntyped = untyped == entry?.registration || record.ownerStatus != base.instance?.ownerStatus
-        if lacksNodeCheck || isUntyped && known?.health?.results.isEmpty != false { return untyped }
+        let staysUntyped = lacksNodeCheck || isUntyped && known?.health?.results.isEmpty != false
+        if staysUntyped, !lacksAgent || record.checks.status == .critical { return untyped }
+        if lacksAgent, record.agentFailedSince == nil { record.agentFailedSince = clock.unixMilliseconds() }
         record.isNodeCritical = nodeChecks.status == .critical
         return record.registration(from: base, replacing: known, healthContext(nodeChecks))
     }

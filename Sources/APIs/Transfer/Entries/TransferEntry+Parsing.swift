@@ -52,6 +52,12 @@ extension TransferEntry {
                 lease = .seconds(Int64(seconds))
             }
             try self.init(instance: instance, id: id?.stringValue, details: details, lease: lease)
+            if let node = json.member("check_node") {
+                guard let name = node.stringValue, !name.isEmpty else {
+                    throw .expected("the name of a node in \"check_node\"")
+                }
+                checkNode = name
+            }
         } else if json.member("definition") != nil {
             self.init(kind: try Self.definition(json))
         } else if let key = try json.bytes("key") {

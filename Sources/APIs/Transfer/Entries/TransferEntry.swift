@@ -62,6 +62,9 @@ package struct TransferEntry: Sendable {
 
     package var kind: Kind
     package var lease: Lease
+    /// The node of an instance whose checks only that node can run, such as those of loopback addresses. Files of
+    /// release 0.2.0 do not name it.
+    var checkNode: String?
 
     package init(kind: Kind, lease: Lease = .never) {
         self.kind = kind
@@ -129,6 +132,7 @@ package struct TransferEntry: Sendable {
         switch kind {
         case .instance(_, let details):
             return [("instance", body ?? .null)] + (details.map { [("details", $0.json)] } ?? [])
+                + (checkNode.map { [("check_node", JSONValue.string($0))] } ?? [])
         case .definition(let service, let text):
             // A definition at the nesting limit would make the line itself too deep to parse.
             guard let value = InstanceDetails.embeddable(TransferEntry.withoutByteOrderMark(text)) else {

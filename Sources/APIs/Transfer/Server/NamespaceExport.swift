@@ -127,17 +127,34 @@ struct NamespaceExport {
         }
         if dns != implied { details.dns = dns }
 
+        let checks = Self.checks(of: entry)
         let fields = JSONValue.object([
             ("service_name", .string(instance.service)),
             ("endpoint", .object([("type", .string(instance.endpointType)), ("value", .string(instance.endpoint))])),
-            ("status", .string(instance.ownerStatus)), ("tags", .array(instance.tags.map(JSONValue.string))),
+            ("status", .string(Self.status(of: instance, entry, checks: checks))),
+            ("tags", .array(instance.tags.map(JSONValue.string))),
             ("metadata", metadata ?? .null), ("priority", .integer(registration.priority)),
             ("weight", .integer(registration.weight)), ("text", .string(registration.text)),
-            ("ttl_answer", .integer(Int(registration.ttl))), ("checks", .array(Self.checks(of: entry).map(\.json))),
+            ("ttl_answer", .integer(Int(registration.ttl))), ("checks", .array(checks.map(\.json))),
         ])
         let isPlain = details == InstanceDetails() && ImportedInstance.isPlain(instance.withHealth(nil))
-        return try TransferEntry(
+        var exported = try TransferEntry(
             instance: fields, id: instance.id, details: isPlain ? nil : details, lease: .init(seconds: seconds))
+        if let health = entry.health, !checks.isEmpty, !health.node.isEmpty,
+            health.localRegistrant != nil || registration.hasLoopbackTarget(among: checks)
+        {
+            exported.checkNode = health.node
+        }
+        return exported
+    }
+
+    /// Returns the owner's status, or `DOWN` if a source's check fails that the file omits, such as a container's.
+    /// No node would probe the imported instance.
+    private static func status(of instance: InstanceAttributes, _ entry: Entry, checks: [HealthCheck]) -> String {
+        let hasOmittedFailure = (entry.health?.results ?? []).contains { result in
+            result.state == .critical && result.type != CheckResult.nodeType && !checks.contains { $0.id == result.id }
+        }
+        return entry.isFromCatalog && hasOmittedFailure && instance.ownerStatus == "UP" ? "DOWN" : instance.ownerStatus
     }
 
     /// Returns the checks to export. Those of a source are omitted if they have headers, which may hold the operator's

@@ -111,7 +111,7 @@ struct NamespaceRestorer: Sendable {
         case .instance(_, let details):
             let registration = try TransferAPI.registration(of: entry, details)
             return try await commit(to: transfer.writer) { () throws(APIError) in
-                try planPut(registration, checks: entry.checks)
+                try planPut(registration, of: entry)
             }
         case .drain(let record):
             if !isDryRun { try await transfer.write(record, in: tenant) }
@@ -137,13 +137,14 @@ struct NamespaceRestorer: Sendable {
             }
         case .consulNode(let node):
             try requireKeyStore()
-            try await transfer.consul.restoreNode(node, isDryRun: isDryRun, isLocalClient: isLocalClient, in: tenant)
-            return RestoreResult(.ok)
+            let warning = try await transfer.consul.restoreNode(
+                node, isDryRun: isDryRun, isLocalClient: isLocalClient, in: tenant)
+            return RestoreResult(.ok, reason: warning)
         case .consulSession: throw Self.restoreError.with(detail: "sessions are never restored")
         }
     }
 
-    private func planPut(_ saved: Registration, checks: [HealthCheck]) throws(APIError) -> Decision {
+    private func planPut(_ saved: Registration, of entry: TransferEntry) throws(APIError) -> Decision {
         guard let instance = saved.instance else { throw Self.restoreError }
         // The entry that currently owns the instance ID, which may be under another key.
         let holder = registry.entry(namespace: tenant, id: instance.id)
@@ -158,10 +159,18 @@ struct NamespaceRestorer: Sendable {
         if let reason = skipReason(of: current, in: registry) ?? skipReason(of: holder, in: registry) {
             return .skip(reason)
         }
-        let admitted = try transfer.admit(checks, for: saved, in: tenant, isLocalClient: isLocalClient)
+        let admitted: Registration
+        let warning: String?
+        switch try transfer.admit(entry, as: saved, in: tenant, isLocalClient: isLocalClient) {
+        case .write(let registration, let text): (admitted, warning) = (registration, text)
+        case .requiresNode(let node): return .skip(TransferAPI.Admission.reason(requiring: node, command: "restore"))
+        }
         var service: ConsulAPI.RestoredService?
         if instance.origin == ConsulAPI.origin {
             service = try transfer.consul.restoredService(saved, isLocalClient: isLocalClient, in: tenant)
+        }
+        if let node = service?.requiredNode {
+            return .skip(TransferAPI.Admission.reason(requiring: node, command: "restore"))
         }
         let value = PutValue.registration(service?.registration ?? admitted)
         var intents = [mainLocation(tenant).put(key, value, over: current)]
@@ -171,7 +180,7 @@ struct NamespaceRestorer: Sendable {
                 mainLocation(tenant).delete(holder), .put(namespace: tenant, key: key, value: value, lease: .permanent),
             ]
         }
-        return .write(intents + (service?.checkIntents ?? []), warning: service?.warning)
+        return .write(intents + (service?.checkIntents ?? []), warning: service?.warning ?? warning)
     }
 
     private func planPut(_ key: TransferEntry.Key, claimedID: String?, at location: Location) -> Decision {

@@ -122,8 +122,13 @@ package struct TransferAPI: Sendable {
     ) async throws(APIError) {
         let (call, namespace) = (invocation.call, invocation.namespace)
         let isLocalRequest = call.isFromLocalProgram
-        let registration = try admit(
-            entry.checks, for: Self.registration(of: entry, details), in: namespace, isLocalClient: isLocalRequest)
+        let registration: Registration
+        switch try admit(entry, as: Self.registration(of: entry, details), in: namespace, isLocalClient: isLocalRequest)
+        {
+        case .write(let admitted, _): registration = admitted
+        case .requiresNode(let node):
+            throw Self.failure.with(detail: Admission.reason(requiring: node, command: "import"))
+        }
         guard let instance = registration.instance else { throw Self.failure }
         let isConsulService = instance.origin == ConsulAPI.origin
         let length: Int64? =
