@@ -257,7 +257,7 @@ struct ZoneFilesTests {
         try await server.answers("www.bad.test", "192.0.2.22\n")
         #expect(try await server.degraded() == "")
         // The last valid version stays loaded. Without the rename, a scan could report the empty file instead.
-        try #require(rename(try place.write("next.tmp", Self.zone(www: 300)), "\(place.path)/bad.test.zone") == 0)
+        try Self.zone(www: 300).write(toFile: "\(place.path)/bad.test.zone", atomically: true, encoding: .utf8)
         _ = try await server.process.error(containing: "; still serving the previous version of the zone")
         #expect(try await server.run("lookup", "www.bad.test").output == "192.0.2.22\n")
         #expect(try await server.degraded().contains("bad.test.zone:5: "))
