@@ -222,7 +222,7 @@ struct BackupRestoreTests {
         #expect(saved.joined().contains(#":"local""#))
         #expect(try await owner.run("backup", file).status == 0)
         #expect(try await other.run("restore", file).output.contains("only node a may run"))
-        #expect(try await other.permanentEntries().isEmpty)
+        #expect(try await other.permanentEntries() == [#"{"namespace":"default"}"#])
         try await owner.call(.PUT, "/v1/agent/service/deregister/db")
         #expect(try await owner.run("restore", file).status == 0)
         #expect(try await owner.permanentEntries() == saved)
