@@ -64,6 +64,7 @@ extension Resolver {
         if !hidesLocalData(route, of: folded),
             let local = localSections(of: target, route: route, types: types, chain: chain, &lookup)
         {
+            if local.answers.isEmpty { limitNegativeTTL(of: folded, types: types, &lookup) }
             return local
         }
         return externalSections(of: target, through: route, types: types, chain: chain + [folded], &lookup)

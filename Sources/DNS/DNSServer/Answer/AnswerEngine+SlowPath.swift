@@ -30,8 +30,9 @@ extension AnswerEngine {
         case .composed(let block):
             defer { unsafe block.free() }
             return unsafe write(block, for: request)
-        case .nxdomain(let zone):
-            return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: request.query, to: request.output)
+        case .nxdomain(let zone, let maxTTL):
+            return unsafe writeNegative(
+                .nxDomain, zone: zone, ttlCap: maxTTL, for: parsed, query: request.query, to: request.output)
         case .forward:
             guard forwards else { return unsafe writeError(.refused, extended: .notAuthoritative, for: request) }
             return postpone(.forward)

@@ -121,7 +121,8 @@ extension AnswerEngine {
             if flags & AnswerBlock.Flag.routed != 0 {
                 return unsafe write(routed: block, for: parsed, query: query, to: output)
             }
-            return unsafe writeNegative(.noError, zone: block.zone, for: parsed, query: query, to: output)
+            return unsafe writeNegative(
+                .noError, zone: block.zone, ttlCap: block.ttlCap, for: parsed, query: query, to: output)
         }
         let base = parsed.bodyOffset
         let room = output.maxLength &- base &- parsed.optSize
@@ -349,9 +350,10 @@ extension AnswerEngine {
         unsafe out.storeBytes(of: number.bigEndian, toByteOffset: offset, as: Number.self)
     }
 
-    /// Writes NXDOMAIN or NODATA with the zone's SOA.
+    /// Writes NXDOMAIN or NODATA with the zone's SOA, whose TTL is limited to `ttlCap` seconds.
     mutating func writeNegative(
-        _ rcode: RCODE, zone: Int, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+        _ rcode: RCODE, zone: Int, ttlCap: UInt32 = .max, for parsed: ParsedQuery, query: UnsafeRawPointer,
+        to output: ResponseBuffer
     ) -> AnswerResult {
         let out = unsafe output.bytes
         let base = parsed.bodyOffset
@@ -369,6 +371,11 @@ extension AnswerEngine {
             let (mname, rname) = (template.mnamePointer, template.rnamePointer)
             if mname > 0 { unsafe body.storeBytes(of: apex, toByteOffset: mname, as: UInt16.self) }
             if rname > 0 { unsafe body.storeBytes(of: apex, toByteOffset: rname, as: UInt16.self) }
+            if ttlCap != .max {
+                // Resolvers use the lower of the TTL and MINIMUM (RFC 2308 section 5), so the RDATA stays the same.
+                let ttl: UInt32 = unsafe body.loadUnaligned(fromByteOffset: NegativeTemplate.ttlOffset, as: UInt32.self)
+                unsafe store(min(UInt32(bigEndian: ttl), ttlCap), in: body, at: NegativeTemplate.ttlOffset)
+            }
             // The SOA serial is the Unix time, rounded down to the hour.
             if template.serialOffset > 0 {
                 unsafe store(UInt32(truncatingIfNeeded: unixSeconds / 3600 * 3600), in: body, at: template.serialOffset)

@@ -48,6 +48,9 @@ struct AnswerEngine: ~Copyable {
     let table: NameTable
     /// The table of synthesized names.
     private let synthesizedTable: NameTable
+    private let unavailableNames: UnavailableNames
+    /// The table of `unavailableNames`, stored separately to avoid reference counting on each query.
+    private let unavailableTable: NameTable
     /// Nil if the view has no provided domain.
     let providedResponses: ProvidedResponses?
     let deadlines: LeaseDeadlines
@@ -121,6 +124,8 @@ struct AnswerEngine: ~Copyable {
         self.view = view
         table = view.table
         synthesizedTable = view.synthesizedNames.table
+        unavailableNames = view.unavailableNames
+        unavailableTable = unavailableNames.table
         providedResponses = view.providedResponses
         self.deadlines = deadlines
         self.reader = reader
@@ -329,7 +334,9 @@ struct AnswerEngine: ~Copyable {
             case .found(let found): node = found
             case .missing(let zone):
                 if variant == .dnssec, zones.isSigned(zone) { return nil }
-                return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: query, to: output)
+                let ttlCap: UInt32 = unavailableNames.isUsed ? maxTTLOfMissingName(parsed, hash) : .max
+                return unsafe writeNegative(
+                    .nxDomain, zone: zone, ttlCap: ttlCap, for: parsed, query: query, to: output)
             case .outside:
                 // A signed zone proves that a forward zone inside it has no DS record.
                 if variant == .dnssec, parsed.qtype == .ds { return nil }
@@ -347,6 +354,17 @@ struct AnswerEngine: ~Copyable {
         }
         guard let node, let block = published(at: node, type: parsed.qtype, variant: variant) else { return nil }
         return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
+    }
+
+    /// Returns the limit on the negative TTL of the name in the scratch buffer, which was not in the tree.
+    @inline(never)
+    private mutating func maxTTLOfMissingName(_ parsed: ParsedQuery, _ hash: UInt64) -> UInt32 {
+        let folded: UnsafeRawPointer = unsafe foldedBytes
+        // An instance that has recovered meanwhile was added to the tree before it left the other table.
+        let isUnavailable: Bool =
+            unsafe unavailableTable.find(folded, parsed.nameLength, hash) != nil
+            || table.find(folded, parsed.nameLength, hash) != nil
+        return isUnavailable ? UnavailableNames.maxNegativeTTL : .max
     }
 
     /// Returns the cached response for a synthesized name, if it has been queried since the last change.

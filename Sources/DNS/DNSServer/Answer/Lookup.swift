@@ -70,6 +70,10 @@ struct Lookup {
     var dependsOnOthers = false
     /// When the response must be recomposed, in monotonic milliseconds. Set for samples of large sets, for example.
     var validUntil = Int64.max
+    /// The limit on the TTL of a negative response, in seconds. See `Resolver.limitNegativeTTL`.
+    var maxNegativeTTL: UInt32 = .max
+    /// Whether the response depends on `UnavailableNames`.
+    var readsUnavailableNames: Bool = false
     /// Whether records were omitted, which sets TC.
     var isPartial = false
     /// False if the response is a sample of a set that has explicit SRV weights.

@@ -262,7 +262,7 @@ extension Resolver {
             rcode = code
             if let authority = zone.flatMap({ zones.zones[$0]?.authority }) {
                 sections.authorities.append(
-                    soaRecord(of: authority, owner: authority.apex, ttl: authority.negativeTTL, &lookup))
+                    soaRecord(of: authority, owner: authority.apex, ttl: lookup.negativeTTL(in: authority), &lookup))
             }
         case .delegated(let cut):
             addReferral(to: cut, &sections, &lookup)

@@ -15,6 +15,8 @@ struct Resolver {
     let router: Router
     /// Whether any routing policy existed when the lookup began.
     let hasPolicies: Bool
+    /// The view's change count when the lookup began.
+    let changes: UInt64
     /// Whether to ignore dynamic records and zone file wildcards. See `NameContents`.
     var isForUpdate = false
 

@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import Synchronization
 
 /// Finds the registrations that are missing from a response because they are not served or were recently removed.
 struct AbsentRegistrations {
@@ -46,7 +47,7 @@ struct AbsentRegistrations {
     }
 
     /// Translates a Consul-style service name to `SERVICE[.TAG].DOMAIN`. Returns other names unchanged.
-    private static func nativeName(of question: [UInt8], _ view: DNSView) -> [UInt8] {
+    static func nativeName(of question: [UInt8], _ view: DNSView) -> [UInt8] {
         guard let start = view.domains.domainOffset(question),
             let consul = view.configuration.nameScheme(of: Array(question[start...])) as? ConsulDomain,
             case .service(let label, let tag)? = ConsulName(question, in: consul)
@@ -58,7 +59,8 @@ struct AbsentRegistrations {
     /// Returns the registrations that exist but are not served, each with the reason.
     func unserved() -> [(entry: Entry, why: String)] {
         var found: [(entry: Entry, why: String)] = []
-        for entry in candidates() where !entry.isAnswered {
+        let entries: [Entry] = candidates().map { entry in view.withheld.withLock { $0.viewed(entry) } }
+        for entry in entries where !entry.isAnswered {
             guard found.count < Self.maxUnserved else { break }
             guard let why = HealthReasons.omission(of: entry) ?? entry.registration?.unresolvedReason,
                 matchesQuery(names.possibleNames(of: entry)), !view.read({ $0.serves(entry) })

@@ -3,8 +3,7 @@ import RegistryStore
 /// The instances that do not resolve only because a check has failed, by service.
 ///
 /// They are recorded whether or not their service has a fail-open policy, because the policy may arrive later and an
-/// observer cannot read the registry. A slot here is smaller than the tree nodes that the instance has while it is
-/// healthy, and healthy instances are never stored here.
+/// observer cannot read the registry. Healthy instances are never stored here.
 struct FailingInstances {
     private struct Service {
         /// The entries by key.

@@ -24,7 +24,7 @@ extension Resolver {
         guard let number = authoritativeZone(of: name, type: lookup.type), zones.isSigned(number),
             let authority = zones.zones[number]?.authority
         else { return resolution }
-        let soa = soaRecord(of: authority, owner: authority.apex, ttl: authority.negativeTTL, &lookup)
+        let soa = soaRecord(of: authority, owner: authority.apex, ttl: lookup.negativeTTL(in: authority), &lookup)
         var answer = compose(Sections(authorities: [soa], end: .denied(rcode, zone: number)), &lookup)
         answer.rcode = rcode
         return .answer(answer, location: location)
@@ -44,7 +44,8 @@ extension Resolver {
         case .denied(let rcode, _?):
             let name = response.lastName(from: lookup.question)
             guard let zone = onlineZone(authoritativeZone(of: name, type: lookup.type)) else { return }
-            addDenial(rcode, of: name, in: zone, ttl: zone.served.authority.negativeTTL, to: &response, &lookup)
+            let ttl: UInt32 = lookup.negativeTTL(in: zone.served.authority)
+            addDenial(rcode, of: name, in: zone, ttl: ttl, to: &response, &lookup)
         case .notQueried where response.answers.isEmpty:
             // Validators reject an empty response without a proof. The records may exist, so its TTL is 0.
             guard let zone = onlineZone(authoritativeZone(of: lookup.question, type: lookup.type)) else { return }

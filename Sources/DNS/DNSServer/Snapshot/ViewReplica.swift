@@ -28,7 +28,7 @@ final class ViewReplica {
         // The zones are shared, and their names were hashed with this seed.
         view = DNSView(
             configuration: original.configuration, layout: registry.layout, seed: original.table.seed,
-            retainedNames: original.readTree { $0.reserved.limit }, clock: clock)
+            retainedNames: original.readTree { $0.reserved.limit }, clock: clock, isReplica: true)
         view.restoreReservations(from: registry)
         registry.addObserver(queue)
     }

@@ -33,6 +33,7 @@ struct ComposedAnswer: Sendable {
     /// Whether this is a NODATA response. The SOA is added when the response is written.
     var isNoData = false
     /// If set, all answers get their shortest TTL, capped at this value. SkyDNS does this for multiple answers.
+    /// For NODATA, it caps the SOA's TTL.
     var uniformTTLCap: UInt32?
     /// The answer records that are rotated (round robin). They must not point to each other.
     var rotating = 0..<0

@@ -9,7 +9,8 @@ extension DNSView {
         case published(AnswerBlock)
         /// An uncached response, which the caller must free.
         case composed(AnswerBlock)
-        case nxdomain(zone: Int)
+        /// `maxTTL` limits the zone's negative TTL, in seconds.
+        case nxdomain(zone: Int, maxTTL: UInt32 = .max)
         /// The name is outside our zones, or delegated.
         case forward
         /// The name is ours, but its data is currently unavailable.
@@ -71,6 +72,7 @@ extension DNSView {
             if lookup.awaitsProvider, case .answer(let answer, _) = resolution, answer.rcode == .servFail {
                 return .failure(.notReady)
             }
+            if resolution.isNegative { resolver.limitNegativeTTL(of: question, types: [type], &lookup) }
             if variant == .dnssec {
                 resolution = resolver.addingProof(to: resolution, &lookup)
                 if let priority = lookup.slowPriority { return .slow(priority) }
@@ -82,7 +84,7 @@ extension DNSView {
             }
             if let reply = cacheProvided(resolution, lookup, base) { return reply }
             switch resolution {
-            case .nxdomain(let zone): return .nxdomain(zone: zone)
+            case .nxdomain(let zone): return .nxdomain(zone: zone, maxTTL: lookup.maxNegativeTTL)
             case .forward: return .forward
             case .external(let missing): return .external(missing)
             case .answer(let answer, let location):
@@ -99,7 +101,7 @@ extension DNSView {
         return Resolver(
             view: self, zones: base.zones, configuration: configuration, domains: domains, names: names,
             router: Router(zones: base.zones, table: table, stubs: stubs, configuration: configuration),
-            hasPolicies: base.hasPolicies)
+            hasPolicies: base.hasPolicies, changes: base.changes)
     }
 
     /// Packs a response, and publishes it if it is cacheable and its inputs have not changed since `base`.
@@ -108,6 +110,7 @@ extension DNSView {
     ) -> Reply {
         var answer = answer
         answer.variant = lookup.variant
+        if answer.isNoData, lookup.maxNegativeTTL != .max { answer.uniformTTLCap = lookup.maxNegativeTTL }
         // A dynamic reverse name outside all zones depends on the view's change count, so any zone's stamp will do.
         let zone = zone ?? (location?.dynamic == nil ? nil : 0)
         if let zone { answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone)) }

@@ -13,6 +13,8 @@ package final class DNSView: RegistryObserver, Sendable {
     let epochs: Epochs
     let synthesizedNames: SynthesizedNames
     let providedResponses: ProvidedResponses?
+    let unavailableNames: UnavailableNames
+    let withheld: Mutex<WithheldInstances> = Mutex(WithheldInstances())
     let domains: Domains
     /// The aliases for the name configured with `--local`.
     let localAliases: Set<[UInt8]>
@@ -64,16 +66,18 @@ package final class DNSView: RegistryObserver, Sendable {
     /// - Parameters:
     ///   - responseBytes: The memory limit for cached responses, in bytes.
     ///   - retainedNames: The limit on each tenant's reserved names without instances.
+    ///   - isReplica: Whether the view shares its zones with another, which owns the responses cached in them.
     package init(
         configuration: ViewConfiguration, layout: KeyLayout, seed: UInt64 = .random(in: .min ... .max),
         responseBytes: Int = AnswerMemory.defaultLimit, retainedNames: Int = ReservedNames.maxRetained,
-        clock: RegistryClock = .system
+        clock: RegistryClock = .system, isReplica: Bool = false
     ) {
         self.clock = clock
         let memory = AnswerMemory(limit: responseBytes)
         let table = NameTable(seed: seed, answers: memory)
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
         providedResponses = configuration.providedDomain.map { ProvidedResponses($0, seed: seed, answers: memory) }
+        unavailableNames = UnavailableNames(seed: seed, answers: memory)
         let domains = configuration.domains
         let others =
             configuration.localAliases + domains.enclosers + configuration.nameSchemes.flatMap(\.permanentNames)
@@ -97,7 +101,7 @@ package final class DNSView: RegistryObserver, Sendable {
                 tree: ViewTree(
                     entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults,
                     retainedNames: retainedNames),
-                clock: clock))
+                unavailable: isReplica ? nil : UnavailableNames.Index(unavailableNames), clock: clock))
     }
 
     private static func names(of domains: Domains, _ table: NameTable) -> FixedNames {
@@ -111,7 +115,9 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The number of in-place updates applied per acquisition of the lock.
     private static let replacementsPerLock = 10
 
-    package func registryDidChange(_ batch: ChangeBatch) {
+    package func registryDidChange(_ batch: ChangeBatch) { apply(withheld.withLock { $0.translate(batch) }) }
+
+    func apply(_ batch: ChangeBatch) {
         if batch.isLong, batch.onlyRemoves { return postpone(removals: batch.changes) }
         // Computing all names of a large batch up front would use too much memory.
         guard batch.changes.count < ViewState.longCount else {

@@ -19,6 +19,9 @@ struct NegativeTemplate {
         static var body: Int { 16 }
     }
 
+    /// The offset of the TTL in the body, after the owner, type and class.
+    @inline(__always) static var ttlOffset: Int { 6 }
+
     /// Names are in wire format. A nil `serial` means the current hour in Unix time, as in SkyDNS. `timers` are
     /// the SOA's REFRESH, RETRY, EXPIRE and MINIMUM.
     static func make(

@@ -17,6 +17,8 @@ struct ViewState {
     /// Whether the registry has been loaded.
     var hasContent = true
     var failing = FailingInstances()
+    /// Nil in a replica, which sends no negative responses.
+    private(set) var unavailable: UnavailableNames.Index?
     /// The services whose fail-open threshold must be evaluated at the end of the current batch.
     var unsettled: Set<ServiceKey> = []
     private var synthesizedUse = SynthesizedNames.Usage()
@@ -25,7 +27,10 @@ struct ViewState {
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
 
-    init(names: EntryNames, zones: ZoneTable, tree: ViewTree, clock: RegistryClock) {
+    init(
+        names: EntryNames, zones: ZoneTable, tree: ViewTree, unavailable: UnavailableNames.Index?, clock: RegistryClock
+    ) {
+        self.unavailable = unavailable
         self.clock = clock
         self.names = names
         self.zones = zones
@@ -108,7 +113,7 @@ struct ViewState {
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
-                if !entry.isAnswered, changes[index].isIndexedByKey {
+                if !entry.isAnswered, changes[index].isIndexedByKey || entry.isUnavailable {
                     routing.append(changes[index])
                     continue
                 }
@@ -143,7 +148,8 @@ struct ViewState {
         if let dynamic = named.dynamic { return tree.apply(dynamic) }
         let isVisible = named.affectsRouting ? applyRouting(named) : applyRecords(named)
         noteForFailOpen(named.change)
-        return isVisible
+        let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true
+        return unavailable?.apply(named, staysServed: staysServed, &tree, zones) == true || isVisible
     }
 
     /// Updates the tree, the reverse index and the reservations, and returns whether that is visible in the DNS.
@@ -216,6 +222,7 @@ struct ViewState {
     ) -> Bool {
         guard zones === base.zones, tree.table.find(lookup.question) == lookup.node else { return false }
         if lookup.dependsOnOthers || location.isSynthesized, changes != base.changes { return false }
+        if lookup.readsUnavailableNames, unavailable?.lastChange ?? 0 > base.changes { return false }
         if location.isSynthesized {
             return lookup.node == nil && tree.makeRoom(for: answer, zones)
                 && synthesizedNames.publish(

@@ -1,0 +1,152 @@
+import DNSWire
+import RegistryStore
+import Synchronization
+
+/// The names that would return an instance if it were not failing or drained. Negative responses for them get a short
+/// TTL, so that resolvers notice a recovery quickly. Readers use the table lock-free.
+final class UnavailableNames: Sendable {
+    /// The longest TTL of a negative response for such a name, in seconds.
+    static let maxNegativeTTL: UInt32 = 5
+
+    /// The names in their queryable forms. It uses the same hashes as the view's table.
+    let table: NameTable
+    private let used: Atomic<Bool> = Atomic(false)
+
+    /// - Parameter seed: The seed of the view's table.
+    init(seed: UInt64, answers: AnswerMemory) { table = NameTable(seed: seed, answers: answers) }
+
+    deinit { table.freeNames() }
+
+    /// Whether the table has ever had a name.
+    @inline(__always)
+    var isUsed: Bool { used.load(ordering: .acquiring) }
+
+    /// The numbers of unavailable instances at and below one name, by the records that they would have.
+    struct Counts: Sendable {
+        private var all: Int32 = 0
+        private var ipv4: Int32 = 0
+        private var ipv6: Int32 = 0
+        /// Those with a TXT or MX record, or with a host name, which is an alias for any type.
+        private var other: Int32 = 0
+
+        init() {}
+
+        fileprivate init(of registration: Registration) {
+            all = 1
+            switch registration.host {
+            case .ipv4: ipv4 = 1
+            case .ipv6: ipv6 = 1
+            case .name: (ipv4, ipv6, other) = (1, 1, 1)
+            case .none: break
+            }
+            if registration.mail || !registration.text.isEmpty { other = 1 }
+        }
+
+        /// Whether an unavailable instance may have records of a type.
+        func has(_ type: RRType) -> Bool {
+            switch type {
+            case .a: ipv4 > 0
+            case .aaaa: ipv6 > 0
+            case .srv, .ptr, .any: all > 0
+            default: other > 0
+            }
+        }
+
+        /// Adds `counts` times `sign`, and returns whether that changes the result of `has` for some type.
+        fileprivate mutating func add(_ counts: Counts, sign: Int32) -> Bool {
+            let before: (Bool, Bool, Bool, Bool) = (all > 0, ipv4 > 0, ipv6 > 0, other > 0)
+            all += sign * counts.all
+            ipv4 += sign * counts.ipv4
+            ipv6 += sign * counts.ipv6
+            other += sign * counts.other
+            return before != (all > 0, ipv4 > 0, ipv6 > 0, other > 0)
+        }
+    }
+
+    /// The writer's side, protected by the view's lock.
+    struct Index {
+        private let names: UnavailableNames
+        /// By the address of the name's node.
+        private var counts: [UInt: Counts] = [:]
+        /// The view's change count after the last change that affected a negative TTL.
+        private(set) var lastChange: UInt64 = 0
+
+        init(_ names: UnavailableNames) { self.names = names }
+
+        subscript(name: [UInt8]) -> Counts? { names.table.find(name).flatMap { counts[$0.address] } }
+
+        /// Applies a change of the registry, and returns whether it affects a negative TTL.
+        ///
+        /// Readers don't take the lock, so call this after the entry has been inserted into the tree and before its old
+        /// names are pruned. A name is then always in at least one of the two tables.
+        ///
+        /// - Parameter staysServed: Whether the entry resolves as before, as it does while its service is failing open.
+        ///   The tree's responses then stay valid.
+        mutating func apply(_ named: NamedChange, staysServed: Bool, _ tree: inout ViewTree, _ zones: ZoneTable) -> Bool
+        {
+            let previous: Entry? = named.change.previous.flatMap { $0.isUnavailable ? $0 : nil }
+            let current: Entry? = named.change.current.flatMap { $0.isUnavailable ? $0 : nil }
+            guard previous == nil || current == nil || !named.hasSameRecords else { return false }
+            var changed: [[UInt8]] = []
+            // Add first, so that the names which both entries have stay in the table.
+            if let current { changed += count(current, sign: 1, &tree) }
+            if let previous { changed += count(previous, sign: -1, &tree) }
+            for name in changed {
+                if !staysServed { tree.table.find(name)?.dropAnswers(&tree.retired, tree.epochs) }
+                let zone: ServedZone? = zones.number(of: name, tree.table).flatMap { zones.zones[$0] }
+                zone?.find(name, tree.table)?.node.dropAnswers(&tree.retired, tree.epochs)
+            }
+            guard !changed.isEmpty, !staysServed else { return false }
+            lastChange = tree.upcomingChange
+            return true
+        }
+
+        /// Counts an entry at each of its names, and returns those whose negative TTLs may have changed.
+        private mutating func count(_ entry: Entry, sign: Int32, _ tree: inout ViewTree) -> [[UInt8]] {
+            guard let registration: Registration = entry.registration else { return [] }
+            let own: Counts = Counts(of: registration)
+            var changed: [[UInt8]] = []
+            for name in Self.queryNames(of: entry, tree.entryNames, tree.derivedNames) {
+                let node: NameNode = names.table.find(name) ?? insert(name, &tree)
+                if counts[node.address, default: Counts()].add(own, sign: sign) { changed.append(name) }
+                guard counts[node.address]?.has(.any) != true else { continue }
+                counts[node.address] = nil
+                names.table.retire(node, &tree.retired, tree.epochs)
+            }
+            // Release the capacity that a large outage needed.
+            if counts.isEmpty { counts = [:] }
+            return changed
+        }
+
+        private func insert(_ name: [UInt8], _ tree: inout ViewTree) -> NameNode {
+            names.used.store(true, ordering: .releasing)
+            let node: NameNode = NameNode.make(name: name, hash: names.table.hash(name), number: 0)
+            names.table.insert(node, node.hash, &tree.retired, tree.epochs)
+            return node
+        }
+
+        /// Returns an entry's names, their ancestors up to the domain, and the names derived from both.
+        private static func queryNames(of entry: Entry, _ names: EntryNames, _ derived: DerivedNames) -> Set<[UInt8]> {
+            var found: Set<[UInt8]> = []
+            for own in names.possibleNames(of: entry) {
+                var next: [UInt8]? = own
+                while let name: [UInt8] = next {
+                    next = names.domains.isDomain(name) ? nil : TreeName.parent(of: name)
+                    guard derived.kind(of: name) != .host else {
+                        found.insert(name)
+                        continue
+                    }
+                    if derived.isQueryable(name) { found.insert(name) }
+                    found.formUnion(derived.claimed(by: name).map(\.name))
+                    if let fallback: [UInt8] = derived.fallbackName(name) { found.insert(fallback) }
+                }
+            }
+            return found
+        }
+    }
+}
+
+extension Entry {
+    /// Whether the entry does not resolve and is critical, waiting for its first successful check, or drained.
+    var isUnavailable: Bool { !isAnswered && health?.state.isHealthy == false }
+}
