@@ -75,7 +75,7 @@ extension Composition {
             ?? gossip.map { .gossip($0.nodeMembership) } ?? .standalone
         return HealthService(
             settings.health, context: context, registry: registry, writer: writer, sharing: sharing,
-            defaultTTL: settings.dns.ttl, clock: clock, withhold: { _ in /*WITHHOLD*/ })
+            defaultTTL: settings.dns.ttl, clock: clock, withhold: { view.withhold($0, in: registry) })
     }
 
     func makeConsul(
