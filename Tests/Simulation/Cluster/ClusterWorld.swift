@@ -385,12 +385,13 @@ package final class ClusterWorld {
     func drain(_ node: ClusterNode) {
         guard let process = node.process else { return }
         let batches = process.observer.take()
+        let hasNewDrains = batches.contains { $0.changes.contains { $0.key.starts(with: DrainRecord.keyPrefix) } }
         for batch in batches {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
                 tell(
                     "n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)\(change.healthText)"
                 )
-                checkHealth(after: change, at: node, process)
+                checkHealth(after: change, at: node, process, hasNewDrains: hasNewDrains)
                 if change.kind == .expiry {
                     if change.version.origin == process.origin {
                         if scenario.preservation > 0, let ended = change.previous, ended.lease != nil {

@@ -68,7 +68,9 @@ extension ClusterWorld {
     }
 
     /// Checks a change of a checked instance as a node's DNS server would see it.
-    func checkHealth(after change: Change, at node: ClusterNode, _ process: ClusterProcess) {
+    ///
+    /// - Parameter hasNewDrains: Whether the drain records may have changed since the change was made.
+    func checkHealth(after change: Change, at node: ClusterNode, _ process: ClusterProcess, hasNewDrains: Bool) {
         guard scenario.checked > 0, let previous = change.previous, let entry = change.current,
             change.version.isSameClientWrite(as: previous.version), entry.storedValue == nil
         else { return }
@@ -79,7 +81,7 @@ extension ClusterWorld {
             && process.membership.view.isSettled
         let id = entry.identity?.id ?? ""
         let recorded = process.registry.drain(for: entry)
-        if isFromReturningNode, before.drain == recorded, after.drain != recorded {
+        if isFromReturningNode, !hasNewDrains, before.drain == recorded, after.drain != recorded {
             fail(.healing, "n\(node.number) takes an outdated drain of \(id) from \(writer?.name ?? "")")
         }
         guard !before.checks.isEmpty, !before.isFailing, after.isFailing, let number = Int(id.dropFirst()) else {
