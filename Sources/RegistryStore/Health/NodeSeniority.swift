@@ -1,7 +1,7 @@
 /// How long the live nodes have been in contact with this one, which decides whose view of health to trust when a
 /// partition heals.
 ///
-/// A value is the monotonic time at which the node returned or joined, or 0 if that was long ago. It is 0 for this node.
+/// A value is the monotonic time at which the node returned or joined. It is 0 if that was long ago, and for this node.
 package struct NodeSeniority: Hashable, Sendable {
     package var byName: [String: Int64] = [:]
     /// By the origin of the node's writes.

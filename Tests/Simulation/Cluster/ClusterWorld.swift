@@ -388,9 +388,8 @@ package final class ClusterWorld {
         let hasNewDrains = batches.contains { $0.changes.contains { $0.key.starts(with: DrainRecord.keyPrefix) } }
         for batch in batches {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
-                tell(
-                    "n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)\(change.healthText)"
-                )
+                let key = String(decoding: change.key, as: UTF8.self)
+                tell("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
                 checkHealth(after: change, at: node, process, hasNewDrains: hasNewDrains)
                 if change.kind == .expiry {
                     if change.version.origin == process.origin {

@@ -139,6 +139,6 @@ extension Change {
             return " " + String(decoding: value, as: UTF8.self)
         }
         guard let health = current?.health else { return "" }
-        return " \(health.results.map(\.state)) on \(health.node), home \(health.home ?? "-"), \(health.state)"
+        return " \(health.results.map(\.state.rawValue)) on \(health.node), home \(health.home ?? "-"), \(health.state)"
     }
 }

@@ -1,28 +1,28 @@
 import JSON
 import RegistryStore
 
-/// The key of a request or a reply in a tenant's health namespace: `confirm/<writer>/<asker>/<slot>`.
+/// The key of a request or a reply in a tenant's health namespace: `confirm/<writer>/<runner>/<slot>`.
 ///
 /// Each key has one writer. Slots are reused, so that the number of tombstones stays small.
 struct ConfirmationKey: Hashable {
     let namespace: Namespace
     var writer: String
-    let asker: String
+    let runner: String
     let slot: Int
 
     private static let prefix = Array("confirm/".utf8)
     private static let separator = UInt8(ascii: "/")
 
-    var isRequest: Bool { writer == asker }
+    var isRequest: Bool { writer == runner }
 
     var entryKey: EntryKey {
-        let parts = [writer, asker, "\(slot)"].map { KeyLayout.definitionKey(of: $0) }
+        let parts = [writer, runner, "\(slot)"].map { KeyLayout.definitionKey(of: $0) }
         return EntryKey(namespace, Self.prefix + parts.joined(separator: [Self.separator]))
     }
 
     /// Returns the key that `node` writes for the same request.
     func written(by node: String) -> ConfirmationKey {
-        ConfirmationKey(namespace: namespace, writer: node, asker: asker, slot: slot)
+        ConfirmationKey(namespace: namespace, writer: node, runner: runner, slot: slot)
     }
 }
 
@@ -32,12 +32,12 @@ extension ConfirmationKey {
         guard key.key.starts(with: Self.prefix) else { return nil }
         let parts = key.key.dropFirst(Self.prefix.count).split(separator: Self.separator).map { KeyLayout.decode($0) }
         guard parts.count == 3, let slot = Int(parts[2]) else { return nil }
-        self.init(namespace: key.namespace, writer: parts[0], asker: parts[1], slot: slot)
+        self.init(namespace: key.namespace, writer: parts[0], runner: parts[1], slot: slot)
         guard entryKey == key else { return nil }
     }
 }
 
-/// Asks other nodes, the *witnesses*, to probe instances that the asker cannot connect to. It never changes once it is
+/// Asks other nodes, the *witnesses*, to probe instances that the runner cannot connect to. It never changes once it is
 /// written.
 struct ConfirmationRequest: Equatable {
     /// Distinguishes the request from earlier ones in its slot.

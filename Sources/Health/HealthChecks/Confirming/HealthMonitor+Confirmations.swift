@@ -9,7 +9,7 @@ extension HealthMonitor {
         if value == nil { confirmationRecords.remove(entryKey) } else { confirmationRecords.insert(entryKey) }
         guard key.writer != node else { return [] }
         guard key.isRequest else {
-            guard key.asker == node, let reply = value.flatMap({ ConfirmationReply($0) }) else { return [] }
+            guard key.runner == node, let reply = value.flatMap({ ConfirmationReply($0) }) else { return [] }
             return placement.inquiries.receive(reply, at: key)
         }
         let request = value.flatMap { ConfirmationRequest($0) }.flatMap { $0.witnesses.contains(node) ? $0 : nil }

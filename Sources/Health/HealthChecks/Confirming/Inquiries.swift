@@ -13,7 +13,7 @@ struct Inquiries {
 
     private struct Inquiry {
         var startedAt: Int64
-        /// Nil while there is nobody to ask, or no free slot.
+        /// Nil while there is no witness, or no free slot.
         var place: (batch: ConfirmationKey, index: Int)?
     }
 
@@ -93,7 +93,7 @@ struct Inquiries {
 
     /// Records a witness's reply, and returns the instances to examine again.
     mutating func receive(_ reply: ConfirmationReply, at key: ConfirmationKey) -> Set<EntryKey> {
-        let slot = key.written(by: key.asker)
+        let slot = key.written(by: key.runner)
         guard let request = batches[slot]?.request, request.serial == reply.serial,
             request.instances.count == reply.verdicts.count
         else { return [] }
@@ -110,7 +110,7 @@ struct Inquiries {
             guard number < Self.maxRequests else { return nil }
             if number == slots[namespace]?.count ?? 0 { slots[namespace] = (number + 1, []) }
             let slot = ConfirmationKey(
-                namespace: namespace, writer: view.localNode, asker: view.localNode, slot: number)
+                namespace: namespace, writer: view.localNode, runner: view.localNode, slot: number)
             // The time keeps the serials of a restarted node apart from its earlier ones.
             lastSerial = max(lastSerial + 1, now)
             let witnesses = view.chooseWitnesses(among: view.witnesses, for: view.localNode, turn: lastSerial)

@@ -4,7 +4,7 @@ import RegistryStore
 struct WitnessRequests {
     private struct Subject: Hashable {
         let instance: InstanceID
-        let asker: String
+        let runner: String
     }
 
     /// By the key of the reply.
@@ -21,7 +21,7 @@ struct WitnessRequests {
         let old = requests[key]?.request
         guard old != request else { return [] }
         func subject(_ id: String) -> Subject {
-            Subject(instance: InstanceID(key.namespace.with(.registrations), id), asker: key.asker)
+            Subject(instance: InstanceID(key.namespace.with(.registrations), id), runner: key.runner)
         }
         for id in old?.instances ?? [] where places[subject(id)]?.reply == key { places[subject(id)] = nil }
         requests[key] = nil
@@ -36,12 +36,12 @@ struct WitnessRequests {
     }
 
     /// Returns the serial of the request in which a node asks about an instance, or nil if it does not.
-    func serial(about instance: InstanceID, from asker: String) -> Int64? {
-        places[Subject(instance: instance, asker: asker)]?.serial
+    func serial(about instance: InstanceID, from runner: String) -> Int64? {
+        places[Subject(instance: instance, runner: runner)]?.serial
     }
 
-    mutating func give(_ verdict: Verdict, about instance: InstanceID, to asker: String) {
-        guard let place = places[Subject(instance: instance, asker: asker)],
+    mutating func give(_ verdict: Verdict, about instance: InstanceID, to runner: String) {
+        guard let place = places[Subject(instance: instance, runner: runner)],
             requests[place.reply]?.reply.verdicts[place.index] != verdict
         else { return }
         requests[place.reply]?.reply.verdicts[place.index] = verdict
