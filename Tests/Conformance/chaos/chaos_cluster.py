@@ -1,6 +1,7 @@
 """The processes of a chaos run: three regdns nodes, and etcd or Redis. Each data directory is a small tmpfs."""
 
 import errno
+import filecmp
 import http.client
 import os
 import shutil
@@ -11,8 +12,7 @@ from pathlib import Path
 
 from api_node import Node
 from api_resources import ETCD_PORT, Request
-from chaos_history import STORE
-from chaos_plan import NODES
+from chaos_history import NODES, STORE
 from servers import DOMAIN, wait_for
 
 REDIS_PORT = 6379
@@ -103,6 +103,14 @@ class RegdnsNode(Machine):
         self.store, self.tsig_key, self.is_old = plan.store, tsig_key, number == plan.old_node
         self.ready_incarnation = 0
 
+    @property
+    def is_legacy(self):
+        """Whether it runs release 0.1.0, which has no native checks, drains or dynamic updates."""
+        return self.is_old and self.options.is_old_legacy
+
+    def runs(self, binary):
+        return filecmp.cmp(f"/proc/{self.process.pid}/exe", binary)
+
     def start(self):
         settings = {**self.listener_settings(), "lease-min": "1s"}
         if self.store == "gossip":
@@ -110,7 +118,7 @@ class RegdnsNode(Machine):
         else:
             url = {"etcd": f"http://{{}}:{ETCD_PORT}", "redis": f"redis://{{}}:{REDIS_PORT}"}[self.store]
             settings |= {"store": self.store, "store-address": url.format(self.lab.address(STORE))}
-        if not self.is_old:
+        if not self.is_legacy:
             settings |= {"tsig-key-file": self.tsig_key.path, "update-policy": f"{self.tsig_key.name}={DOMAIN}"}
         binary = self.options.old if self.is_old else self.options.regdns
         self.serve(binary, settings, environment={"XDG_STATE_HOME": str(self.folder)})
@@ -125,11 +133,11 @@ class RegdnsNode(Machine):
         return self.status("/readyz") == 200
 
     def accepts_clients(self):
-        """The old release serves an empty registry while it loads, so its clients must wait for /readyz."""
+        """The legacy release serves an empty registry while it loads, so its clients must wait for /readyz."""
         incarnation = self.incarnation
-        if self.is_old and self.ready_incarnation != incarnation and self.is_ready():
+        if self.is_legacy and self.ready_incarnation != incarnation and self.is_ready():
             self.ready_incarnation = incarnation
-        return not self.is_old or self.ready_incarnation == incarnation
+        return not self.is_legacy or self.ready_incarnation == incarnation
 
     def query(self, message):
         """Sends a DNS message over UDP, and returns the response."""

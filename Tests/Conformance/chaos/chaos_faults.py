@@ -8,11 +8,13 @@ from chaos_history import ACKNOWLEDGED, INDETERMINATE, STORE, Fault
 # A fault that has had no effect after its planned duration lasts up to this much longer.
 EFFECT_TIMEOUT_SECONDS = 20
 STALL_SECONDS = 2
+# After a blackout, the node has no route to the backends for this long, so that it rejoins with failing checks.
+REJOIN_SECONDS = 4
 
 
 class FaultInjector:
-    def __init__(self, lab, machines, history):
-        self.lab, self.machines, self.history = lab, machines, history
+    def __init__(self, lab, machines, history, probed):
+        self.lab, self.machines, self.history, self.probed = lab, machines, history, probed
 
     def run(self, plan):
         if plan.outage:
@@ -24,6 +26,7 @@ class FaultInjector:
 
     def run_steps(self, steps):
         actions = {
+            "blackout": self.black_out,
             "kill": self.kill,
             "kill-all": self.kill,
             "outage": self.kill,
@@ -37,13 +40,13 @@ class FaultInjector:
             time.sleep(step.gap_seconds)
             fault = Fault(step.kind, step.targets, time.monotonic())
             self.history.faults.append(fault)
-            action = self.disturb_links if step.links else actions[step.kind]
+            action = actions.get(step.kind, self.disturb_links)
             action(step, fault, [self.machines[number] for number in step.targets])
             fault.end = time.monotonic()
 
     # Faults
 
-    def disturb_links(self, step, fault, _):
+    def disturb_links(self, step, fault, _, meanwhile=lambda: None):
         faults = {(source, target): link for source, target, link in step.links}
         # The switch counts the forwarded and the dropped frames of each link.
         column, label = (0, "frames delayed") if step.kind == "delay" else (1, "frames dropped")
@@ -53,8 +56,18 @@ class FaultInjector:
             return sum(counts.get(f"{source}>{target}", (0, 0))[column] for source, target in faults)
 
         before = frames()
+        meanwhile()
         self.hold(step.seconds, fault, lambda: frames() - before, label)
         self.lab.heal()
+
+    def black_out(self, step, fault, machines):
+        def meanwhile():
+            self.probed.cut_route(machines[0])
+            self.probed.swap_drains(machines[0])
+
+        self.disturb_links(step, fault, machines, meanwhile)
+        time.sleep(REJOIN_SECONDS)
+        self.probed.restore_route(machines[0])
 
     def kill(self, step, fault, machines):
         for machine in machines:
@@ -117,8 +130,7 @@ class FaultInjector:
         node.stop()
         node.is_old = False
         self.restart(fault, machines)
-        # Only the new version has this route.
-        self.hold(0, fault, lambda: int(node.status("/api/v1/drains") in (200, 503)), "node upgraded")
+        self.hold(0, fault, lambda: int(node.runs(node.options.regdns)), "node upgraded")
 
     # Helpers
 

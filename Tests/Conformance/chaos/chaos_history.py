@@ -4,10 +4,15 @@ import math
 from dataclasses import dataclass, field
 
 ACKNOWLEDGED, FAILED, INDETERMINATE = "acknowledged", "failed", "indeterminate"
+NODES = (1, 2, 3)
 # The lab's number for the machine that runs etcd or Redis.
 STORE = 4
 # The service of all instances that can die.
 MORTAL = "mortal"
+# The service whose routes are cut, the values of the writes that create its instances, and the resource of its drains.
+PROBED = "probed"
+REGISTRATION, RESTORE = 1, 2
+DRAIN = "probed-drain"
 
 
 @dataclass(frozen=True)
@@ -20,7 +25,7 @@ class Write:
     start: float
     end: float
     outcome: str
-    # The HTTP status or the DNS RCODE. None without a response.
+    # The HTTP status, the DNS RCODE or a command's exit status. None without a response.
     status: int | str | None = None
     # Whether the write can still take effect after `end`, because the request may be waiting in a socket.
     is_pending: bool = False
@@ -60,6 +65,22 @@ class Mortal:
     pending_nodes: set = field(default_factory=set)
 
 
+@dataclass(frozen=True)
+class BackendChange:
+    """The state that the backend of a probed instance took between `start` and `end`."""
+
+    name: str
+    is_up: bool
+    # The nodes that have no route to it.
+    blind: frozenset
+    start: float
+    end: float
+
+    @property
+    def is_dead(self):
+        return not self.is_up or len(self.blind) == len(NODES)
+
+
 @dataclass
 class Fault:
     kind: str
@@ -83,8 +104,13 @@ class History:
     writes: list = field(default_factory=list)
     reads: list = field(default_factory=list)
     mortals: list = field(default_factory=list)
+    backend_changes: list = field(default_factory=list)
     faults: list = field(default_factory=list)
     # One read of every view on every node, after the faults and the writes have ended.
     final_reads: list = field(default_factory=list)
     # The processes that exited or did not start, other than by a fault.
     crashes: list = field(default_factory=list)
+
+
+def locate(read):
+    return f"at {read.start:.3f}, n{read.node} {read.resource} through {read.view}"

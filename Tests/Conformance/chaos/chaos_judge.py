@@ -9,28 +9,22 @@ import math
 from collections import Counter, defaultdict
 
 from api_judge import Verdict, describe
-from chaos_history import ACKNOWLEDGED, FAILED, MORTAL, STORE, Write
+from chaos_deadlines import deadline
+from chaos_health_judge import SITUATIONS, HealthJudge
+from chaos_history import ACKNOWLEDGED, FAILED, MORTAL, PROBED, STORE, Write, locate
 
 TITLES = {
     "lost": "no acknowledged write is lost",
     "deleted": "nothing deleted returns",
     "dead": "no dead instance is served beyond the documented time",
+    "withheld": "no instance that a live node can reach is withheld beyond the documented time",
+    "drained": "no drained instance is served beyond the documented time",
     "agree": "all nodes and APIs agree",
     "running": "no process exits and no valid write is rejected",
     "coverage": "the run exercised every API and fault",
 }
 # Versions have millisecond resolution.
 CLOCK_RESOLUTION_SECONDS = 0.002
-# One second for an expiry or a change of health, and one for its propagation. Redis is scanned every two seconds.
-PROPAGATION_SECONDS = {"gossip": 2, "etcd": 2, "redis": 3}
-# For processes that wait for a CPU.
-SCHEDULING_SECONDS = 2
-# Until a node counts as failed: the `fast` gossip profile, or the expiry of its record in an external store.
-DETECTION_SECONDS = {"gossip": 3, "etcd": 10, "redis": 10}
-# What a successor adds to a lease in a gossip cluster.
-GRACE_SECONDS = 10
-# After it reaches an external store again, a node waits this long before it acts for other nodes.
-SETTLING_SECONDS = 8
 # For each resource.
 MIN_ACKNOWLEDGED_PUTS, MIN_ACKNOWLEDGED_DELETES, MIN_DECIDED_ENTRIES = 10, 2, 5
 MIN_READS_PER_NODE = 50
@@ -41,6 +35,7 @@ class Judge:
     def __init__(self, history):
         self.history = history
         self.verdicts = {name: Verdict() for name in TITLES}
+        self.faults = sorted(history.faults, key=lambda fault: fault.start)
         self.rollbacks = [fault for fault in history.faults if fault.kind == "old-disk"]
         # By resource and name: the writes that may have had an effect, starting with the initial absence.
         self.writes = defaultdict(dict)
@@ -50,6 +45,7 @@ class Judge:
         # By (resource, name): the floor of the whole cluster.
         self.floors = defaultdict(lambda: -math.inf)
         self.reported = set()
+        self.health = HealthJudge(self)
 
     def writes_of(self, resource, name):
         entries = self.writes[resource]
@@ -68,8 +64,8 @@ class Judge:
 
     # Registers
 
-    def candidates(self, read, name, floor):
-        writes = self.writes_of(read.resource, name)
+    def candidates(self, read, name, floor, resource=None):
+        writes = self.writes_of(resource or read.resource, name)
         return [w for w in writes if w.start <= read.end and w.latest_effect + CLOCK_RESOLUTION_SECONDS >= floor]
 
     def check_entry(self, read, name, values, floor):
@@ -101,6 +97,9 @@ class Judge:
         for read in sorted(self.history.reads, key=lambda read: read.start):
             if read.entries is None or read.resource == MORTAL:
                 continue
+            if read.resource == PROBED:
+                self.health.check(read)
+                continue
             for name, values in self.entries(read):
                 key = (read.node, read.incarnation, read.view, read.resource, name)
                 writes = self.writes_of(read.resource, name)
@@ -131,9 +130,11 @@ class Judge:
                 self.verdicts["agree"].check(not extra and not missing, f"{locate(read)} has {extra}, lacks {missing}")
                 if resource == MORTAL:
                     self.check_final_mortals(read)
-                    continue
-                for name, values in self.entries(read):
-                    self.check_entry(read, name, values, self.final_floor(resource, name))
+                elif resource == PROBED:
+                    self.health.check(read, is_final=True)
+                else:
+                    for name, values in self.entries(read):
+                        self.check_entry(read, name, values, self.final_floor(resource, name))
 
     # Dead instances
 
@@ -142,39 +143,20 @@ class Judge:
         for mortal in self.history.mortals:
             write = mortal.registration
             if mortal.died is not None:
-                self.check_once("dead", write.name not in served, write, f"{locate(read)} still serves {mortal}")
+                self.check_once("dead", write.name not in served, write.name, f"{locate(read)} still serves {mortal}")
             elif self.is_durable(write):
-                self.check_once("lost", write.name in served, write, f"{locate(read)} omits the healthy {mortal}")
+                self.check_once("lost", write.name in served, write.name, f"{locate(read)} omits the live {mortal}")
 
-    def check_once(self, invariant, holds, write, evidence):
-        if holds or write.name not in self.reported:
+    def check_once(self, invariant, holds, name, evidence):
+        if holds or name not in self.reported:
             self.verdicts[invariant].check(holds, evidence)
         if not holds:
-            self.reported.add(write.name)
-
-    def delays(self, fault, mortal, read):
-        """Whether the documentation allows the fault to delay the removal of the instance on the node that is read."""
-        if fault.kind == "mixed-versions":
-            return False
-        if self.history.store == "gossip":
-            return fault.kind != "full-disk"
-        return mortal.is_checked or not {STORE, read.node, *mortal.pending_nodes}.isdisjoint(fault.targets)
+            self.reported.add(name)
 
     def deadline(self, mortal, read):
         """The time after which the node must not serve the dead instance, given the faults until the read."""
-        store = self.history.store
-        removal = mortal.detection_seconds + PROPAGATION_SECONDS[store] + SCHEDULING_SECONDS
-        takeover = DETECTION_SECONDS[store] + removal + (GRACE_SECONDS if store == "gossip" else 0)
-        recovery = takeover + (SETTLING_SECONDS if store != "gossip" and mortal.is_checked else 0)
-        deadline = mortal.died + removal
-        for fault in sorted(self.history.faults, key=lambda fault: fault.start):
-            if fault.start < min(deadline, read.end) and self.delays(fault, mortal, read):
-                if fault.kind == "outage" and read.end < fault.restart:
-                    deadline = max(deadline, fault.start + takeover)
-                else:
-                    # A restarted or resumed node starts its leases again, and a cut-off node serves its last state.
-                    deadline = max(deadline, fault.end + recovery)
-        return deadline
+        lease_nodes = None if mortal.is_checked else {read.node, *mortal.pending_nodes}
+        return deadline(self.history.store, self.faults, mortal.died, mortal.detection_seconds, read, lease_nodes)
 
     def check_dead_instances(self):
         """Returns the instances that were read after their deadline."""
@@ -189,7 +171,7 @@ class Judge:
                 if read.start > mortal.died and (excess := read.start - self.deadline(mortal, read)) > 0:
                     overdue.add(write.name)
                     evidence = write.name in served and f"{locate(read)} serves, {excess:.1f} s too late, {mortal}"
-                    self.check_once("dead", not evidence, write, evidence)
+                    self.check_once("dead", not evidence, write.name, evidence)
         return overdue
 
     # The run
@@ -221,6 +203,8 @@ class Judge:
         for kind in history.mortal_kinds:
             check(any(write.resource == kind and write.name in served for write in died), f"{kind}: none served")
         check(overdue & served, "no instance was served, died, and was read after its deadline")
+        for situation in SITUATIONS:
+            check(situation in self.health.exercised, f"no read of the probed service was decided by: {situation}")
         faults = [fault for fault in history.faults if fault.kind != "mixed-versions"]
         acknowledged = [write for write in history.writes if write.outcome == ACKNOWLEDGED]
         count = sum(any(fault.start < write.end < fault.end for fault in faults) for write in acknowledged)
@@ -233,10 +217,6 @@ class Judge:
         names = list(self.writes[resource]) if read else []
         allowed = ({w.value for w in self.candidates(read, name, self.final_floor(resource, name))} for name in names)
         return sum(len(values) == 1 for values in allowed)
-
-
-def locate(read):
-    return f"at {read.start:.3f}, n{read.node} {read.resource} through {read.view}"
 
 
 def is_warmed_up(history):

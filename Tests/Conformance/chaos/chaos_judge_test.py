@@ -11,10 +11,16 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "lab"))
 
 from chaos_history import (  # noqa: E402
     ACKNOWLEDGED,
+    DRAIN,
     FAILED,
     INDETERMINATE,
     MORTAL,
+    NODES,
+    PROBED,
+    REGISTRATION,
+    RESTORE,
     STORE,
+    BackendChange,
     Fault,
     History,
     Mortal,
@@ -24,7 +30,6 @@ from chaos_history import (  # noqa: E402
 from chaos_judge import is_settled, judge  # noqa: E402
 from chaos_plan import Plan  # noqa: E402
 
-NODES = (1, 2, 3)
 END = 200
 
 
@@ -46,6 +51,17 @@ class Run:
         for node in NODES:
             for _ in range(50):
                 self.read(node, {}, 10, MORTAL)
+        # The probed service has been in every situation, and all of its instances have been deleted.
+        for name, is_up, blind in (("down", False, ()), ("cut", True, NODES), ("up", True, (1,)), ("off", True, ())):
+            self.write(1, name, RESTORE, -100, resource=PROBED)
+            self.backend(name, -100, is_up, blind)
+            self.write(1, name, None, -50, resource=PROBED)
+        for name, value, start in (("off", 1, -90), ("up", 1, -90), ("up", None, -80)):
+            self.write(1, name, value, start, resource=DRAIN)
+        self.read(1, {"up": 1}, -60, PROBED)
+
+    def backend(self, name, start, is_up=True, blind=()):
+        self.history.backend_changes.append(BackendChange(name, is_up, frozenset(blind), start, start + 0.01))
 
     def write(self, node, name, value, start, outcome=ACKNOWLEDGED, resource="test", seconds=0.1, **fields):
         self.history.writes.append(Write(node, resource, name, value, start, start + seconds, outcome, **fields))
@@ -61,9 +77,10 @@ class Run:
         registration = Write(1, "http-lease", name, 1, 0, 0.1, ACKNOWLEDGED)
         self.history.mortals.append(Mortal(registration, is_checked, 2, died, **fields))
 
-    def finish(self, entries=None, mortals=None):
+    def finish(self, entries=None, mortals=None, probed=None):
         """Makes every node and view show `entries` of the resource under test at the end."""
         lists = {"keys": self.final, "test": entries or {}, MORTAL: mortals or {}}
+        lists |= {} if probed is None else {PROBED: probed}
         self.history.final_reads = [
             Read(node, 1, resource, view, END, END, frozenset(shown.items()))
             for resource, shown in lists.items()
@@ -250,11 +267,139 @@ class JudgeTest(unittest.TestCase):
             lambda run: run.history.faults.clear(),
             lambda run: run.history.faults.append(Fault("pause", (1,), 0, math.inf, effect="no deadline passes")),
             lambda run: setattr(run.history, "reads", [read for read in run.history.reads if read.node != 3]),
+            lambda run: run.backend("up", -70),
             weaken_every_entry,
         ):
             run = Run()
             change(run)
             self.expect(run, {}, "coverage")
+
+
+class ProbedTest(unittest.TestCase):
+    """Each test changes the instance `p` from second 100 on."""
+
+    def start(self, store="gossip", old_node=None):
+        run = Run(store)
+        run.write(1, "p", REGISTRATION, 50, resource=PROBED)
+        run.backend("p", 50)
+        if old_node:
+            run.fault("mixed-versions", (old_node,), 0, math.inf)
+        return run
+
+    def expect(self, run, moment, served=None, withheld=None, node=2):
+        """Expects the invariant that a read violates if it shows `p`, and the one if it does not."""
+        for entries, invariant in (({"p": 1}, served), ({}, withheld)):
+            with self.subTest(moment=moment, entries=entries, node=node):
+                run.read(node, entries, moment, PROBED)
+                violated = run.finish().violated()
+                run.history.reads.pop()
+                self.assertEqual(violated, {invariant} - {None})
+
+    def test_no_fault_withholds_a_backend_that_every_node_reaches(self):
+        run = self.start()
+        run.fault("isolate", NODES, 100, 110)
+        run.fault("kill", (1,), 100, 110)
+        self.expect(run, 56)
+        self.expect(run, 58, withheld="withheld")
+        self.expect(run, 105, withheld="withheld")
+
+    def test_one_route_is_enough(self):
+        for blind in ((1,), (1, 2)):
+            run = self.start()
+            run.backend("p", 100, blind=blind)
+            self.expect(run, 101, withheld="withheld")
+
+    def test_a_dead_backend_leaves_and_returns_in_time(self):
+        for is_up, blind in ((False, ()), (False, (1,)), (True, NODES)):
+            run = self.start()
+            run.backend("p", 100, is_up, blind)
+            run.backend("p", 120, blind=(1, 2))
+            self.expect(run, 105)
+            self.expect(run, 106, served="dead")
+            self.expect(run, 126.5)
+            self.expect(run, 127.5, withheld="withheld")
+
+    def test_a_route_change_does_not_extend_the_deadline_of_a_dead_backend(self):
+        run = self.start()
+        run.backend("p", 100, is_up=False)
+        run.backend("p", 104, blind=NODES)
+        self.expect(run, 106, served="dead")
+
+    def test_a_fault_suspends_confirmation_until_the_cluster_has_recovered(self):
+        run = self.start()
+        run.backend("p", 100, blind=(1,))
+        run.fault("isolate", NODES, 110, 120)
+        self.expect(run, 109, withheld="withheld")
+        self.expect(run, 139.5)
+        self.expect(run, 140.5, withheld="withheld")
+
+    def test_only_a_live_node_counts_as_a_route(self):
+        for failed, invariant in ((1, "withheld"), (3, None)):
+            run = self.start()
+            run.backend("p", 100, blind=(1, 2))
+            run.fault("outage", (failed,), 110, 150)
+            self.expect(run, 129.5)
+            self.expect(run, 130.5, withheld=invariant)
+
+    def test_an_old_node_neither_requests_nor_gives_confirmation(self):
+        for blind, early, late in (((1,), "withheld", "withheld"), ((3,), None, "withheld"), ((1, 2), None, None)):
+            run = self.start(old_node=3)
+            run.backend("p", 100, blind=blind)
+            self.expect(run, 106.5, withheld=early)
+            self.expect(run, 107.5, withheld=late)
+
+    def test_a_blackout_changes_nothing_on_the_other_nodes(self):
+        for old_node, invariant in ((None, "withheld"), (1, "withheld"), (3, None)):
+            run = self.start(old_node=old_node)
+            run.fault("blackout", (1,), 100, 115)
+            self.expect(run, 114, withheld=invariant)
+            self.expect(run, 134.5, node=1)
+            self.expect(run, 135.5, withheld="withheld", node=1)
+
+    def test_drains_and_undrains_apply_in_time(self):
+        run = self.start()
+        run.write(1, "p", 1, 100, resource=DRAIN)
+        run.write(3, "p", None, 120, resource=DRAIN)
+        self.expect(run, 99, withheld="withheld")
+        self.expect(run, 106.5)
+        self.expect(run, 107.5, served="drained")
+        self.expect(run, 126.5)
+        self.expect(run, 127.5, withheld="withheld")
+
+    def test_an_indeterminate_drain_decides_nothing(self):
+        run = self.start()
+        run.write(1, "p", 1, 100, INDETERMINATE, resource=DRAIN)
+        self.expect(run, 150)
+
+    def test_a_returning_node_does_not_revert_a_later_drain_or_undrain(self):
+        for earlier, later, invariants in ((None, 1, {"served": "drained"}), (1, None, {"withheld": "withheld"})):
+            run = self.start()
+            run.fault("blackout", (1,), 100, 115)
+            run.write(1, "p", earlier, 101, resource=DRAIN)
+            run.write(3, "p", later, 102, resource=DRAIN)
+            self.expect(run, 114, **invariants)
+            self.expect(run, 114, node=1)
+            self.expect(run, 136, node=1, **invariants)
+
+    def test_a_restored_instance_is_served_only_if_its_backend_is_alive(self):
+        for is_up, early, late in ((True, {}, {"withheld": "withheld"}), (False, *[{"served": "dead"}] * 2)):
+            run = self.start()
+            run.write(1, "p", None, 100, resource=PROBED)
+            run.backend("p", 110, is_up, blind=(3,))
+            run.write(3, "p", RESTORE, 120, resource=PROBED)
+            self.expect(run, 105, served="deleted")
+            self.expect(run, 120.5, **early)
+            self.expect(run, 127.5, **late)
+
+    def test_no_deadline_excuses_a_final_read(self):
+        run = self.start()
+        run.backend("p", END - 2, blind=(1,))
+        run.fault("kill", (1,), END - 2, END - 1)
+        self.assertEqual(run.finish(probed={"p": 1}).violated(), set())
+        self.assertEqual(run.finish(probed={}).violated(), {"withheld"})
+        self.assertFalse(is_settled(run.history))
+        run.backend("p", END - 1, blind=NODES)
+        self.assertEqual(run.finish(probed={"p": 1}).violated(), {"dead"})
 
 
 class PlanTest(unittest.TestCase):
@@ -273,6 +418,7 @@ class PlanTest(unittest.TestCase):
             self.assertEqual({step.kind for step in steps}, expected, store)
             is_upgraded = {any(s.kind == "upgrade" for s in plan.process_steps) for plan in own if plan.old_node}
             self.assertEqual(is_upgraded, {True, False}, store)
+        self.assertEqual({plan.blackout.targets == (plan.old_node,) for plan in plans if plan.old_node}, {True, False})
 
 
 if __name__ == "__main__":

@@ -58,15 +58,13 @@ def leased_requests(kind, name, value):
     return [grant, put], Request("POST", "/v3/lease/keepalive", json.dumps({"ID": value}), port=ETCD_PORT)
 
 
-def checked_request(kind, name, backend):
+def checked_request(kind, name, backend, service=MORTAL):
     target = f"{backend.address}:{backend.port}"
     if kind == "consul-check":
-        service = {"Name": MORTAL, "ID": name, "Address": backend.address, "Port": backend.port}
-        return json_request(
-            "PUT", "/v1/agent/service/register", {**service, "Check": {"TCP": target, "Interval": "1s"}}
-        )
+        fields = {"Name": service, "ID": name, "Address": backend.address, "Port": backend.port}
+        return json_request("PUT", "/v1/agent/service/register", {**fields, "Check": {"TCP": target, "Interval": "1s"}})
     document = {
-        **lab.Instance(MORTAL).document(name, backend.address),
+        **lab.Instance(service).document(name, backend.address),
         "endpoint": {"type": "tcp", "value": target},
         "checks": [{"type": "tcp", "interval": "500ms", "fall": 2}],
     }
@@ -94,7 +92,7 @@ class MortalClients:
         for kind in itertools.islice(itertools.cycle(kinds), node.number, None):
             if self.workload.stopped.wait(chance.uniform(0.2, 3 if kind in CHECKED else 1)):
                 return
-            if node.accepts_clients() and not (node.is_old and kind in CHECKED):
+            if node.accepts_clients() and not (node.is_legacy and kind in CHECKED):
                 value = next(self.values)
                 name = self.workload.names[value] = f"m{value}"
                 (self.live_checked if kind in CHECKED else self.live_leased)(node, kind, name, value, chance)

@@ -3,13 +3,14 @@
 import random
 from dataclasses import dataclass
 
-from chaos_history import STORE
-from nemesis import links
+from chaos_history import NODES, STORE
+from nemesis import CUT, links
 
-NODES = (1, 2, 3)
 STORES = ("redis", "gossip", "etcd", "gossip")
 # Longer than the documented time in which the other nodes remove the dead instances of a failed node.
 OUTAGE_SECONDS = 22
+# Long enough for the other nodes to take over the checks, and for the deadline of a drain to pass.
+BLACKOUT_SECONDS = {"gossip": 10, "etcd": 15, "redis": 15}
 # A node treats a pause of more than 2 s as a stall.
 SECONDS = {"kill": (1, 4), "kill-all": (1, 2), "pause": (3, 6), "old-disk": (2, 4), "upgrade": (0, 0)}
 DEFAULT_SECONDS = (3, 5)
@@ -27,7 +28,7 @@ class Step:
 
 
 class Plan:
-    """After the `outage`, if there is one, `process_steps` and `network_steps` run concurrently."""
+    """After the `blackout` and the `outage`, if there is one, `process_steps` and `network_steps` run concurrently."""
 
     def __init__(self, seed, has_old_binary):
         self.random = random.Random(f"chaos plan {seed}")
@@ -43,6 +44,14 @@ class Plan:
         if self.old_node and seed % 24 < 12:
             index = self.random.randint(1, len(self.process_steps))
             self.process_steps.insert(index, self.step("upgrade", (self.old_node,)))
+        self.blackout = self.draw_blackout()
+
+    def draw_blackout(self):
+        # The other nodes are certain to ignore the isolated node's results only if none of them is old.
+        node = self.old_node if self.old_node and self.seed % 12 < 6 else self.random.choice(NODES)
+        others = [other for other in (*NODES, STORE) if other != node]
+        cuts = [(*pair, CUT) for other in others for pair in ((node, other), (other, node))]
+        return Step("blackout", (node,), 0, BLACKOUT_SECONDS[self.store], tuple(cuts))
 
     def step(self, kind, targets, links=()):
         seconds = self.random.uniform(*SECONDS.get(kind, DEFAULT_SECONDS))
@@ -55,7 +64,7 @@ class Plan:
         if self.store == "gossip":
             faults = [(kind, node()) for kind in ("kill", "pause", "old-disk")] + [("kill-all", NODES)]
             kind, targets = self.random.choice(["full-disk", "full-disk-restart"]), node()
-            # The old release cannot start on a full disk.
+            # The legacy release cannot start on a full disk.
             faults.append(("full-disk" if self.old_node in targets else kind, targets))
         else:
             kinds = self.random.sample(["kill", "pause", "full-disk", "old-disk"], 3)

@@ -46,7 +46,7 @@ class Subject:
     resource: lab.Resource
     is_service: bool = False
     stores: tuple = ("gossip", "etcd", "redis")
-    is_in_old_release: bool = True
+    is_in_legacy_release: bool = True
     # Whether the delete of a missing entry succeeds.
     deletes_missing: bool = False
 
@@ -89,7 +89,7 @@ WITH_KEYS = ("gossip", "etcd")
 SUBJECTS = [
     subject(lab.Instance("http-instance"), is_service=True),
     subject(lab.LeasedInstance("http-leased"), is_service=True),
-    subject(lab.HostDrain("http-drain"), is_in_old_release=False, deletes_missing=True),
+    subject(lab.HostDrain("http-drain"), is_in_legacy_release=False, deletes_missing=True),
     subject(lab.Definition("http-definition")),
     subject(lab.EurekaInstance("eureka-instance"), is_service=True),
     subject(lab.ConsulService("consul-service"), is_service=True, stores=WITH_KEYS, deletes_missing=True),
@@ -102,7 +102,7 @@ SUBJECTS = [
         lab.EtcdV3Key("etcd3-record", SKYDNS_PREFIX), RECORD, is_service=True, stores=WITH_KEYS, deletes_missing=True
     ),
     subject(lab.EtcdV3Key("etcd3-key", "/lab"), stores=WITH_KEYS, deletes_missing=True),
-    subject(DynamicRecord("dns-update"), is_in_old_release=False, deletes_missing=True),
+    subject(DynamicRecord("dns-update"), is_in_legacy_release=False, deletes_missing=True),
 ]
 
 
@@ -145,7 +145,7 @@ def eureka_view(node, service):
 
 def consul_view(node, service):
     def texts(document):
-        # The old release leaves the service address of other APIs' instances empty.
+        # The legacy release leaves the service address of other APIs' instances empty.
         return [item["Service"]["Address"] or item["Node"]["Address"] for item in document]
 
     return listed(node, lab.ConsulService(service).get(None), texts)

@@ -8,7 +8,7 @@ import time
 from dataclasses import replace
 
 import dnsraw
-from chaos_history import ACKNOWLEDGED, FAILED, INDETERMINATE, MORTAL, Read, Write
+from chaos_history import ACKNOWLEDGED, FAILED, INDETERMINATE, MORTAL, PROBED, Read, Write
 from chaos_resources import HEALTHY_VIEWS, RECORD_VIEWS, SERVICE_VIEWS, SUBJECTS, ConsulAgentService, DynamicRecord
 
 WRITE_INTERVAL_SECONDS = 0.07
@@ -97,12 +97,12 @@ class Workload:
                     if not is_delete:
                         self.agents[name] = node.number
                     name = f"{name}.n{self.agents[name]}"
-                # At an old node, a repeated value can lose to an earlier change (docs/guides/upgrades.md).
-                if not node.is_old or (subject.is_in_old_release and not is_repeat):
+                # At a legacy node, a repeated value can lose to an earlier change (docs/guides/upgrades.md).
+                if not node.is_legacy or (subject.is_in_legacy_release and not is_repeat):
                     return subject, name, value, is_delete
 
     def write(self, node, subject, name, value, is_delete):
-        resource, store, is_old = subject.resource, self.history.store, node.is_old
+        resource, store, is_legacy = subject.resource, self.history.store, node.is_legacy
 
         def send():
             if isinstance(resource, DynamicRecord):
@@ -111,8 +111,8 @@ class Workload:
             return node.exchange(resource.delete(name) if is_delete else resource.put(name, value))[0]
 
         write = attempt(store, node, subject.label, name, None if is_delete else value, send)
-        if is_old and is_delete and subject.deletes_missing and write.outcome == ACKNOWLEDGED:
-            # An old node also acknowledges the delete of an entry that it has not received, and then does nothing.
+        if is_legacy and is_delete and subject.deletes_missing and write.outcome == ACKNOWLEDGED:
+            # A legacy node also acknowledges the delete of an entry that it has not received, and then does nothing.
             return replace(write, outcome=INDETERMINATE)
         if store == "etcd" and write.end - write.start >= MIRROR_WAIT_SECONDS:
             return replace(write, is_readable=False)
@@ -136,9 +136,9 @@ class Workload:
 
     def views(self, node):
         """By resource: the APIs through which the node serves it."""
-        views = {MORTAL: HEALTHY_VIEWS}
+        views = {MORTAL: HEALTHY_VIEWS, PROBED: HEALTHY_VIEWS}
         for label, subject in self.subjects.items():
-            if node.is_old and not subject.is_in_old_release:
+            if node.is_legacy and not subject.is_in_legacy_release:
                 continue
             if isinstance(subject.resource, DynamicRecord):
                 views[label] = RECORD_VIEWS

@@ -6,6 +6,7 @@ The last line is `N passed, N failed`. Exit status 3 means that this machine can
 
 import argparse
 import base64
+import math
 import os
 import random
 import shutil
@@ -23,9 +24,10 @@ sys.path += [str(SUITES), str(SUITES / "lab"), str(SUITES / "authoritative")]
 import chaos_judge  # noqa: E402
 from chaos_cluster import start_machines  # noqa: E402
 from chaos_faults import FaultInjector  # noqa: E402
-from chaos_history import ACKNOWLEDGED, FAILED, INDETERMINATE, STORE, Fault, History  # noqa: E402
+from chaos_history import ACKNOWLEDGED, DRAIN, FAILED, INDETERMINATE, NODES, RESTORE, STORE, Fault, History  # noqa: E402
 from chaos_mortals import MortalClients, mortal_kinds  # noqa: E402
-from chaos_plan import NODES, Plan  # noqa: E402
+from chaos_plan import Plan  # noqa: E402
+from chaos_probed import ProbedService  # noqa: E402
 from chaos_workload import Workload, subjects_for  # noqa: E402
 from netns_lab import Lab, die_with_parent, obstacle  # noqa: E402
 from servers import enter_private_network  # noqa: E402
@@ -40,26 +42,32 @@ SEED_TIMEOUT_SECONDS = 600
 EVIDENCE_LINES = 6
 
 
-def exercise(lab, machines, plan, history, tsig_key):
+def exercise(lab, machines, plan, history, tsig_key, options):
     workload = Workload([machines[number] for number in NODES], history, plan.seed, tsig_key)
     mortals = MortalClients(workload)
     mixed = Fault("mixed-versions", (plan.old_node,), time.monotonic())
-    # Only the new version has this route.
-    is_mixed = plan.old_node and machines[plan.old_node].status("/api/v1/drains") == 404
-    with ThreadPoolExecutor(4 * len(NODES)) as pool:
+    is_mixed = plan.old_node and not machines[plan.old_node].runs(options.regdns)
+    probed = ProbedService(workload, options)
+    injector = FaultInjector(lab, machines, history, probed)
+    probed.set_up()
+    with ThreadPoolExecutor(5 * len(NODES) + 1) as pool:
         clients = [pool.submit(client) for client in mortals.clients()]
         for node in workload.nodes:
             clients += [pool.submit(workload.write_until_stopped, node), pool.submit(workload.read_until_stopped, node)]
+            clients.append(pool.submit(probed.read_until_stopped, node))
         try:
             warm_up(history)
-            FaultInjector(lab, machines, history).run(plan)
+            probed.run_scripts()
+            injector.run_steps([plan.blackout])
+            clients.append(pool.submit(probed.change_until_stopped))
+            injector.run(plan)
             time.sleep(1)
         finally:
             workload.stopped.set()
     for client in clients:
         client.result()
     if plan.old_node:
-        upgrade = min((fault.start for fault in history.faults if fault.kind == "upgrade"), default=time.monotonic())
+        upgrade = min((fault.start for fault in history.faults if fault.kind == "upgrade"), default=math.inf)
         count = sum(w.node == plan.old_node and w.outcome == ACKNOWLEDGED and w.end < upgrade for w in history.writes)
         mixed.end, mixed.effect = upgrade, f"{count} writes at the old node" if is_mixed and count else ""
         history.faults.insert(0, mixed)
@@ -102,6 +110,8 @@ def summarize(plan, history, verdicts, begin):
     print("     acknowledged:", ", ".join(f"{label} {acknowledged[label]}" for label in history.resources))
     reads, dead = sum(read.entries is not None for read in history.reads), sum(bool(m.died) for m in history.mortals)
     print(f"     reads: {reads} of {len(history.reads)} succeeded; instances: {dead} of {len(history.mortals)} died")
+    drains, restores = acknowledged[DRAIN], len({w.start for w in history.writes if w.value == RESTORE})
+    print(f"     probed: {len(history.backend_changes)} backend states, {drains} drain writes, {restores} restores")
     for name, verdict in verdicts.items():
         if verdict.violations:
             print(f"     violated ({len(verdict.violations)} times): {chaos_judge.TITLES[name]}")
@@ -109,21 +119,27 @@ def summarize(plan, history, verdicts, begin):
     return has_failed
 
 
+def version(binary):
+    return subprocess.run([binary, "--version"], capture_output=True, text=True, check=True, timeout=60).stdout
+
+
 def run_seed(options):
     """Runs one seed in this process, in its own mount and network namespaces. Returns whether it failed."""
     enter_private_network()
     begin, folder, plan = time.monotonic(), options.folder, Plan(options.first_seed, bool(options.old))
     options.key = base64.b64encode(random.Random(plan.seed).randbytes(32)).decode()
+    options.is_old_legacy = bool(plan.old_node) and "0.1.0" in version(options.old)
     tsig_key = TSIGKey(folder, "chaos", command=[options.regdns, "keygen", "tsig", "chaos"])
     history = History(plan.store, [subject.label for subject in subjects_for(plan.store)], mortal_kinds(plan.store))
     with Lab(len(NODES) if plan.store == "gossip" else STORE, plan.seed) as lab:
         try:
-            exercise(lab, start_machines(lab, options, folder, plan, tsig_key), plan, history, tsig_key)
+            exercise(lab, start_machines(lab, options, folder, plan, tsig_key), plan, history, tsig_key, options)
         except (AssertionError, SystemExit) as error:
             history.crashes.append(str(error))
     verdicts = chaos_judge.judge(history)
     if has_failed := summarize(plan, history, verdicts, begin):
-        events = sorted([*history.faults, *history.writes, *history.reads], key=lambda event: event.start)
+        events = [*history.faults, *history.backend_changes, *history.writes, *history.reads]
+        events.sort(key=lambda event: event.start)
         lines = [f"Unix time is monotonic time plus {time.time() - time.monotonic():.3f}", *events, *history.mortals]
         (folder / "history.txt").write_text("".join(f"{line}\n" for line in lines))
         lines = [f"{name}: {evidence}\n" for name, verdict in verdicts.items() for evidence in verdict.violations]
@@ -157,7 +173,9 @@ def spawn_seed(options, seed):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--regdns", required=True, type=os.path.abspath, help="the binary under test")
-    parser.add_argument("--old", type=os.path.abspath, help="a binary of release 05b2778, for mixed versions")
+    parser.add_argument(
+        "--old", type=os.path.abspath, help="a binary of release 05b2778 or 411651c, for mixed versions"
+    )
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
     parser.add_argument("--first-seed", type=int, default=1)
     parser.add_argument("--jobs", type=int, default=1, help="the number of seeds that run concurrently")
