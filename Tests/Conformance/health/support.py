@@ -16,13 +16,16 @@ class Backend:
     def endpoint(self):
         return f"{self.host}:{self.port}"
 
+    def next_status(self):
+        return self.status
+
     def start(self):
         backend = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 backend.paths.append(self.path)
-                self.send_response(backend.status)
+                self.send_response(backend.next_status())
                 self.send_header("Content-Length", "0")
                 self.end_headers()
 
@@ -51,6 +54,8 @@ class Backend:
 
 
 class HealthTest(ServerTest):
+    store_host = "127.0.0.1"
+
     def backend(self, host="127.0.0.1"):
         backend = Backend(host).start()
         self.addCleanup(backend.stop)

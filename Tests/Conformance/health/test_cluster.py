@@ -59,6 +59,8 @@ class ClusterTest(HealthTest):
         wait_for_addresses(others, "remote", [])
         self.assertEqual(sum(node.metric("regdns_check_scheduled") for node in others), 1)
 
+        # For 30 s after a crash, peers reject the node's name at another address.
+        failing.flags[failing.flags.index("--gossip") + 1] = failing.gossip
         failing.start("--node", "n3")
         # Peers sample the member list once a second, and report the failure again until they have seen the node.
         for node in others:

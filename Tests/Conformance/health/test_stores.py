@@ -37,6 +37,7 @@ class StoreCases(HolderCases):
         process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.directory())
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
+        self.store = process
 
     def expect(self, *addresses, seconds=20):
         for node in self.nodes:
@@ -161,7 +162,7 @@ class StoreCases(HolderCases):
 
 class EtcdTest(StoreCases, HealthTest):
     def start_store(self, port, peer_port):
-        self.url, peer = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{peer_port}"
+        self.url, peer = f"http://{self.store_host}:{port}", f"http://127.0.0.1:{peer_port}"
         self.spawn(
             *("etcd", "--listen-client-urls", self.url, "--advertise-client-urls", self.url),
             *("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, f"--initial-cluster=default={peer}"),
@@ -194,15 +195,16 @@ class RedisTest(StoreCases, HealthTest):
         self.port, directory = port, self.directory()
         guide = (REPOSITORY / "docs/guides/external-stores.md").read_text().splitlines()
         user = next(line for line in guide if line.startswith("user regdns "))
-        (directory / "conf").write_text(f'port {port}\nbind 127.0.0.1\nsave ""\nnotify-keyspace-events Exg$\n{user}\n')
+        settings = f"port {port}", f"bind {self.store_host}", "protected-mode no", 'save ""'
+        (directory / "conf").write_text("\n".join([*settings, "notify-keyspace-events Exg$", user]))
         (directory / "password").write_text("s3cret")
         self.spawn("redis-server", directory / "conf")
         wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
         credentials = "--store-user", "regdns", "--store-password-file", directory / "password"
-        return "--store", "redis", "--store-address", f"redis://127.0.0.1:{port}", *credentials
+        return "--store", "redis", "--store-address", f"redis://{self.store_host}:{port}", *credentials
 
     def redis(self, *arguments):
-        return output("redis-cli", "-p", self.port, "--raw", *arguments)
+        return output("redis-cli", "-h", self.store_host, "-p", self.port, "--raw", *arguments)
 
     def stored_status(self, instance_id):
         return json.loads(self.redis("get", f"reg:ns:default:inst:{instance_id}") or "{}").get("Status")
