@@ -100,7 +100,7 @@ class GossipTest(ConfirmationCases, MachinesTest):
         self.expect_runner("a", "n2")
 
     @unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of a release in $REGDNS_OLD")
-    def test_a_released_node_does_not_delay_or_prevent_a_verdict(self):
+    def test_a_released_node_does_not_prevent_a_verdict(self):
         home, _, _ = self.member(1), self.member(2, binary=os.environ["REGDNS_OLD"]), self.member(3)
         backend = self.backend("10.77.0.2")
         home.register("web", backend.endpoint, CHECK, instance_id="a")
