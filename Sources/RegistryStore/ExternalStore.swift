@@ -16,6 +16,9 @@ package protocol ExternalStore: RegistryWriter {
     /// Whether the store holds more than the mirror's limits allow, so that the mirror is incomplete.
     var isOverLimit: Bool { get }
 
+    /// How long another node's write can take to reach the mirror because the store must be polled for it.
+    var pollMilliseconds: Int64 { get }
+
     /// Waits until the mirror has reached a revision of the store. Returns false on timeout.
     func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool
 }
@@ -24,6 +27,7 @@ extension ExternalStore {
     package var hasContent: Bool { status.hasContent }
     package var extraMetrics: [ExternalStoreMetric] { [] }
     package var isOverLimit: Bool { false }
+    package var pollMilliseconds: Int64 { 0 }
 }
 
 /// The state of the connection to an external store.

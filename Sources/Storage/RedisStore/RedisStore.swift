@@ -7,6 +7,9 @@ package import RegistryStore
 ///
 /// While Redis is unreachable, names still resolve from the last known state. Only Redis expires leases.
 package final class RedisStore: Sendable {
+    /// Applies even with keyspace events, because this node cannot tell whether the others receive them.
+    package let pollMilliseconds: Int64
+
     private let client: RESPClient
     private let follower: RedisFollower
     private let table: InstanceTable
@@ -21,6 +24,7 @@ package final class RedisStore: Sendable {
     ) {
         self.registry = registry
         self.clock = clock
+        pollMilliseconds = configuration.timings.scan
         client = RESPClient(configuration.server)
         table = InstanceTable(registry: registry, clock: clock, address: configuration.address)
         let follower = RedisFollower(

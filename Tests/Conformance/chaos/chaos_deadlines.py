@@ -4,6 +4,8 @@ from chaos_history import STORE
 
 # One second for an expiry or a change of health, and one for its propagation. Redis is scanned every two seconds.
 PROPAGATION_SECONDS = {"gossip": 2, "etcd": 2, "redis": 3}
+# A request to confirm a failure and its reply each wait for a scan.
+CONFIRMATION_SECONDS = {"gossip": 0, "etcd": 0, "redis": 4}
 # For processes that wait for a CPU.
 SCHEDULING_SECONDS = 2
 # Until a node counts as failed: the `fast` gossip profile, or the expiry of its record in an external store.

@@ -9,7 +9,7 @@ from collections import defaultdict
 from dataclasses import replace
 from itertools import pairwise
 
-from chaos_deadlines import deadline
+from chaos_deadlines import CONFIRMATION_SECONDS, deadline
 from chaos_history import DRAIN, NODES, PROBED, RESTORE, locate
 
 # Interval × fall + timeout.
@@ -102,7 +102,8 @@ class HealthJudge:
                 continue
             since = state.end if since is None else since
             is_current = following is None or following.start > read.end
-            if is_current and self.deadline(since, FAILURE_SECONDS, read) < read.start:
+            due = self.deadline(since, FAILURE_SECONDS + CONFIRMATION_SECONDS[self.store], read)
+            if is_current and due < read.start:
                 return "unreachable" if state.is_up else "down"
         return None
 

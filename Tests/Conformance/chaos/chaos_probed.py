@@ -5,6 +5,7 @@ import subprocess
 import time
 
 from api_resources import HTTP_PORT, Instance, Request, json_request
+from chaos_deadlines import CONFIRMATION_SECONDS
 from chaos_history import ACKNOWLEDGED, DRAIN, INDETERMINATE, NODES, PROBED, REGISTRATION, RESTORE, BackendChange, Write
 from chaos_mortals import checked_request
 from chaos_resources import HEALTHY_VIEWS, address, dns_view
@@ -79,7 +80,7 @@ class ProbedService:
                 self.drain(self.checking_node(), name, index == 0)
             if index == 0:
                 self.restore()
-            time.sleep(HOLD_SECONDS)
+            time.sleep(HOLD_SECONDS + CONFIRMATION_SECONDS[self.history.store])
 
     def swap_drains(self, isolated):
         """Drains and undrains on both sides of a partition."""

@@ -144,3 +144,26 @@ class EtcdTest(StoreCases, MachinesTest):
 
 class RedisTest(StoreCases, MachinesTest):
     start_store, redis = test_stores.RedisTest.start_store, test_stores.RedisTest.redis
+
+
+class PolledRedisTest(MachinesTest):
+    spawn, start, redis = StoreCases.spawn, StoreCases.start, RedisTest.redis
+
+    def start_store(self, *ports):
+        flags = RedisTest.start_store(self, *ports)
+        self.redis("config", "set", "notify-keyspace-events", "")
+        return flags
+
+    def test_a_failure_waits_for_nodes_that_poll_the_store(self):
+        home, *_ = self.start()
+        backends = [self.backend(f"10.77.0.{number}") for number in range(10, 30)]
+        # With different intervals, the failures begin at different points between two polls.
+        for index, backend in enumerate(backends):
+            check = {**CHECK, "interval": f"{1000 + 150 * index}ms", "fall": 1}
+            home.register("web", backend.endpoint, check, instance_id=backend.host)
+        self.expect("web", *(backend.host for backend in backends))
+        failures = home.metric(FAILURES)
+        home.lose(BACKENDS)
+        for backend in backends:
+            self.expect_runner(backend.host, "n2", "n3", nodes=[home])
+        self.assertEqual(home.metric(FAILURES), failures)

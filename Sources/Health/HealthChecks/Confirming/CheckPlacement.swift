@@ -22,7 +22,7 @@ struct CheckPlacement {
 
     private let service: HealthService
     private var bridges: ContainerBridges
-    var inquiries = Inquiries()
+    var inquiries: Inquiries
     var requests = WitnessRequests()
     /// The instances whose checks this node handed over. It probes them until it can connect again.
     private var handedOver: Set<EntryKey> = []
@@ -31,6 +31,7 @@ struct CheckPlacement {
 
     init(_ service: HealthService) {
         self.service = service
+        inquiries = Inquiries(pollMilliseconds: service.pollMilliseconds)
         bridges = ContainerBridges(list: service.listBridges)
     }
 

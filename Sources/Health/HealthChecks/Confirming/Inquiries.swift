@@ -25,13 +25,13 @@ struct Inquiries {
         var verdicts: [String: [Verdict]] = [:]
     }
 
-    /// The time that a request and its reply may take, in addition to the probe.
-    static let replyMilliseconds: Int64 = 2_000
     /// The most open requests of one namespace.
     static let maxRequests = 4_096
     /// A request of this size fits into one gossip packet.
     private static let maxRequestBytes = 800
 
+    /// The time that a request and its reply may take, in addition to the probe.
+    private let replyMilliseconds: Int64
     private var inquiries: [EntryKey: Inquiry] = [:]
     private var batches: [ConfirmationKey: Batch] = [:]
     /// The request of each namespace that has not been written yet, and can still take instances.
@@ -43,6 +43,9 @@ struct Inquiries {
     var changed: Set<ConfirmationKey> = []
     /// How many inquiries found no free slot.
     private(set) var overflows = 0
+
+    /// - Parameter pollMilliseconds: How long the request and the reply can each wait in a store that is polled.
+    init(pollMilliseconds: Int64 = 0) { replyMilliseconds = 2_000 + 2 * pollMilliseconds }
 
     var count: Int { inquiries.count }
 
@@ -71,7 +74,7 @@ struct Inquiries {
         // A backend that passes only now and then never becomes steady, so the wait for that has a limit too.
         let waitsForPasses = verdicts.contains(.passing)
         let probing = checks.map { $0.timeout + $0.interval * (waitsForPasses ? $0.fall : 0) }.max() ?? .zero
-        return .counts(at: inquiry.startedAt + probing.wholeMilliseconds + Self.replyMilliseconds)
+        return .counts(at: inquiry.startedAt + probing.wholeMilliseconds + replyMilliseconds)
     }
 
     mutating func close(_ key: EntryKey) {

@@ -29,6 +29,7 @@ package final class HealthService: Service, ServerPart {
     let inbox = HealthInbox()
     let statistics: HealthStatistics
     let isStoreCurrent: (@Sendable () -> Bool)?
+    let pollMilliseconds: Int64
     let listBridges: @Sendable () -> [ContainerBridges.Network]
     private let withhold: Withholder
     private let defaultTTL: UInt32
@@ -39,11 +40,13 @@ package final class HealthService: Service, ServerPart {
     ///   - defaultTTL: The DNS TTL, in seconds, of a registration that sets none.
     ///   - isStoreCurrent: With an external store, returns whether the mirror is up to date. The service then updates
     ///     `membership` from presence records.
+    ///   - pollMilliseconds: See `ExternalStore.pollMilliseconds`.
     package init(
         registry: Registry, writer: any RegistryWriter, clock: RegistryClock = .system,
         targetPolicy: TargetPolicy = TargetPolicy(), scheduler: (any ProbeScheduling)? = nil,
         membership: NodeMembership? = nil, signer: Signer? = nil, defaultTTL: UInt32 = 3_600,
-        isStoreCurrent: (@Sendable () -> Bool)? = nil, withhold: @escaping Withholder = { _ in },
+        isStoreCurrent: (@Sendable () -> Bool)? = nil, pollMilliseconds: Int64 = 0,
+        withhold: @escaping Withholder = { _ in },
         listBridges: @escaping @Sendable () -> [ContainerBridges.Network] = { [] },
         logger: Logger = Logger(label: "health") { _ in SwiftLogNoOpLogHandler() }
     ) {
@@ -56,6 +59,7 @@ package final class HealthService: Service, ServerPart {
         self.signer = signer
         self.defaultTTL = defaultTTL
         self.isStoreCurrent = isStoreCurrent
+        self.pollMilliseconds = pollMilliseconds
         self.withhold = withhold
         self.listBridges = listBridges
         registrants = LocalRegistrants(sign: signer)
