@@ -54,6 +54,15 @@ struct WriteHistory {
         }
     }
 
+    /// Whether every put after a forgotten delete may have only repeated an earlier one, which needs no new version.
+    /// Without the time of the delete, no node can tell that such a put came later.
+    private var mayLoseToForgottenDelete: Bool {
+        guard let delete = writes.lastIndex(where: \.isForgettable) else { return false }
+        return writes[(delete + 1)...].allSatisfy { put in
+            !put.isSettled && put.node != writes[delete].node && writes[..<delete].contains { $0.value == put.value }
+        }
+    }
+
     /// Whether the cluster may converge on a value; nil stands for an absent resource.
     ///
     /// The last write that cannot have been lost wins, unless a later one survived too. Writes closer together than the
@@ -61,7 +70,7 @@ struct WriteHistory {
     func allows(_ value: Int?, skew: Int64) -> Bool {
         let lastDurable = writes.last { !$0.holders.isEmpty }
         let candidates = writes.filter { write in lastDurable.map { write.at >= $0.at - skew } ?? true }
-        if value == nil, lastDurable == nil { return true }
+        if value == nil, lastDurable == nil || mayLoseToForgottenDelete { return true }
         return (candidates.contains(where: \.isForgettable) ? writes : candidates).contains { $0.value == value }
     }
 }
