@@ -196,6 +196,45 @@ class KilledRun(CopyTest):
         self.assertEqual((run.wait(), is_running(pid)), (0, True))
 
 
+class Stopping(CopyTest):
+    def test_a_deregistration_is_repeated_while_the_server_is_unavailable_or_busy(self):
+        for start, status in ((self.keep, 0), (self.run_program, 7)):
+            failures = [503, 429]
+
+            def respond(method, _, failures=failures):
+                return failures.pop() if method == "DELETE" and failures else 200, {"id": "one", "ttl": 30}
+
+            registry = self.fake(respond)
+            process = start(registry)
+            self.stop(process, status)
+            self.assertEqual(registry.requests.count("DELETE /api/v1/instances/one"), 3)
+            self.assertNotIn("lease expires", process.errors())
+
+    def test_the_stop_timeout_applies_to_the_child_of_a_wrapper(self):
+        script = "(trap '' TERM; exec sh -c 'echo $$; exec sleep 60') & wait"
+        run = self.run_program(self.server(), "sh", "-c", script, options=("--stop-timeout", "200ms"))
+        self.stop(run, 143)
+        self.assertIn("did not exit within 200ms", run.errors())
+        wait_for(lambda: not is_running(run.program_pid()), "the program's child has exited")
+
+
+class Limits(CommandTest):
+    def test_commands_with_many_requests_wait_for_the_rate_limit(self):
+        server = self.server(persistent=True)
+        for number in range(1, 21):
+            server.register("web", f"10.0.0.{number}:80", lease="never")
+        server.stop()
+        server.start("--namespace-rate", "10")
+        for action, count in (("drain", 0), ("undrain", 20), ("delete", 0)):
+            self.regdns(server, action, "web")
+            self.assertEqual(len(server.addresses("web")), count)
+
+    def test_a_full_namespace_is_not_blamed_on_the_token(self):
+        server = self.server("--namespace-capacity", "1")
+        server.register("web", "10.0.0.1:80")
+        self.assertIn("raise the server's limit", self.regdns(server, "add", "api", "10.0.0.2:80", status=1).stderr)
+
+
 class DrainWait(CommandTest):
     def test_the_time_is_the_longest_ttl(self):
         server = self.server("--ttl", "700")

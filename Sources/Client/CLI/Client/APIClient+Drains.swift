@@ -4,13 +4,15 @@ import Settings
 extension APIClient {
     /// Drains an instance and adds it to `caches`. Returns false if it is not registered.
     func drain(_ instance: ListedInstance, reason: String, caches: inout CacheNotice) async throws(UserError) -> Bool {
-        do throws(RegdnsError) {
-            let time: Duration? = try await http.client.drainReturningCacheTime(.instance(instance.id), reason: reason)
-            caches.add(time, of: [instance])
-            return true
-        } catch {
-            guard error.code == .gone else { throw UserError(error) }
-            return false
+        try await call { client throws(RegdnsError) in
+            do throws(RegdnsError) {
+                let time: Duration? = try await client.drainReturningCacheTime(.instance(instance.id), reason: reason)
+                caches.add(time, of: [instance])
+                return true
+            } catch {
+                guard error.code == .gone else { throw error }
+                return false
+            }
         }
     }
 

@@ -8,12 +8,15 @@ package import Settings
 package struct APIClient: Sendable {
     package let http: ServerPool
 
-    /// Runs `body` with the underlying `RegdnsClient` and converts its error to a `UserError`.
+    /// Runs `body` with the underlying `RegdnsClient` and converts its error to a `UserError`. It waits for a rate
+    /// limit, which would otherwise stop a command with many requests halfway.
     func call<Result>(
         _ body: (RegdnsClient) async throws(RegdnsError) -> Result
     ) async throws(UserError) -> Result {
         do throws(RegdnsError) {
-            return try await body(http.client)
+            return try await retrying(if: \.isRateLimited) { () async throws(RegdnsError) -> Result in
+                try await body(http.client)
+            }
         } catch {
             throw UserError(error)
         }

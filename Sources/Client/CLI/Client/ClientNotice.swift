@@ -11,7 +11,7 @@ extension UserError {
         let remedy =
             error.needsServerUpgrade
             ? "upgrade the server, or select an upgraded node with --server"
-            : error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(status: error.status, servers: error.servers)
+            : error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(for: error)
         self.init(hasResponse ? .refused : .unreachable, what: error.subject, why: error.why, remedy: remedy)
     }
 
@@ -28,15 +28,16 @@ extension UserError {
         }
     }
 
-    private static func remedy(status: Int?, servers: [String]) -> String {
-        switch status {
+    private static func remedy(for error: RegdnsError) -> String {
+        switch error.status {
         case nil:
-            servers.contains { $0.hasPrefix("https:") }
+            error.servers.contains { $0.hasPrefix("https:") }
                 ? "check that the server in --server is running, and check --cacert, --cert and --key"
                 : "start a server with 'regdns serve', or select another with --server"
         case let status? where status < 300: "check that --server is the HTTP port of an up-to-date regdns server"
         case 301, 308: "use an https:// URL in --server, because this server requires HTTPS"
         case 401: "pass a valid token with --token or --token-file"
+        case 403 where error.why.contains("exceeds the limit"): "remove some entries, or raise the server's limit"
         case 403: "use a token that has this permission, or check --server"
         case 409: "run 'regdns status' to see how the server is configured"
         case 404, 410: "run 'regdns list' to see what is registered"

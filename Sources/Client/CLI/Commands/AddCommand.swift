@@ -63,7 +63,7 @@ struct AddCommand: AsyncParsableCommand {
         report(registration.grant, of: instance)
         // The registration sends heartbeats in the background, so just wait for a signal.
         for await _ in signals { break }
-        try await api.call { _ throws(RegdnsError) in try await registration.deregister() }
+        try await registration.deregisterRetrying()
     }
 
     /// Builds the instance to register from the command line.

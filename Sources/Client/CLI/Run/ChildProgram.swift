@@ -17,6 +17,14 @@ struct ChildProgram: Sendable {
     /// Whether the process or a member of its own group exists.
     var exists: Bool { hasOwnGroup && kill(-pid, 0) == 0 || kill(pid, 0) == 0 }
 
+    /// After `reap()`, returns whether its own group still has processes, which keep its ID from being reused.
+    func hasSurvivors() -> Bool {
+        guard hasOwnGroup else { return false }
+        // As PID 1 of a container, this process inherits them.
+        while waitpid(-pid, nil, WNOHANG) > 0 {}
+        return kill(-pid, 0) == 0
+    }
+
     /// Calls `handler` on another thread when the process has exited.
     ///
     /// Meanwhile it reaps other children, because PID 1 of a container inherits all orphaned processes.

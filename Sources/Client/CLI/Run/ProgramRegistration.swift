@@ -24,13 +24,12 @@ struct ProgramRegistration: Sendable {
     func run() async {
         let registration = await register()
         while (try? await Task.sleep(for: .seconds(1 << 30))) != nil {}
-        do throws(RegdnsError) {
+        do throws(UserError) {
             // This first waits for a re-registration in flight, and prevents any later one.
-            try await registration?.deregister()
+            try await registration?.deregisterRetrying()
         } catch {
-            let failure = UserError(error)
             let notice = UserError(
-                what: failure.what, why: failure.why, remedy: "the instance is removed when its lease expires")
+                what: error.what, why: error.why, remedy: "the instance is removed when its lease expires")
             StandardStreams.printError(notice.description)
         }
         emit(.ended(wasRegistered: registration != nil))
@@ -48,7 +47,7 @@ struct ProgramRegistration: Sendable {
             } catch {
                 if error.code == .cancelled { break }
                 // Once the program runs, a TLS error may be a proxy that is restarting.
-                guard Self.isTemporary(error), !isFirstAttempt || error.tlsCause == nil else {
+                guard error.isTemporary, !isFirstAttempt || error.tlsCause == nil else {
                     emit(.rejected(UserError(error)))
                     break
                 }
@@ -59,10 +58,5 @@ struct ProgramRegistration: Sendable {
             delay = min(delay * 2, Self.maxRetryDelay)
         }
         return nil
-    }
-
-    private static func isTemporary(_ error: RegdnsError) -> Bool {
-        guard let status = error.status else { return true }
-        return status >= 500 || status == 408 || status == 429
     }
 }

@@ -15,6 +15,8 @@ struct ProgramSupervisor {
         case draining
         /// The program has been sent SIGTERM.
         case stopping
+        /// The program has exited after SIGTERM, but other processes of its group may still be running.
+        case stoppingGroup(status: Int32)
         /// The program has exited or will not start. Only the deregistration remains.
         case exiting(status: Int32)
     }
@@ -23,6 +25,7 @@ struct ProgramSupervisor {
         case signal(UnixSignal)
         case registration(ProgramRegistration.Event)
         case programExited
+        case groupIsDue
         case registrationIsSlow
         case ttlElapsed
         case stopTimedOut
@@ -43,6 +46,7 @@ struct ProgramSupervisor {
     private var registration: Task<Void, Never>?
     private var hasRegistrationEnded = false
     private var hasReceivedStopSignal = false
+    private var hasSentKill: Bool = false
     /// The exit status that replaces the program's, because the registration was rejected.
     private var rejectionStatus: Int32?
     /// The subject of notices. It gains the instance ID once that is known.
@@ -97,14 +101,19 @@ struct ProgramSupervisor {
         case (.registration(let event), _): handle(event)
         case (.registrationIsSlow, .registering): start()
         case (.ttlElapsed, .draining): stopProgram()
-        case (.stopTimedOut, .stopping):
+        case (.stopTimedOut, .stopping), (.stopTimedOut, .stoppingGroup):
             notify("the program did not exit within \(DurationText.format(stopTimeout))", "killing it")
-            program?.sendToGroup(SIGKILL)
-        case (.programExited, _):
+            killProgram()
+        case (.programExited, .stopping):
             // A wrapper script may have exited without passing SIGTERM on.
-            if case .stopping = phase { program?.sendToGroup(SIGTERM) }
-            finish(status: program?.reap() ?? 0)
-        case (.registrationIsSlow, _), (.ttlElapsed, _), (.stopTimedOut, _): break
+            program?.sendToGroup(SIGTERM)
+            phase = .stoppingGroup(status: program?.reap() ?? 0)
+            handle(.groupIsDue)
+        case (.programExited, _): finish(status: program?.reap() ?? 0)
+        case (.groupIsDue, .stoppingGroup(let status)):
+            guard !hasSentKill, program?.hasSurvivors() == true else { return finish(status: status) }
+            schedule(.groupIsDue, after: .milliseconds(20))
+        case (.registrationIsSlow, _), (.ttlElapsed, _), (.stopTimedOut, _), (.groupIsDue, _): break
         }
     }
 
@@ -117,7 +126,7 @@ struct ProgramSupervisor {
             phase = .draining
             registration?.cancel()
         case .draining: stopProgram()
-        case .stopping: program?.sendToGroup(SIGKILL)
+        case .stopping, .stoppingGroup: killProgram()
         case .exiting:
             // Ctrl-C reaches a program on a terminal too, and its exit may be noticed before the signal. Only a
             // repeated signal therefore abandons the deregistration, which leaves the instance to its lease.
@@ -143,7 +152,7 @@ struct ProgramSupervisor {
             switch phase {
             case .registering: finish(status: error.status.rawValue)
             case .running, .draining: stopProgram()
-            case .stopping, .exiting: break
+            case .stopping, .stoppingGroup, .exiting: break
             }
         case .ended(let wasRegistered):
             hasRegistrationEnded = true
@@ -176,6 +185,11 @@ struct ProgramSupervisor {
         phase = .stopping
         program?.send(SIGTERM)
         schedule(.stopTimedOut, after: stopTimeout)
+    }
+
+    private mutating func killProgram() {
+        program?.sendToGroup(SIGKILL)
+        hasSentKill = true
     }
 
     private mutating func finish(status: Int32) {
