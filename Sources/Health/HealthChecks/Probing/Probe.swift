@@ -14,8 +14,10 @@ final class Probe {
 
     let target: ProbeTarget
     let environment: ProbeEnvironment
-    /// What the probe does, such as `TCP connect 10.0.0.1:80`. It starts the output.
-    var summary = ""
+    /// What the probe does. It starts the output, and HTTP and gRPC probes replace it.
+    lazy var summary: String = "TCP connect \(HostPort.text(target.host.text, target.port))"
+    /// Whether the output of a pass will be read. Formatting it is a noticeable part of a TCP probe's CPU time.
+    var describesPass: Bool = true
 
     /// Whether the output may include the response body from the address that the probe is connected to.
     private(set) var revealsBody = false
@@ -48,9 +50,7 @@ final class Probe {
         // `TCPConnector` enforces the deadline of its connections.
         if target.check.kind != .tcp || mayResolveName { setTimer(deadline) }
         switch target.check.kind {
-        case .tcp:
-            summary = "TCP connect \(HostPort.text(target.host.text, target.port))"
-            resolve(then: connectTCP)
+        case .tcp: resolve(then: connectTCP)
         case .http, .https: HTTPExchange(self).start()
         case .grpc: GRPCExchange(self).start()
         case .ttl: finish(ProbeOutcome(.skipped, "a TTL check is not probed"))
@@ -73,6 +73,7 @@ final class Probe {
     func finish(_ outcome: ProbeOutcome) {
         guard let completion else { return }
         cancel()
+        guard describesPass || outcome.kind != .passing else { return completion(outcome) }
         let prefix = outcome.kind == .blocked ? "Not probed" : summary
         completion(ProbeOutcome(outcome.kind, "\(prefix): \(outcome.output)"))
     }

@@ -121,6 +121,7 @@ package final class CheckScheduler: ProbeScheduling {
             let probe = Probe(start.target, in: start.key.namespace, environment: driver.environment) { outcome in
                 self.finish(probeID: start.probeID, outcome: outcome, driver)
             }
+            probe.describesPass = start.reportsPass
             driver.probes[start.probeID] = probe
             probe.start()
             // A probe that finished immediately has freed its slot.

@@ -38,6 +38,9 @@ package struct CheckState {
         if state == .critical, !needsOutput { history.failure = initial.map { ProbeFailure(output: $0.output) } }
     }
 
+    /// Whether the output of the next probe may be reported if it passes.
+    var reportsPass: Bool { state != .passing || needsOutput }
+
     private var reportedState: HealthState { warningsLeft > 0 ? .warning : state }
 
     /// Records a probe's outcome, and returns the transition to report, if there is one.

@@ -14,6 +14,7 @@ struct ScheduleCore {
         let probeID: Int
         let key: CheckKey
         let target: ProbeTarget
+        let reportsPass: Bool
     }
 
     /// Deadlines are rounded up to a multiple of this, so that one wake-up starts many probes.
@@ -164,7 +165,8 @@ struct ScheduleCore {
             check.probeID = lastProbeID
             running[lastProbeID] = check
             counters.recordStart(lateness: now - check.deadline)
-            starts.append(Start(probeID: lastProbeID, key: check.key, target: check.target))
+            starts.append(
+                Start(probeID: lastProbeID, key: check.key, target: check.target, reportsPass: check.state.reportsPass))
         }
         return starts
     }
