@@ -161,7 +161,7 @@ struct ConfirmationTests {
         #expect(try cluster.summary(at: 2) == "critical n2" && cluster[2].health().home == nil)
     }
 
-    @Test("Only a clean shutdown of the home starts a grace period", arguments: [MemberList.State.left, .failed])
+    @Test("Only a clean shutdown starts a grace period", arguments: [MemberList.State.left, .failed])
     func grace(state: MemberList.State) async throws {
         let cluster = try await ClusterFixture(2)
         cluster.show([1: state])
@@ -172,6 +172,17 @@ struct ConfirmationTests {
         cluster.show([1: state])
         try await cluster.sync([2])
         #expect(try cluster.summary(at: 2) == "critical n2")
+    }
+
+    @Test("A check that has moved gets a grace period too", arguments: [MemberList.State.left, .failed])
+    func graceOfMovedCheck(state: MemberList.State) async throws {
+        let cluster = try await ClusterFixture(2)
+        try await cluster.probe([1: .refused, 2: .success], times: 4)
+        #expect(try cluster.summary() == "passing n2")
+        cluster.show([2: state])
+        try await cluster.sync([1])
+        try await cluster.probe([1: .refused], times: 3, among: [1])
+        #expect(try cluster.summary() == (state == .left ? "passing n1" : "critical n1"))
     }
 
     @Test("A returning node's failure and outdated drain are never visible", arguments: [true, false])

@@ -36,6 +36,20 @@ class ReturningNodeTest(MachinesTest):
         self.expect("web", backend.host)
         self.assertEqual(others[0].metric(FAILURES), failures)
 
+    def test_a_check_that_has_moved_stays_passing_during_a_restart(self):
+        home, other, runner = self.nodes
+        for node in (home, other):
+            node.lose(BACKENDS)
+        backend = self.backend("10.77.0.2")
+        home.register("web", backend.endpoint, CHECK, instance_id="a")
+        self.expect("web", backend.host)
+        probes = 'regdns_check_probes_total{result="timeout"}'
+        failures, timeouts = home.metric(FAILURES), home.metric(probes) + other.metric(probes)
+
+        runner.stop()
+        wait_for(lambda: home.metric(probes) + other.metric(probes) >= timeouts + 20, "the successor keeps failing")
+        self.assertEqual((home.addresses("web"), home.metric(FAILURES)), ([backend.host], failures))
+
     def test_a_backend_that_only_its_home_reaches_returns_after_a_crash(self):
         home, *others = self.nodes
         for node in others:

@@ -26,6 +26,8 @@ struct CheckPlacement {
     var requests = WitnessRequests()
     /// The instances whose checks this node handed over. It probes them until it can connect again.
     private var handedOver: Set<EntryKey> = []
+    /// The nodes that ran the checks which this node has taken over.
+    var predecessors: [EntryKey: String] = [:]
     /// The instances that pass on another node, and that this node should run but cannot connect to.
     private(set) var unreachable: Set<EntryKey> = []
 
@@ -41,6 +43,7 @@ struct CheckPlacement {
         inquiries.close(key)
         handedOver.remove(key)
         unreachable.remove(key)
+        predecessors[key] = nil
     }
 
     // MARK: As the runner
@@ -60,13 +63,13 @@ struct CheckPlacement {
             return decision
         }
         let failed = suspects.filter { status[$0.id]?.result.state.isHealthy == false }
-        // Only the home may be able to reach the instance. The end of its restart changes the view.
-        let awaitsHome =
-            health.home.map(planner.view.restarting.contains) == true
+        // A restarting node may be the only one that can reach the instance. The end of its grace changes the view.
+        let awaitsRestart =
+            [health.home, predecessors[key]].contains { $0.map(planner.view.restarting.contains) == true }
             && suspects.allSatisfy { status[$0.id]?.history.hasPassed == false }
-        if awaitsHome || service.isStoreCurrent?() == false {
+        if awaitsRestart || service.isStoreCurrent?() == false {
             inquiries.close(key)
-            if !awaitsHome { decision.revisitAt = now.monotonic + Self.outageMilliseconds }
+            if !awaitsRestart { decision.revisitAt = now.monotonic + Self.outageMilliseconds }
         } else {
             let active = health.checks.filter(\.isActive)
             let finding = inquiries.inquire(about: key, id: id, checks: active, view: planner.view, now: now)

@@ -199,6 +199,8 @@ package struct HealthMonitor {
             let hasAllRecords = registry.isMirror ? service.writer.hasContent : planner.view.isSettled
             let reported = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
             decision.results.merge(reported) { probed, _ in probed }
+        } else {
+            placement.predecessors[key] = role == .takingOver ? health?.node : nil
         }
         if let time = decision.revisitAt { schedule.revisit(key, at: min(time, now.monotonic + Self.longestWait)) }
         if health?.drain != nil { service.membership.markInUse() }
