@@ -58,6 +58,16 @@ class Judge:
         faults = (fault for fault in self.rollbacks if machine in fault.targets)
         return any(write.latest_effect > fault.start and write.start < fault.restart for fault in faults)
 
+    def must_show(self, write, read):
+        """Whether the read is at the node that took the write, and that node has promised to show it."""
+        if write.node != read.node or write.end >= read.start or not write.is_readable:
+            return False
+        # Until it has loaded a restored etcd, a node shows the state from before the restore.
+        return self.history.store != "etcd" or not any(
+            fault.restart < write.end and read.start < deadline("etcd", self.faults, fault.end, 0, read, [read.node])
+            for fault in self.rollbacks
+        )
+
     def is_durable(self, write):
         machine = write.node if self.history.store == "gossip" else STORE
         return write.outcome == ACKNOWLEDGED and not self.is_rolled_back(write, machine)
@@ -103,7 +113,7 @@ class Judge:
             for name, values in self.entries(read):
                 key = (read.node, read.incarnation, read.view, read.resource, name)
                 writes = self.writes_of(read.resource, name)
-                own = [w for w in writes if w.node == read.node and w.end < read.start and w.is_readable]
+                own = [w for w in writes if self.must_show(w, read)]
                 floor = max([seen[key], *(write.start for write in own if self.is_durable(write))])
                 explanations = self.check_entry(read, name, values, floor)
                 if explanations and not any(self.is_rolled_back(write, STORE) for write in explanations):

@@ -208,6 +208,14 @@ class JudgeTest(unittest.TestCase):
         self.expect(run, {"a": 1})
         self.expect(run, {}, "lost")
 
+    def test_a_node_may_show_its_own_write_late_just_after_etcd_was_restored(self):
+        for time, invariants in ((37, ()), (60, ("lost",))):
+            run = Run("etcd")
+            run.fault("old-disk", (STORE,), 30, 35)
+            run.write(1, "a", 1, 36)
+            run.read(1, {}, time)
+            self.expect(run, {"a": 1}, *invariants)
+
     def test_every_node_and_view_must_agree(self):
         for entries in (frozenset(), None):
             run = Run()
