@@ -180,11 +180,11 @@ extension ClusterWorld {
                 + "heard \(client.acks.map { "n\($0.key) at \($0.value / 1_000)" }.sorted())")
     }
 
-    /// Whether clock skew let the client's own earlier delete beat its put. The keep-alives of a granted lease still
-    /// succeed then, so the client does not put the key again.
+    /// Whether clock skew let the client's own earlier delete, or its put with an earlier lease, beat its last put. The
+    /// keep-alives of a granted lease still succeed then, so the client does not put the key again.
     private func isLostToSkew(_ key: [UInt8], of client: ClusterClient, _ process: ClusterProcess) -> Bool {
-        client.kind == .granted && !scenario.hasEqualClocks
-            && process.registry.operation(namespace: .default, key: key)?.version.kind == .delete
+        guard client.kind == .granted, !scenario.hasEqualClocks else { return false }
+        return client.isOutranked || process.registry.operation(namespace: .default, key: key)?.version.kind == .delete
     }
 
     /// Checks that an owner that recently acknowledged a heartbeat does not accept a remote expiry of the same write.
