@@ -1,4 +1,4 @@
-"""Dynamic records across restarts, clusters, stores and backups. Set $REGDNS_OLD to add a node of a release."""
+"""Dynamic records across restarts, clusters, stores and backups. Set $REGDNS_OLD to add a node of 0.1.0."""
 
 import base64
 import os
@@ -30,7 +30,7 @@ RECORDS = [
     (f"_acme-challenge.web.{DOMAIN}.", "TXT", '"two words" "\\255"'),
     (f"7.0.0.{REVERSE_ZONE}", "PTR", f"pc.lan.{DOMAIN}."),
 ]
-needs_release = unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of a release in $REGDNS_OLD")
+needs_release = unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of 0.1.0 (05b2778) in $REGDNS_OLD")
 
 
 def released_binary():

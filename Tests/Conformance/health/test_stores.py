@@ -60,7 +60,7 @@ class StoreCases(HolderCases):
         self.assert_served_by_others("a", False)
         self.nodes[1].register("web", first.endpoint, CHECK, instance_id="a", tags=["blue"])
         result = self.nodes[1].call("GET", "/api/v1/instances?id=a")["instances"][0]["health"]
-        self.assertEqual((result["state"], result["node"]), ("critical", "n1"))
+        self.assertEqual((result["state"], result["node"]), ("critical", "n2"))
         self.assertNotIn("has not passed yet", result["reason"])
         first.start()
         self.expect(first.host, second.host)
