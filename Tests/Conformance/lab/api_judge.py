@@ -6,7 +6,8 @@ A3  The same holds after a restart on data directories that are more than 30 day
 A4  A joining node responds with 503 until it is ready, and never returns an incomplete list.
 A5  Every resource type accepts writes, and no ready node fails a request.
 A6  Nodes that reach each other report the true health of every instance. Exactly one of them runs each check, except
-    that loopback checks never move. Once the health is true, nothing more is written.
+    that loopback checks never move, and that the others try to reach a failing instance. Once the health is true,
+    nothing more is written.
 
 One client sends all requests in sequence, so the order of the history is the order of the writes. A write that
 returned 4xx has no effect. One that returned 5xx or timed out may or may not have been applied.

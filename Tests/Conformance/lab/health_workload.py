@@ -138,11 +138,16 @@ class HealthWorkload:
         }
 
     def scheduled(self, node):
-        """The number of this workload's checks that a node runs."""
-        status, body = node.send(Request("GET", "/api/v1/services/http-checked"))
-        others = json.loads(body)["instances"] if status == 200 else []
-        own = sum(item["health"]["node"] == f"n{node.number}" for item in others)
-        return self.metric(node, "regdns_check_scheduled") - own
+        """The number of this workload's checks that a node runs, without its attempts to reach failing instances."""
+        others = 0
+        for service in ("checked", "http-checked"):
+            status, body = node.send(Request("GET", f"/api/v1/services/{service}"))
+            for item in json.loads(body)["instances"] if status == 200 else []:
+                if item["health"]["node"] == f"n{node.number}":
+                    others += service != "checked"
+                elif item["id"] not in self.pinned:
+                    others += any(check["state"] == "critical" for check in item["health"]["checks"])
+        return self.metric(node, "regdns_check_scheduled") - others
 
     @staticmethod
     def metric(node, name):
