@@ -59,7 +59,8 @@ struct WriteHistory {
     private var mayLoseToForgottenDelete: Bool {
         guard let delete = writes.lastIndex(where: \.isForgettable) else { return false }
         return writes[(delete + 1)...].allSatisfy { put in
-            !put.isSettled && put.node != writes[delete].node && writes[..<delete].contains { $0.value == put.value }
+            let mayLackDelete = writes[delete].holders[put.node] ?? .max > put.at
+            return mayLackDelete && writes[..<delete].contains { $0.value == put.value }
         }
     }
 
