@@ -63,7 +63,8 @@ struct CheckPlacement {
             return decision
         }
         let failed = suspects.filter { status[$0.id]?.result.state.isHealthy == false }
-        // A restarting node may be the only one that can reach the instance. The end of its grace changes the view.
+        // A restarting node may be the only one that can reach the instance. No timer is needed, because the end of the
+        // grace period changes the membership view.
         let awaitsRestart =
             [health.home, predecessors[key]].contains { $0.map(planner.view.restarting.contains) == true }
             && suspects.allSatisfy { status[$0.id]?.history.hasPassed == false }
