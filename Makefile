@@ -10,7 +10,7 @@ help:
 	@echo 'make check        run the linters, the format check and the tidy tests'
 	@echo 'make unit T=NAME  build and test one module (FILTER=regex selects tests)'
 	@echo 'make test         run make check, and the tests that cover every feature'
-	@echo 'make test-more    run the other tests that a change must pass'
+	@echo 'make test-more    run the second tier of tests'
 	@echo 'make test-long    run the slow tests in resumable stages (STAGES=names selects some)'
 	@echo 'make test-peers   test with real Consul clients, Kubernetes and Podman (needs conda)'
 	@echo 'make conformance  run the conformance suites against $$REGDNS or a new build'

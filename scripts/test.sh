@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# test.sh [quick|more]: runs one of the two tiers of tiers.sh, in one configuration ($CONFIGURATION, default debug). Both
-# must pass before a change lands. The last line is `N passed, N failed`.
+# test.sh [quick|more]: runs one of the two tiers of tiers.sh, in one configuration ($CONFIGURATION, default debug).
+# Every change must pass the tier `quick`. The last line is `N passed, N failed`.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # A machine that checks changes gives a run 90 minutes.

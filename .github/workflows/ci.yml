@@ -26,7 +26,14 @@ jobs:
       - run: make check
 
   test:
+    name: ${{ matrix.tier }}
     needs: check
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { tier: test, command: .ci/run }
+          - { tier: test-more, command: make test-more }
     runs-on: ubuntu-24.04
     container:
       image: swift:6.3-bookworm
@@ -37,11 +44,11 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/install-packages.sh make
-      - run: .ci/run
+      - run: ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: ${{ matrix.tier }}-logs
           include-hidden-files: true
           path: |
             .build/*.log
