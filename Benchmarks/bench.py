@@ -19,6 +19,7 @@ from harness.cachemiss import cachemiss  # noqa: E402
 from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
+from harness.discovery import WORKLOADS, discovery  # noqa: E402
 from harness.dnssec import dnssec  # noqa: E402
 from harness.encrypted import encrypted  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
@@ -33,6 +34,7 @@ from harness.kubernetes import kubernetes  # noqa: E402
 from harness.load import Tools  # noqa: E402
 from harness.million import memory, restart  # noqa: E402
 from harness.missing import missing  # noqa: E402
+from harness.outage import outage  # noqa: E402
 from harness.names import SIZES, names  # noqa: E402
 from harness.policy import policy  # noqa: E402
 from harness.process import BenchError, cpu_plan  # noqa: E402
@@ -47,9 +49,10 @@ from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    alternatives, names, service, policy, missing, tcp, forward, cachemiss, encrypted, hosts, dnssec, transfer, churn,
-    heartbeats, etcd, writes, eureka, memory, restart, fresh, zones, checks, growth, gossip, xdp, kubernetes)}
-# Without them a run ends within half an hour, and needs no root.
+    alternatives, names, service, policy, missing, tcp, forward, cachemiss, outage, encrypted, hosts, dnssec, transfer,
+    churn, heartbeats, etcd, writes, eureka, discovery, memory, restart, fresh, zones, checks, growth, gossip, xdp,
+    kubernetes)}
+# Without them a run takes about half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp", "kubernetes"}
 
 
@@ -60,6 +63,11 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--quick", action="store_true", help="one small round, to see that the harness works")
     parser.add_argument("--rounds", type=int, default=5, help="interleaved rounds (default 5)")
     parser.add_argument("--size", type=int, choices=SIZES, help="section names: only with so many (default all)")
+    parser.add_argument("--workload", action="append", choices=WORKLOADS,
+                        help="section discovery: only this workload; repeat for more (default all)")
+    parser.add_argument("--no-peers", action="store_true", help="section discovery: skip Consul and nginx")
+    parser.add_argument("--baseline", metavar="BINARY",
+                        help="section discovery: an older regdns to compare Eureka's list and memory with")
     parser.add_argument("--seconds", type=float, default=0.8, help="measured part of a burst (default 0.8)")
     parser.add_argument("--limit", type=int, default=60, help="the run ends after so many minutes (default 60)")
     parser.add_argument("--regdns", default=os.environ.get("REGDNS"), help="the binary (default $REGDNS)")
@@ -75,6 +83,8 @@ def arguments() -> argparse.Namespace:
         parser.error("at least one round of 0.2 seconds")
     if not options.regdns or not os.access(options.regdns, os.X_OK):
         parser.error("no regdns binary: set REGDNS or --regdns, or run scripts/bench.sh, which builds one")
+    if options.baseline and not os.access(options.baseline, os.X_OK):
+        parser.error(f"--baseline: {options.baseline} is not an executable")
     return options
 
 
@@ -132,7 +142,8 @@ def run(options: argparse.Namespace, report: Report, directory: Path, cpus) -> N
     context = Context(
         starter=Starter(directory, options.regdns, options.regdns_option, cpus[0]), tools=Tools(binaries, cpus[1]),
         report=report, directory=directory, rounds=1 if options.quick else options.rounds,
-        seconds=min(options.seconds, 0.3) if options.quick else options.seconds, quick=options.quick, size=options.size)
+        seconds=min(options.seconds, 0.3) if options.quick else options.seconds, quick=options.quick, size=options.size,
+        workloads=options.workload or list(WORKLOADS), with_peers=not options.no_peers, baseline=options.baseline)
     chosen = options.section or [name for name in SECTIONS if name not in ON_DEMAND]
     # The section kubernetes moves this process into a private network namespace, so it runs last.
     for name in sorted(chosen, key=lambda name: name == "kubernetes"):

@@ -18,7 +18,7 @@ options+=(-Xswiftc -Xfrontend -Xswiftc -function-sections -Xlinker --gc-sections
 options+=(-Xlinker --icf=all)
 # No library is loaded from the binary's directory, and Debian policy forbids such an rpath.
 options+=(--disable-local-rpath)
-# Place the functions that handle a heartbeat next to each other. They then occupy a quarter as many pages, which makes
-# a heartbeat 10 % cheaper on a mostly idle server. The linker ignores names that no longer exist.
+# Place the functions that handle frequent requests next to each other. They then occupy a quarter as many pages, which
+# makes a request 10 % cheaper on a mostly idle server. The linker ignores names that no longer exist.
 options+=(-Xlinker "--symbol-ordering-file=$PWD/scripts/hot-functions.txt" -Xlinker --no-warn-symbol-ordering)
 exec swift build "${options[@]}" "$@"

@@ -2,9 +2,9 @@
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # in $CONFIGURATION). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul, docker, kubernetes,
 # malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab,
-# manual and archive.
+# manual, archive, credentials, backup and integrations.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
-# which needs conda; and limits and memory, which are slow.
+# which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -14,7 +14,8 @@ counts=${1:--}
 suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
-        cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive)
+        cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
+        backup integrations)
 scripts/install-test.sh || exit 2
 if [ -z "${REGDNS:-}" ]; then
     scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
@@ -413,11 +414,27 @@ run_authoritative() {
     suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative "${files[@]}"
 }
 
+# Revocation and expiry of credentials, the scopes of tokens, and file permissions.
+run_credentials() { suite credentials 300 "$python" -B "$cases/run_unittests.py" credentials; }
+
+# Restores and imports of whatever the APIs accept. $BACKUP_TESTS selects some of the suite's files.
+run_backup() {
+    local files
+    read -ra files <<<"${BACKUP_TESTS:-}"
+    suite backup 600 "$python" -B "$cases/run_unittests.py" backup "${files[@]}"
+}
+
+# What HTTP clients rely on: long keys, many tags, mirrored services, node addresses, fresh reads, Prometheus targets.
+run_integrations() { suite integrations 300 "$python" -B "$cases/run_unittests.py" integrations; }
+
 # The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
 run_limits() { suite limits 900 "$python" -B "$cases/run_unittests.py" limits; }
 
 # --memory-limit, and servers that are filled under a cgroup's cap. Use a release build.
 run_memory() { suite memory 3600 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" memory; }
+
+# The build without package traits. scripts/small-server.sh builds it and runs this suite.
+run_small() { suite small 300 "$python" -B "$cases/run_unittests.py" small; }
 
 # Real Consul clients, Kubernetes and Podman. One file runs at a time, because the programs are heavy.
 run_peers() {

@@ -22,7 +22,7 @@ def words():
     """What the description leaves to the sources that know it."""
     records = re.findall(r'\(\s*\d+, "([A-Z0-9-]+)"', (root / "Sources/DNSWire/Records/KnownTypes.swift").read_text())
     records += re.findall(r'\(\.\w+, "([A-Z]+)"\)', (root / "Sources/DNSWire/Codes/RRType.swift").read_text())
-    cases = re.search(r"enum InstanceField.*?\n}", (root / "Sources/HTTPAdmin/Amalgam8/InstanceFields.swift").read_text(), re.S)[0]
+    cases = re.search(r"enum InstanceField.*?\n}", (root / "Sources/HTTPAdmin/Instances/InstanceFields.swift").read_text(), re.S)[0]
     fields = [text or name for name, text in re.findall(r'case (\w+)(?: = "(\w+)")?', cases)]
     assert len(records) > 50 and len(fields) > 10, (records, fields)
     numbers = "[Tt][Yy][Pp][Ee](0|[1-9][0-9]{0,3}|[1-5][0-9]{4})"
@@ -54,23 +54,6 @@ def read():
         return value
 
     return filled(description)
-
-
-def source(description):
-    """The text as literals of Swift, cut into lines that fit."""
-    text = json.dumps(description, separators=(",", ":"), ensure_ascii=True)
-    assert r"\#" not in text and '"""' not in text
-    lines = [text[at:at + 110] for at in range(0, len(text), 110)]
-    # A file has at most 500 lines.
-    parts = [lines[at:at + 450] for at in range(0, len(lines), 450)]
-    for number, part in enumerate(parts):
-        body = "\\#\n".join("        " + line for line in part)
-        yield "DescriptionText+%d.swift" % (number + 1), (
-            "// Written by scripts/describe-api.py from openapi.yaml.\n\n"
-            "extension DescriptionText {\n    static let part%d = #\"\"\"\n%s\n        \"\"\"#\n}\n" % (number + 1, body))
-    yield "DescriptionText.swift", (
-        "// Written by scripts/describe-api.py from openapi.yaml.\n\n/// The description of the API, as JSON.\n"
-        "enum DescriptionText {\n    static let whole = %s\n}\n" % " + ".join("part%d" % (n + 1) for n in range(len(parts))))
 
 
 class Page:
@@ -219,20 +202,15 @@ class Page:
 
 def main():
     description = read()
-    files = {folder / name: text for name, text in source(description)}
+    files = {folder / "openapi.json": json.dumps(description, separators=(",", ":"), ensure_ascii=True)}
     files[root / "docs/reference/http-api-routes.md"] = Page(description).text()
     stale = [path for path, text in files.items() if not path.exists() or path.read_text() != text]
-    # Parts that are not needed any more.
-    stale += [path for path in folder.glob("DescriptionText*.swift") if path not in files]
     if "--check" in sys.argv[1:]:
         for path in stale:
             print("%s is out of date: run scripts/describe-api.py" % path.relative_to(root))
         return 1 if stale else 0
     for path in stale:
-        if path in files:
-            path.write_text(files[path])
-        else:
-            path.unlink()
+        path.write_text(files[path])
     return 0
 
 

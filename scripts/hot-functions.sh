@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# hot-functions.sh: finds out which functions of $REGDNS (default: a fresh release build) answer heartbeats, and writes
-# them to scripts/hot-functions.txt, by which release builds are linked. To be run when these paths have changed much.
+# hot-functions.sh: finds out which functions of $REGDNS (default: a fresh release build) serve frequent requests, and
+# writes them to scripts/hot-functions.txt, by which release builds are linked. Run it when these paths change much.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 scripts/install-packages.sh binutils gcc libc6-dev libssl-dev python3 valgrind
@@ -40,16 +40,38 @@ callgrind_control --instr=on "$server_pid" >"$work/control" 2>&1
 beat
 callgrind_control --instr=off "$server_pid" >>"$work/control" 2>&1
 callgrind_control --dump "$server_pid" >>"$work/control" 2>&1
+# Registrations on new connections, each followed by an uncached and a cached read.
+callgrind_control --instr=on "$server_pid" >>"$work/control" 2>&1
+python3 - "$server_http" <<'END'
+import http.client, json, sys
+def send(method, path, body=None):
+    connection = http.client.HTTPConnection(sys.argv[1])
+    headers = {"Accept": "application/json", "Content-Type": "application/json", "Connection": "close"}
+    connection.request(method, path, body and json.dumps(body), headers)
+    assert connection.getresponse().status < 300, path
+for number in range(300):
+    name, id, address = f"d{number // 20}", f"i{number}", f"10.1.0.{number % 20}"
+    service = {"ID": id, "Service": "c" + name, "Tags": ["v1"], "Port": 80}
+    send("PUT", "/v1/catalog/register", {"Node": "n" + address, "Address": address, "Service": service})
+    send("POST", "/api/v1/instances", {"service_name": name, "endpoint": {"type": "tcp", "value": address + ":80"}})
+    instance = {"instanceId": id, "app": "e" + name, "hostName": "h", "ipAddr": address, "status": "UP"}
+    send("POST", "/eureka/apps/e" + name, {"instance": {**instance, "dataCenterInfo": {"name": "MyOwn"}}})
+    for path in [f"/v1/health/service/c{name}?passing", "/api/v1/services/" + name, "/eureka/apps/e" + name] * 2:
+        send("GET", path)
+END
+callgrind_control --instr=off "$server_pid" >>"$work/control" 2>&1
+callgrind_control --dump "$server_pid" >>"$work/control" 2>&1
 python3 - "$work"/counts.* >"$work/functions" <<'END'
 import collections, re, sys
-print("# Functions that answer heartbeats, the most frequent first: scripts/hot-functions.sh writes this file.")
-names, calls = {}, collections.Counter()
+print("# Functions that answer heartbeats, and then those of registrations and reads: scripts/hot-functions.sh writes this file.")
+listed = set()
 def name(text):
     """Names are written out once, and then their numbers stand for them."""
     number, written = re.fullmatch(r"(\(\d+\)) ?(.*)", text).groups()
     return names.setdefault((kind, number), written)
 for path in sys.argv[1:]:
     own = called = ""
+    names, calls = {}, collections.Counter()
     for line in open(path, errors="replace"):
         key, _, text = line.rstrip("\n").partition("=")
         if key in ("ob", "cob"):
@@ -65,10 +87,11 @@ for path in sys.argv[1:]:
             if (called or own).endswith("/regdns"):
                 calls[function.split("'")[0]] += int(text.split()[0])
             called = ""
-# Half of 500 heartbeats: what some of them need counts, what the server does beside them does not.
-for function, count in calls.most_common():
-    if count >= 250:
-        print(function)
+    # Count what the requests need, but not what the server does beside them.
+    for function, count in calls.most_common():
+        if count >= 250 and function not in listed:
+            listed.add(function)
+            print(function)
 END
 mv "$work/functions" scripts/hot-functions.txt
 stop_server

@@ -25,7 +25,7 @@ FULL = """
     --node full --gossip 127.0.0.1:0 --gossip-profile fast --join {gossip} --data-dir data --memory-limit 1GiB
     --etcd 127.0.0.1:0 --metrics 127.0.0.1:0 --dns-tls 127.0.0.1:0 --dns-https 127.0.0.1:0
     --tls-cert cert.pem --tls-key key.pem --auth jwt --jwt-secret-file secret --namespace-rate 100
-    --forward {dns} --hosts hosts --zone signed.test=zone --dnssec-key dnssec
+    --forward {dns} --hosts hosts --blocklist blocklist --zone signed.test=zone --dnssec-key dnssec
     --tsig-key-file tsig --update-policy tsig-key=skydns.local --transfer tsig-key --notify {dns}
     --consul-config-dir empty --catalog-files empty --query-log all --dnstap dnstap
 """
@@ -38,8 +38,9 @@ WAITING = """
     --catalog-ssdp lo --catalog-ssdp-urns rackhd --catalog-ssdp-search 0s
 """
 # Metrics are declared with their full name, or with the end of their name in front of their help text.
-FULL_NAME = re.compile(r'"((?:regdns|process)_\w+)",')
+FULL_NAME = re.compile(r'"((?:regdns|process)_\w+)(?<!_)",')
 NAME_END = re.compile(r'\(\s*"([a-z][a-z0-9_]*)",[^"\n]*\s*(?:[^"\n]*help: )?"[A-Z1][^"]* [^"]*(?:\."|"\s*\+)')
+DESCRIPTOR = re.compile(r'(?:\.counter|\.gauge|AtomicCounter)\(\s*"(?:\\\(prefix\))?([a-z][a-z0-9_]*)",')
 
 
 @dataclasses.dataclass
@@ -91,6 +92,7 @@ class Servers(contextlib.ExitStack):
     def write_files(self) -> None:
         (self.directory / "empty").mkdir()
         (self.directory / "hosts").write_text("192.0.2.1 host.test\n")
+        (self.directory / "blocklist").write_text("ads.test\n")
         (self.directory / "zone").write_text(SIGNED_ZONE)
         for arguments in ("token --out secret", "tsig --out tsig", "dnssec --out dnssec"):
             self.run(f"keygen {arguments}")
@@ -124,7 +126,7 @@ def scrape(address: str, store: str) -> Iterator[Metric]:
 
 def declared_names(sources: Path) -> set[str]:
     texts = [path.read_text() for path in sources.rglob("*.swift")]
-    return {name for text in texts for pattern in (FULL_NAME, NAME_END) for name in pattern.findall(text)}
+    return {name for text in texts for pattern in (FULL_NAME, NAME_END, DESCRIPTOR) for name in pattern.findall(text)}
 
 
 def spellings(name: str) -> set[str]:

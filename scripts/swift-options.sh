@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Defines the options of debug builds and test builds. `make run` and `make test` share compiled code only because these
 # are identical for both. Debug information costs build time, and tests do not need it; DEBUG_INFO=dwarf restores it.
-test_options=(--configuration "${CONFIGURATION:-debug}" --traits ServiceLifecycle --disable-xctest)
+test_options=(--configuration "${CONFIGURATION:-debug}" --enable-all-traits --disable-xctest)
 test_options+=(-debug-info-format "${DEBUG_INFO:-none}" -Xswiftc -use-ld=lld)
 # SwiftPM's test discovery needs the index, but only that of the tests.
 test_options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)

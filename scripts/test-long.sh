@@ -28,10 +28,11 @@ list_stages() {
     "$1" tests 25 "${with_tests[@]}" scripts/all-tests.sh "$counts" long
     "$1" properties 25 scripts/property-tests.sh 30 "$counts"
     "$1" store 15 "${with_tests[@]}" env REGDNS_EFFORT=30 scripts/swift-test.sh store "$counts" --filter "$store_tests"
-    "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 "${suites[@]}" etcd cluster health authoritative dashboard limits
+    "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 "${suites[@]}" etcd cluster health authoritative dashboard limits backup
     "$1" lab 15 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 "${suites[@]}" lab
     "$1" engines 30 env ENGINE_CYCLES=200 "${suites[@]}" engine images container ssdp
     "$1" elsewhere 10 scripts/elsewhere.sh "$counts"
+    "$1" small 10 scripts/small-server.sh "$counts"
     "$1" bare 25 scripts/bare.sh "$counts"
     "$1" memory 20 "${release[@]}" "${suites[@]}" memory
     "$1" crash 20 "${release[@]}" CRASH_ROUNDS=20 "${suites[@]}" crash

@@ -3,7 +3,7 @@
 
 # The Swift test targets that `make test` compiles. `make test-more` runs every Swift test that `make test` does not.
 quick_targets=(
-    AccessControl Backup Basics Catalogs Cryptography DNSSEC DNSServer DNSTransfer DNSUpdate DNSWire Dashboard
+    AccessControl Backup Basics Cryptography Discovery DNSSEC DNSServer DNSTransfer DNSUpdate DNSWire Dashboard
     EncryptedDNS Files HTTPAdmin HealthChecks JSON KubernetesDNS Persistence Publishing RegistryClient RegistryStore
     Replication TSIG XML YAML
 )
@@ -14,7 +14,7 @@ quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload 
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
 more_lanes=(
     'malformed manual health monitoring kubernetes amalgam8-clients authoritative'
-    'openapi redis eureka consul resolver crash docker'
+    'openapi redis eureka consul resolver crash docker credentials integrations backup'
 )
 
 # joined SEPARATOR WORD…

@@ -1,4 +1,5 @@
 import DNSWire
+import SignedResponses
 
 @testable import DNSServer
 

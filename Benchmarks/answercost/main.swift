@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import SignedResponses
 
 @testable import DNSServer
 
@@ -30,7 +31,7 @@ import RegistryStore
 @inline(never)
 func answer(_ queries: Queries, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
     var bytes = 0
-    let client = ClientAddress(octets: [127, 0, 0, 1])
+    let client = IPAddress(octets: [127, 0, 0, 1])
     for first in stride(from: 0, to: Queries.count, by: AnswerEngine.slots) {
         let batch = unsafe UnsafeRawPointer(
             queries.memory.pointer(at: first * Queries.stride, count: AnswerEngine.slots * Queries.stride))

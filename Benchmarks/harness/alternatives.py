@@ -74,8 +74,11 @@ def start_coredns(starter: Starter, zone: Path) -> Server:
 
 
 def start_consul(starter: Starter, binary: str = "consul", settings: Mapping[str, object] | None = None,
-                 seconds: float = 30) -> Server:
-    """Starts a single in-memory Consul server that uses only loopback and does not check for updates."""
+                 seconds: float = 30, dev: bool = True) -> Server:
+    """Starts a single Consul server that uses only loopback and does not check for updates.
+
+    With `dev`, it stores nothing, but indents its JSON responses.
+    """
     directory = starter.room("consul")
     ports = {name: free_port() for name in ("dns", "http", "server", "serf_lan")}
     config = directory / "config.json"
@@ -83,7 +86,8 @@ def start_consul(starter: Starter, binary: str = "consul", settings: Mapping[str
         "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "ports": {**ports, "serf_wan": -1, "grpc": -1},
         "domain": data.DOMAIN, "disable_update_check": True, "connect": {"enabled": False}, "log_level": "err",
         "dns_config": {"service_ttl": {"*": f"{TTL}s"}}, **(settings or {})}))
-    process = starter.spawn([binary, "agent", "-dev", "-config-file", config], directory)
+    mode = ["-dev"] if dev else ["-server", "-bootstrap", "-data-dir", str(directory / "data")]
+    process = starter.spawn([binary, "agent", *mode, "-config-file", config], directory)
     server = Server("consul", process, directory / "log", ports["dns"], ports["http"])
 
     def has_leader() -> bool:

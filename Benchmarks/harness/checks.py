@@ -102,15 +102,15 @@ def find_consul(context: Context) -> str | None:
     prefix = context.tools.binaries / "consul"
     binary = prefix / "bin" / "consul"
     if not binary.exists() and shutil.which("micromamba"):
-        context.say(f"checks: installing Consul from conda-forge into {prefix}")
+        context.say(f"installing Consul from conda-forge into {prefix}")
         with contextlib.suppress(subprocess.TimeoutExpired):
             subprocess.run(["micromamba", "create", "--yes", "--prefix", prefix, "--override-channels",
                             "--channel", "conda-forge", "consul"], capture_output=True, timeout=120)
     if binary.exists():
         return str(binary)
     context.report.paragraph(
-        "The comparison of health checks with Consul was skipped because `consul` is not on PATH and could not be "
-        "installed from conda-forge with `micromamba`.")
+        "A comparison with Consul was skipped because `consul` is not on PATH and could not be installed from "
+        "conda-forge with `micromamba`.")
     return None
 
 

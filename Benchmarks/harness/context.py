@@ -17,6 +17,9 @@ class Context:
     seconds: float
     quick: bool
     size: int | None    # of the sizes of section `names`, the only one
+    workloads: list[str]    # of section `discovery`
+    with_peers: bool        # whether section `discovery` runs Consul and nginx
+    baseline: str | None    # an older regdns for section `discovery`
     repeats_left: int = 0
 
     def say(self, text: str) -> None:

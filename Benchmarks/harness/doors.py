@@ -66,12 +66,12 @@ class EtcdV3Door:
             link.close()
 
 
-def eureka(instance: Instance, lease: int) -> str:
+def eureka(instance: Instance, lease: int, **fields: str) -> str:
     body = {"instance": {
         "instanceId": instance.id, "app": instance.service, "hostName": instance.address, "ipAddr": instance.address,
         "status": "UP", "port": {"$": instance.port, "@enabled": "true"},
         "dataCenterInfo": {"@class": "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name": "MyOwn"},
-        "leaseInfo": {"durationInSecs": lease}}}
+        "leaseInfo": {"durationInSecs": lease}, **fields}}
     return f"POST /eureka/v2/apps/{instance.service} 204 {json.dumps(body)}\n"
 
 

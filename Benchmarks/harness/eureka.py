@@ -14,7 +14,7 @@ VARIANTS = {
     "JSON": {"Accept": "application/json"},
 }
 CACHED_REQUESTS = 10
-# The CPU time of a cached request, relative to one that builds the list.
+# The CPU time of a cached request, relative to the first one, which encodes the whole list.
 TARGET = 0.1
 
 
@@ -40,6 +40,7 @@ def eureka(context: Context) -> None:
     with context.starter.regdns() as server:
         api.register(context, server, instances, LEASE_SECONDS)
         for title, headers in VARIANTS.items():
+            first = fetch(server, headers, 1)[0]
             built, cached, size = [], [], 0
             for _ in range(context.rounds):
                 instances += data.spread(1, len(instances))
@@ -48,8 +49,9 @@ def eureka(context: Context) -> None:
                 api.renew(context, server, instances[:1000], LEASE_SECONDS)
                 milliseconds, size = fetch(server, headers, CACHED_REQUESTS)
                 cached.append(milliseconds)
-            context.report.line("eureka", variant=title, instances=count, built_ms=built, cached_ms=cached, bytes=size)
-            context.report.bar(f"eureka: {title}, cached / after a change", Spread.ratio(cached, built), TARGET)
-            rows.append([title, f"{size / 1e6:.1f}", Spread.of(built), Spread.of(cached)])
+            context.report.line("eureka", variant=title, instances=count, first_ms=first, built_ms=built,
+                                cached_ms=cached, bytes=size)
+            context.report.bar(f"eureka: {title}, cached / first", Spread.of([ms / first for ms in cached]), TARGET)
+            rows.append([title, f"{size / 1e6:.1f}", f"{first:.0f}", Spread.of(built), Spread.of(cached)])
     context.report.table(f"eureka: CPU milliseconds per request for the list of {count:,} instances",
-                         ["format", "MB", "after a change", "cached"], rows)
+                         ["format", "MB", "first", "after a change", "cached"], rows)

@@ -75,15 +75,17 @@ def heartbeats(context: Context) -> None:
 
 
 def regdns_with_jwt(context: Context) -> Server:
-    """Starts regdns with `--auth jwt`, and signs an HS256 token for its default namespace."""
+    """Starts regdns with `--auth jwt`, and signs a scoped HS256 token, which costs more than one without a scope."""
     def encode(part: bytes) -> bytes:
         return base64.urlsafe_b64encode(part).rstrip(b"=")
 
     secret, file = secrets.token_hex(32), context.file("jwt.secret")
     file.touch(0o600)
     file.write_text(secret)
-    claims = {"namespace": "default", "exp": int(time.time()) + 86_400}
-    signed = b".".join(encode(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
+    header = {"alg": "HS256", "typ": "JWT", "crit": ["regdns_scope"], "regdns_scope": True}
+    scope = {"services": ["other", "other-*", "*"]}
+    claims = {"namespace": "default", "exp": int(time.time()) + 86_400, "regdns_scope": scope}
+    signed = b".".join(encode(json.dumps(part).encode()) for part in (header, claims))
     server = context.starter.regdns("--auth", "jwt", "--jwt-secret-file", str(file))
     server.token = (signed + b"." + encode(hmac.digest(secret.encode(), signed, "sha256"))).decode()
     return server

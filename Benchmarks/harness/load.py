@@ -98,12 +98,12 @@ class Tools:
         return burst
 
     def http(self, server: Server, requests: Path, connections: int = 4, depth: int = 16, seconds: float = 300,
-             port: int = 0) -> dict:
+             port: int = 0, header: str = "") -> dict:
         """Every request once, at the HTTP port or another one; every response must have the status that the file
         names."""
         process = self.start(
             "httpload", ["-p", port or server.http, "-q", requests, "-c", connections, "-d", depth, "-l", seconds,
-                         *tls(server), *bearer(server)], stdin=subprocess.DEVNULL)
+                         *tls(server), *bearer(server), *(["-H", header] if header else [])], stdin=subprocess.DEVNULL)
         result = self._finish("httpload", process, seconds + 30)
         server.check()
         if result["wrong"] or result["answered"] != result["requests"]:

@@ -1,5 +1,6 @@
 """The programs beside regdns, each with one worker and without what costs it time for nothing here."""
 import contextlib
+import os
 import socket
 import subprocess
 import tempfile
@@ -139,13 +140,16 @@ def echo(starter: Starter, binary: Path, octets: int) -> Server:
     return server
 
 
-def nginx(starter: Starter, tls: bool = False) -> Server:
-    """Answers every request with an empty 200."""
+def nginx(starter: Starter, tls: bool = False, files: Path | None = None) -> Server:
+    """Serves the files of a directory, or else an empty 200 for every request."""
     room, port = starter.room("nginx"), free_port()
     certificate, key = starter.certificate() if tls else (None, None)
     listener = f"{port} ssl; ssl_certificate {certificate}; ssl_certificate_key {key}" if tls else port
+    location = f"root {files}; open_file_cache max=100;" if files else "return 200;"
+    # Under root, the worker would run as `nobody` and could not read the run's directory.
     (room / "nginx.conf").write_text(f"""
 daemon off;
+{"user root;" if files and os.geteuid() == 0 else ""}
 worker_processes 1;
 pid {room}/nginx.pid;
 error_log stderr error;
@@ -160,7 +164,7 @@ http {{
     scgi_temp_path {room}/scgi;
     server {{
         listen 127.0.0.1:{listener};
-        location / {{ return 200; }}
+        location / {{ {location} }}
     }}
 }}
 """)

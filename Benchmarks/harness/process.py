@@ -117,6 +117,15 @@ class Server:
         # The kernel's numbering of another process's CPU clock: (~pid << 3) | CPUCLOCK_SCHED.
         return sum(time.clock_gettime_ns(~pid << 3 | 2) for pid in self.pids)
 
+    def is_running(self) -> bool:
+        """Whether one of its threads is on a CPU or waits for one."""
+        for pid in self.pids:
+            for thread in os.listdir(f"/proc/{pid}/task"):
+                with contextlib.suppress(OSError), open(f"/proc/{pid}/task/{thread}/stat", "rb") as file:
+                    if file.read().rpartition(b") ")[2].startswith(b"R"):
+                        return True
+        return False
+
     def quiet_cpu_ns(self, seconds: float = 20) -> int:
         """The same when the server has come to rest: less than 1 % of a CPU over a fifth of a second."""
         limit, before = time.monotonic() + seconds, self.cpu_ns()

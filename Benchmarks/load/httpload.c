@@ -51,7 +51,7 @@ typedef struct {
 
 static struct { const char *host, *requests; int port, connections, depth; bool tls; double rate, seconds; } option = {
     .host = "127.0.0.1", .connections = 4, .depth = 16, .seconds = 600};
-static char header[1024];                           // an extra header line for every request, or empty
+static char header[1024];                           // extra header lines for every request
 static char *bytes;
 static size_t bytesLength, bytesCapacity;
 static Request *requests;
@@ -353,8 +353,13 @@ static void runAtRate(void) {
     }
 }
 
+static void addHeader(const char *prefix, const char *text) {
+    size_t used = strlen(header), room = sizeof header - used;
+    if ((size_t)snprintf(header + used, room, "%s%s\r\n", prefix, text) >= room) { errno = E2BIG; fail("headers"); }
+}
+
 int main(int argc, char **argv) {
-    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:d:r:l:b:t")) != -1;) switch (flag) {
+    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:d:r:l:b:H:t")) != -1;) switch (flag) {
         case 's': option.host = optarg; break;
         case 'p': option.port = atoi(optarg); break;
         case 'q': option.requests = optarg; break;
@@ -362,14 +367,16 @@ int main(int argc, char **argv) {
         case 'd': option.depth = atoi(optarg); break;
         case 'r': option.rate = atof(optarg); break;
         case 'l': option.seconds = atof(optarg); break;
-        case 'b': snprintf(header, sizeof header, "Authorization: Bearer %s\r\n", optarg); break;
+        case 'b': addHeader("Authorization: Bearer ", optarg); break;
+        case 'H': addHeader("", optarg); break;
         case 't': option.tls = true; break;
         default: return 2;
     }
     if (!option.requests || option.port < 1 || option.connections < 1 || option.connections > connectionsMax ||
         option.depth < 1 || option.depth > depthMax || optind != argc) {
         fprintf(stderr, "usage: httpload -p PORT -q FILE [-s ADDRESS] [-c CONNECTIONS] [-d REQUESTS-PER-CONNECTION]\n"
-                        "  [-r RATE (repeat the requests)] [-l MAX-SECONDS] [-b BEARER-TOKEN] [-t (over TLS)]\n");
+                        "  [-r RATE (repeat the requests)] [-l MAX-SECONDS] [-b BEARER-TOKEN] [-H HEADER]\n"
+                        "  [-t (over TLS)]\n");
         return 2;
     }
     signal(SIGTERM, stop);

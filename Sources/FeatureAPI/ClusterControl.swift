@@ -1,4 +1,4 @@
-/// The cluster operations behind the cluster API. The composition root implements them on top of gossip.
+/// The cluster operations behind the cluster API. `ClusterNode` implements them on top of gossip.
 package protocol ClusterControl: Sendable {
     /// Returns all known members, including this node, sorted by name.
     func members() async throws(ClusterError) -> [ClusterMember]
@@ -21,6 +21,8 @@ package protocol ClusterControl: Sendable {
     func sync() async throws(ClusterError) -> ClusterSync
     /// Requests the state hashes of all members and compares them with this node's.
     func verify() async throws(ClusterError) -> ClusterVerification
+    /// Makes this node's data count as the cluster's, although no peer has confirmed that it is complete.
+    func declareComplete() async throws(ClusterError)
     /// Returns whether self-preservation is on, which delays lease expiry when too many leases are due together.
     func preserves() async throws(ClusterError) -> Bool
     func preserve(_ isOn: Bool) async throws(ClusterError)
@@ -266,6 +268,7 @@ package struct NoCluster: ClusterControl {
     package func rotateKeys() async throws(ClusterError) -> UInt32 { throw .off }
     package func sync() async throws(ClusterError) -> ClusterSync { throw .off }
     package func verify() async throws(ClusterError) -> ClusterVerification { throw .off }
+    package func declareComplete() async throws(ClusterError) { throw .off }
     package func preserves() async throws(ClusterError) -> Bool { throw .off }
     package func preserve(_ isOn: Bool) async throws(ClusterError) { throw .off }
     package func events() async throws(ClusterError) -> any AsyncSequence<ClusterEvent, Never> & Sendable {

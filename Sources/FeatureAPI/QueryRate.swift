@@ -1,3 +1,4 @@
+package import DNSServer
 import ServerRuntime
 import ServiceLifecycle
 import Synchronization
@@ -24,16 +25,15 @@ package final class QueryRate: Service, ServerPart {
         var answers: [UInt64]
     }
 
+    /// The maximum number of points in `history`.
+    package static let historyPoints: Int = 150
+
     private let dns: DNSServerService
-    private let historySeconds: Int
+    private let historySeconds: Int = QueryRate.historyPoints * QueryRate.step
     /// One sample per second, oldest first.
     private let samples = Mutex<[Sample]>([])
 
-    /// - Parameter historyPoints: The maximum number of points in `history`.
-    package init(_ dns: DNSServerService, historyPoints: Int) {
-        self.dns = dns
-        historySeconds = historyPoints * Self.step
-    }
+    package init(_ dns: DNSServerService) { self.dns = dns }
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {

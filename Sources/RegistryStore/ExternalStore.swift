@@ -1,3 +1,5 @@
+package import Metrics
+
 /// A shared external store, such as etcd or Redis.
 ///
 /// The local registry is a mirror of it (created with `isMirror`) that only the store updates. Writes go to the
@@ -11,7 +13,7 @@ package protocol ExternalStore: RegistryWriter {
     var status: ExternalStoreStatus { get }
 
     /// Additional store-specific metrics. Always the same metrics in the same order.
-    var extraMetrics: [ExternalStoreMetric] { get }
+    var extraMetrics: [MetricFamily] { get }
 
     /// Whether the store holds more than the mirror's limits allow, so that the mirror is incomplete.
     var isOverLimit: Bool { get }
@@ -21,13 +23,17 @@ package protocol ExternalStore: RegistryWriter {
 
     /// Waits until the mirror has reached a revision of the store. Returns false on timeout.
     func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool
+
+    /// Waits until the mirror shows every write to a range that the store has committed, if the store can tell.
+    func catchUp(with range: KeyRange, in namespace: Namespace) async throws(RegistryError)
 }
 
 extension ExternalStore {
     package var hasContent: Bool { status.hasContent }
-    package var extraMetrics: [ExternalStoreMetric] { [] }
+    package var extraMetrics: [MetricFamily] { [] }
     package var isOverLimit: Bool { false }
     package var pollMilliseconds: Int64 { 0 }
+    package func catchUp(with range: KeyRange, in namespace: Namespace) async throws(RegistryError) {}
 }
 
 /// The state of the connection to an external store.
@@ -58,24 +64,6 @@ package struct ExternalStoreStatus: Sendable {
         self.problem = problem
         self.revision = revision
         self.lacksRoom = lacksRoom
-    }
-}
-
-/// A metric that an external store reports.
-package struct ExternalStoreMetric: Sendable {
-    /// The metric's base name without a unit or suffix, such as `lists`.
-    package let name: String
-    package let value: Int
-    /// Whether it is a counter, which never decreases, as opposed to a gauge.
-    package let isCounter: Bool
-    /// A one-sentence description of the metric.
-    package let help: String
-
-    package init(_ name: String, _ value: Int, isCounter: Bool, help: String) {
-        self.name = name
-        self.value = value
-        self.isCounter = isCounter
-        self.help = help
     }
 }
 

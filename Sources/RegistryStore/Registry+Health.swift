@@ -10,6 +10,14 @@ extension Registry {
     /// differs from the drain in `entry.health` until a registration has been amended.
     package func drain(for entry: Entry) -> Drain? { locked { $0.core.drains.drain(for: entry) } }
 
+    /// Returns the instances that a drain of `host` applies to, in key order. The lock is held only to take a snapshot.
+    package func instances(on host: ServiceHost, in namespace: Namespace) -> [Entry] {
+        locked { $0.core.namespaces[namespace]?.byHost }?.instances(on: host) ?? []
+    }
+
+    /// Returns the number of a tenant's entries of all kinds, as an estimate of the work of listing them.
+    package func entryCount(of tenant: Namespace) -> Int { locked { $0.core.sum(of: tenant) { $0.byKey.count } } }
+
     /// Tells the store which peers have just returned, so that their outdated health is corrected as it is merged.
     package func setSeniority(_ seniority: NodeSeniority) { locked { $0.core.seniority = seniority } }
 

@@ -2,7 +2,7 @@ import Basics
 import Synchronization
 
 /// The interface for persisting the registry. The journal records changes, and the persistence layer takes them as a
-/// *group* (`DurableGroup`), which it commits in one transaction.
+/// *commit group* (`CommitGroup`), which it commits in one transaction.
 extension Registry {
     /// Restores persisted content and returns the number of entries that could not be restored. Call this before any
     /// other write.
@@ -39,8 +39,8 @@ extension Registry {
     ///
     /// - Parameter known: The revision through which the change history is already persisted. Entries whose later equal
     ///   puts were evicted from the feed are included in the group, because nothing else records those puts.
-    package func takeGroup(after known: Int64? = nil) -> DurableGroup? {
-        let (group, content) = locked { state -> (DurableGroup?, StoreContent?) in
+    package func takeCommitGroup(after known: Int64? = nil) -> CommitGroup? {
+        let (group, content) = locked { state -> (CommitGroup?, StoreContent?) in
             guard let journal = state.journal else { return (nil, nil) }
             let pendingUpdates = state.core.tombstones.takeUpdates()
             let touched = state.core.leases.takeTouched()
@@ -49,12 +49,12 @@ extension Registry {
             let unpersisted = state.core.feed.takeUnpersistedPuts(persistedThrough: known ?? 0)
             if journal.hasOverflowed || hasLostPuts {
                 _ = state.journal?.take()
-                var group = state.core.emptyGroup(now: clock.now)
+                var group = state.core.emptyCommitGroup(now: clock.now)
                 group.position = journalPosition
                 return (group, state.core.content())
             }
             state.core.steps.add(touched.count)
-            var group = state.core.emptyGroup(now: clock.now)
+            var group = state.core.emptyCommitGroup(now: clock.now)
             group.position = journalPosition
             group.notes = state.journal?.take() ?? []
             state.core.steps.add(unpersisted.count)
@@ -96,20 +96,20 @@ extension Registry {
         locked { max($0.journal?.count ?? 0, $0.core.tombstones.pendingUpdates?.count ?? 0) }
     }
 
-    /// Rejects writes that need persisting with `error`, or accepts them again if it is nil. Heartbeats and equal puts
-    /// change no persisted content and are still accepted.
+    /// Rejects writes that need persisting with `error`, or accepts them again if it is nil. Heartbeats and same-value
+    /// puts change no persisted content and are still accepted.
     ///
     /// - Parameters:
-    ///   - equalPutsThrough: The highest revision that an equal put may use. Later revisions are reserved for expiries,
-    ///     health updates and remote operations.
+    ///   - sameValuePutsThrough: The highest revision that a same-value put may use. Later revisions are reserved for
+    ///     expiries, health updates and remote operations.
     ///   - acceptsHealthUpdates: Whether a batch that `isHealthUpdate` is accepted, to be persisted later.
     package func setPersistenceFailure(
-        _ error: RegistryError?, equalPutsThrough: Int64 = .max, acceptsHealthUpdates: Bool = true
+        _ error: RegistryError?, sameValuePutsThrough: Int64 = .max, acceptsHealthUpdates: Bool = true
     ) {
         locked { state in
             state.core.acceptsHealthUpdates = acceptsHealthUpdates
             state.core.persistenceFailure = error
-            state.core.equalPutsThrough = equalPutsThrough
+            state.core.sameValuePutsThrough = sameValuePutsThrough
         }
     }
 }

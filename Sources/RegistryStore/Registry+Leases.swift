@@ -73,6 +73,21 @@ extension Registry {
     /// Returns the current state of an entry's lease, or nil if it has none or the lease has ended.
     package func leaseInfo(of entry: Entry) -> LeaseInfo? { entry.lease.flatMap { lease($0) } }
 
+    /// Returns the last renewal and the duration of each lease, to detect heartbeats. Unless the caller `mayWait`,
+    /// returns nil if the lock is busy.
+    package func renewalsAndDurations(of leases: [LeaseID], mayWait: Bool) -> [Int64]? {
+        func read(_ state: borrowing State) -> [Int64] {
+            var times: [Int64] = Array(repeating: -1, count: 2 * leases.count)
+            for (index, id) in leases.enumerated() {
+                guard let slot = state.core.leases.slot(of: id), state.core.leases.hasLength(slot) else { continue }
+                let lease: LeaseInfo = state.core.leases.info(slot, now: 0)
+                (times[2 * index], times[2 * index + 1]) = (lease.renewedAt, lease.lengthMilliseconds)
+            }
+            return times
+        }
+        return mayWait ? state.withLock { read($0) } : state.withLockIfFree { read($0) }
+    }
+
     /// Returns the earliest deadline in monotonic milliseconds, or nil if no lease is running. O(leases). For the
     /// simulator.
     package func nextDeadline() -> Int64? { state.withLock { $0.core.leases.nextDeadline() } }

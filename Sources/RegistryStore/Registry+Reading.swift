@@ -11,6 +11,11 @@ extension Registry {
         locked { $0.core.entry(namespace, id: id) }
     }
 
+    /// A non-blocking `entry(namespace:id:)`. Also returns nil if the lock is busy.
+    package func entryIfUnlocked(namespace: Namespace, id: String) -> Entry? {
+        state.withLockIfFree { $0.core.entry(namespace, id: id) } ?? nil
+    }
+
     /// Returns the identity under which the HTTP APIs list an entry, including one written through an etcd API, or nil
     /// if they do not list it.
     package func identity(of entry: Entry) -> InstanceIdentity? { entry.identity }
@@ -27,6 +32,27 @@ extension Registry {
         serviceNames(namespace: namespace, inAnyCaseOf: service).flatMap {
             instances(namespace: namespace, service: $0)
         }
+    }
+
+    /// Returns the number of those instances. O(log n).
+    package func instanceCount(namespace: Namespace, ofServiceInAnyCase service: String) -> Int {
+        locked { state in
+            guard let index = state.core.namespaces[namespace] else { return 0 }
+            return index.spellings.all(of: service).reduce(0) { $0 + index.instanceCount(of: $1) }
+        }
+    }
+
+    /// Visits the instances whose ID starts with `prefix`, in ID order, until `body` returns false. The lock is held
+    /// only to take a snapshot.
+    package func forEachInstance(in namespace: Namespace, idPrefix prefix: String, _ body: (Entry) -> Bool) {
+        locked { $0.core.namespaces[namespace]?.byID }?.forEach(from: IDOrder.probe(prefix)) { entry in
+            entry.indexedID?.utf8.starts(with: prefix.utf8) == true && body(entry)
+        }
+    }
+
+    /// The same for the instances of a host, in key order.
+    package func forEachInstance(in namespace: Namespace, on host: ServiceHost, _ body: (Entry) -> Bool) {
+        locked { $0.core.namespaces[namespace]?.byHost }?.forEachInstance(on: host, body)
     }
 
     /// Returns the names of the existing services that match `service` ignoring case, in byte order. The cost depends

@@ -21,22 +21,23 @@ extension Registry {
     ///
     /// - Parameters:
     ///   - start: The Unix time in milliseconds from which the first revision is derived, if there is none yet.
-    ///   - mark: This node's revision tag in a gossip cluster, or 0 for a standalone node.
-    package func beginRevisions(at start: Int64, mark: UInt8) {
+    ///   - marker: This node's revision marker in a gossip cluster, or 0 for a standalone node.
+    package func beginRevisions(at start: Int64, marker: UInt8) {
         move { core, clock in
             let first = ClusterRevisions.byClock(like: 0, unixMilliseconds: start)
             let revision = core.revisionSequence.revisionRanges.isEmpty ? max(core.revision, first - 1) : core.revision
             return core.revisionSequence.continueSequence(
-                from: revision, mark: mark, unixMilliseconds: clock.unixMilliseconds)
+                from: revision, marker: marker, unixMilliseconds: clock.unixMilliseconds)
         }
     }
 
-    /// Restricts this node's revisions to a lane, because other nodes have the same mark. Revisions outside the lane
-    /// are foreign from now on, including earlier ones of this node: their clients read the current state again.
-    package func setRevisionLane(_ lane: RevisionLane) {
-        guard state.withLock({ $0.core.revisionSequence.lane != lane }) else { return }
+    /// Restricts this node's revisions to a time slot, because other nodes have the same marker. Revisions outside the
+    /// time slot are foreign from now on, including earlier ones of this node: their clients read the current state
+    /// again.
+    package func setRevisionTimeSlot(_ timeSlot: RevisionTimeSlot) {
+        guard state.withLock({ $0.core.revisionSequence.timeSlot != timeSlot }) else { return }
         move { core, _ in
-            core.revisionSequence.lane = lane
+            core.revisionSequence.timeSlot = timeSlot
             let current = core.revision
             guard core.revisionSequence.status(of: current, current: current) == .unknown else { return current }
             return core.revisionSequence.leap(above: current, last: current)

@@ -41,6 +41,8 @@ package final class Registry: Sendable {
     /// Whether the registry mirrors an external store. If so, only `mirror` changes it, all other writes throw
     /// `invalid`, and revisions are the external store's.
     package let isMirror: Bool
+    /// Whether the registry may lack data of its cluster or external store.
+    package let completeness = Completeness()
     let clock: RegistryClock
     let state: YieldingMutex<State>
     /// The counter behind `journalPosition`, readable without the lock.
@@ -106,6 +108,14 @@ package final class Registry: Sendable {
         try checkWritable()
         return try state.withLockIfFree { (state) throws(RegistryError) -> Bool in
             try state.core.renewOwnedLease(namespace, id: id, now: clock.now)
+        } ?? false
+    }
+
+    /// Like `tryRenew(namespace:id:)`, but also returns false if the instance is missing or `isAllowed` rejects it.
+    package func tryRenew(namespace: Namespace, id: String, if isAllowed: @Sendable (Entry) -> Bool) -> Bool {
+        guard !isMirror else { return false }
+        return state.withLockIfFree { state in
+            (try? state.core.renewOwnedLease(namespace, id: id, now: clock.now, if: isAllowed)) == true
         } ?? false
     }
 

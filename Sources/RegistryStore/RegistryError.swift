@@ -17,6 +17,8 @@ package enum RegistryError: Error, Hashable, Sendable {
     /// The store cannot be written now, or an external store did not confirm the write in time. Carries a suggested
     /// retry delay.
     case unavailable(reason: String, retryAfterSeconds: Int)
+    /// The caller's token does not allow the operation. The reason names the missing right.
+    case denied(reason: String)
 
     package static func == (a: RegistryError, b: RegistryError) -> Bool {
         String(describing: a) == String(describing: b)

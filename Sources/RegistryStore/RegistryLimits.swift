@@ -9,6 +9,8 @@ package struct RegistryLimits: Sendable {
     package var maxMemoryBytes = 1 << 30
     /// `memory_limit`: the store's part of the process's memory limit, or nil if there is no such limit.
     package var ceilings: MemoryCeilings?
+    /// What the APIs of this node declare about their entries.
+    package var apis: [APIProfile] = []
     /// The estimated size of the entries that an empty store buffers from a sync session before it loads them.
     package var bulkLoadBytes = 256 << 20
     /// The estimated size of the replaced and deleted entries that the journal may retain, or nil for no limit.
@@ -23,7 +25,10 @@ package struct RegistryLimits: Sendable {
     /// `health_bytes`: how far check results and the drain may take a registration beyond `maxRegistrationBytes`.
     package var maxHealthBytes = 131_072
     /// `tags`: the number of tags of one registration. An etcd value with more is treated as a plain SkyDNS value.
-    package var maxTags = 64
+    /// Each tag counts `tagOverheadBytes` toward `maxRegistrationBytes`, so no more than this can fit.
+    package var maxTags = 4_096
+    /// What a tag adds to the size of a registration, besides its text.
+    package static let tagOverheadBytes = 16
     /// `namespace_bytes`: the length of `Namespace.text`, which is the tenant name plus up to two bytes.
     package var maxNamespaceBytes = 1024
     /// `leases`: the number of live leases. Each leased registration uses one. At most 2^24.
@@ -59,7 +64,7 @@ package struct RegistryLimits: Sendable {
     package var unseenTombstonesPerNamespace = 10_000
     /// The number of tombstones per namespace for range deletes (`DeleteSelector`). The oldest are evicted first.
     package var rangeTombstonesPerNamespace = 256
-    /// An equal write of a leased entry counts as periodic if it follows the previous one within this time.
+    /// A same-value put of a leased entry counts as periodic if it follows the previous one within this time.
     package var repeatedWriteMilliseconds: Int64 = 600_000
     /// `waiters`: tasks that wait for a change.
     package var maxWaiters = 65_536

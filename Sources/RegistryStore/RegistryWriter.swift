@@ -18,7 +18,7 @@ package protocol RegistryWriter: Sendable {
     var takesSingleWrites: Bool { get }
 
     /// Fetches an instance from the external store into the mirror, if the mirror has not received it yet.
-    func seek(namespace: Namespace, id: String) async throws(RegistryError)
+    func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError)
 
     /// Grants a lease that can be attached to many keys of the namespace's tenant. If `id` is nil, the store chooses
     /// one. Throws `leaseExists`.
@@ -37,7 +37,7 @@ extension RegistryWriter {
     package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool { false }
     package var hasContent: Bool { true }
     package var takesSingleWrites: Bool { false }
-    package func seek(namespace: Namespace, id: String) async throws(RegistryError) {}
+    package func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError) {}
 }
 
 extension Registry: RegistryWriter {}

@@ -183,7 +183,9 @@ package final class GossipNode: Sendable {
     /// members. In the plain dialect it affects only this node.
     package func forceLeave(_ name: NodeName) async throws(GossipNodeError) {
         try await on { loop throws(GossipNodeError) in
-            guard loop.core.member(name) != nil else { throw .unknownMember(name) }
+            guard loop.core.member(name) != nil || loop.core.isForgottenCandidate(name) else {
+                throw .unknownMember(name)
+            }
             loop.feed(.forceLeave(name))
         }
     }

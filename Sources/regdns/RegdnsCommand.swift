@@ -1,8 +1,9 @@
 import ArgumentParser
 import Basics
-import CLI
+import ClientCommands
+import CommandSupport
+import FeatureAPI
 import Glibc
-import LegacyCLI
 import ServerRuntime
 import Settings
 
@@ -17,13 +18,42 @@ struct RegdnsCommand: AsyncParsableCommand {
             most other commands connect to a running one.
 
             regdns also accepts the command lines of the programs that it replaces: \
-            \(ReplacedProgram.allCases.map(\.rawValue).joined(separator: ", ")). See 'regdns help registrator', \
+            \(ReplacedProgram.available.map(\.rawValue).joined(separator: ", ")). See \
+            'regdns help \(ReplacedProgram.available.contains(.registrator) ? "registrator" : "a8registry")', \
             for example.
             """,
             examples: "regdns serve", "regdns add web 10.0.0.5:8080 --lease never", "regdns lookup web.skydns.local"),
         version: BuildInfo.versionText,
-        groupedSubcommands: [CommandGroup(name: "Server", subcommands: [ServeCommand.self, CheckConfigCommand.self])]
-            + ClientCommands.groups(ready: ReadyCommand.self, token: TokenCommand.self))
+        groupedSubcommands: groups)
+
+    /// The order within a heading where it is not that of the list of features. Other subcommands follow these.
+    private static let order: [String] = [
+        "status", "ready", "kv", "namespaces", "backup", "restore", "export", "import",
+    ]
+
+    /// The subcommands of optional features, which a build without the feature rejects by name instead of as unknown.
+    private static let traitOfSubcommand: [String: String] = ["kv": "Consul"]
+
+    /// The subcommands of the executable, followed by those of the features.
+    private static var groups: [CommandGroup] {
+        var all: Subcommands = [
+            .server: [ServeCommand.self, CheckConfigCommand.self], .monitoring: [ReadyCommand.self],
+            .security: [KeygenCommand.self],
+        ]
+        for feature in Features.all { all.merge(feature.subcommands, uniquingKeysWith: +) }
+        func rank(_ command: any ParsableCommand.Type) -> Int { order.firstIndex(of: command._commandName) ?? .max }
+        return CommandHeading.allCases.map { heading in
+            CommandGroup(name: heading.rawValue, subcommands: all[heading, default: []].sorted { rank($0) < rank($1) })
+        }
+    }
+
+    /// Throws if `arguments` name a subcommand of a feature that this build lacks.
+    static func rejectAbsentSubcommand(in arguments: [String]) throws(UserError) {
+        guard let name = arguments.first(where: { $0 != "help" }), let trait = traitOfSubcommand[name],
+            !path([]).children.contains(name)
+        else { return }
+        throw UserError.notInThisBuild(name, trait: trait)
+    }
 }
 
 /// The entry point.
@@ -36,10 +66,8 @@ enum Main {
             guard let (program, programArguments) = ReplacedProgram.called(by: CommandLine.arguments) else {
                 exit(await run(arguments))
             }
-            switch try await program.run(programArguments, table: .server) {
-            case .exit(let status): exit(status.rawValue)
-            case .runRegdns(let translated): exit(await run(translated))
-            }
+            let translated: [String] = try await program.run(programArguments)
+            exit(translated.isEmpty ? ExitStatus.done.rawValue : await run(translated))
         } catch {
             StandardStreams.printError(error.description)
             exit(error.status.rawValue)
@@ -61,12 +89,15 @@ enum Main {
     @MainActor
     static func run(_ arguments: [String]) async -> Int32 {
         do {
+            try RegdnsCommand.rejectAbsentSubcommand(in: arguments)
             var command = try RegdnsCommand.parseAsRoot(arguments)
             if let serve = command as? ServeCommand {
                 // A call through the protocol could leave the main thread.
                 try await serve.run()
             } else if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
+            } else if let configured = command as? any ServerSettingsCommand {
+                try configured.run(table: .server)
             } else {
                 try command.run()
             }
@@ -89,7 +120,7 @@ enum Main {
             return ExitStatus.done.rawValue
         }
         let subcommand = arguments.first { !$0.hasPrefix("-") } ?? ""
-        let names = RegdnsCommand.configuration.allSubcommandNames
+        let names = RegdnsCommand.path([]).children + ["help"]
         if !subcommand.isEmpty, !names.contains(subcommand), subcommand == arguments.first {
             let nearest = EditDistance.suggestionText(subcommand, among: names)
             let failure = UserError(
@@ -118,23 +149,12 @@ enum Main {
 extension ParsableCommand {
     /// Returns the subcommand names that `arguments` starts with, and the subcommands that could follow.
     fileprivate static func path(_ arguments: [String]) -> (names: [String], children: [String]) {
-        var (names, next): ([String], [any ParsableCommand.Type]) = ([], configuration.allSubcommands)
+        var (names, next): ([String], [any ParsableCommand.Type]) = ([], configuration.subcommands)
         for argument in arguments {
             guard let command = next.first(where: { $0._commandName == argument }) else { break }
             names.append(argument)
-            next = command.configuration.allSubcommands
+            next = command.configuration.subcommands
         }
         return (names, next.map { $0._commandName })
-    }
-}
-
-extension CommandConfiguration {
-    fileprivate var allSubcommands: [any ParsableCommand.Type] {
-        subcommands + groupedSubcommands.flatMap(\.subcommands)
-    }
-
-    /// The names of the subcommands in all groups.
-    fileprivate var allSubcommandNames: [String] {
-        allSubcommands.map { $0._commandName } + ["help"]
     }
 }

@@ -13,14 +13,16 @@ struct RepeatedAuthorizationTests {
     func header() {
         let accepted = HTTPCall.Origin().acceptedAuthorization
         #expect(accepted.subject(of: [.authorization: "Bearer one"]) == nil)
-        accepted.remember([.authorization: "Bearer one"], as: "team") { true }
-        #expect(accepted.subject(of: [.authorization: "Bearer one"]) == "team")
+        final class Subject: Sendable {}
+        let team = Subject()
+        accepted.remember([.authorization: "Bearer one"], as: team) { true }
+        #expect(accepted.subject(of: [.authorization: "Bearer one"]) === team)
         var repeated: HTTPFields = [.authorization: "Bearer one"]
         repeated.append(.authorization, "Bearer one")
         for headers in [[.authorization: "Bearer onE"], [.authorization: "Bearer on"], [:], repeated] {
             #expect(accepted.subject(of: headers) == nil)
         }
-        accepted.remember([.authorization: "Bearer one"], as: "team") { false }
+        accepted.remember([.authorization: "Bearer one"], as: team) { false }
         #expect(accepted.subject(of: [.authorization: "Bearer one"]) == nil)
     }
 

@@ -60,12 +60,12 @@ struct TokenKeysTests {
             let keys = try vectors.keys(given.keys)
             for _ in 0..<(20 * SeededRandom.effort) {
                 var text = Array(given.token.utf8)
-                let place = random.below(text.count)
+                let position = random.below(text.count)
                 switch random.below(4) {
-                case 0: text[place] = letters[random.below(letters.count)]
-                case 1: text.remove(at: place)
-                case 2: text.insert(letters[random.below(letters.count)], at: place)
-                default: text.swapAt(place, random.below(text.count))
+                case 0: text[position] = letters[random.below(letters.count)]
+                case 1: text.remove(at: position)
+                case 2: text.insert(letters[random.below(letters.count)], at: position)
+                default: text.swapAt(position, random.below(text.count))
                 }
                 let edited = String(decoding: text, as: UTF8.self)
                 guard edited != given.token else { continue }
@@ -142,8 +142,8 @@ struct TokenKeysTests {
     func standards(example: Example) throws {
         let keys = try TokenKeys(file: Array(example.key.utf8))
         let expiry = 1_300_819_380.0
-        let ended = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry) }
-        #expect(ended == .expired(0))
+        let finished = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry) }
+        #expect(finished == .expired(0))
         let nobody = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry - 1) }
         #expect(nobody == .claim("namespace", expected: "a non-empty string"))
         // RFC 7519 §6.1: the same claims, unsigned.

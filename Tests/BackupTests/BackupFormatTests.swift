@@ -1,5 +1,6 @@
-import Backup
 import Testing
+
+@testable import BackupAPI
 
 @Suite("The backup file format")
 struct BackupFormatTests {

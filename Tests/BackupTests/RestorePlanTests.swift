@@ -1,5 +1,6 @@
-import Backup
 import Testing
+
+@testable import BackupAPI
 
 @Suite("The plan of a restore")
 struct RestorePlanTests {
@@ -25,7 +26,7 @@ struct RestorePlanTests {
         #expect(plan.count(.updated) == 1)
     }
 
-    @Test(arguments: [(300, 1, [256, 44]), (3, 300_000, [2, 1])])
+    @Test(arguments: [(300, 1, [256, 44]), (3, 200_000, [2, 1]), (2, 600_000, [1, 1])])
     func batchesAreLimited(entries: Int, bytes: Int, sizes: [Int]) {
         var plan = RestorePlan(namespace: "default", prunes: false)
         for number in 0..<entries { _ = plan.add(id("\(number)"), line: [UInt8](repeating: 0, count: bytes)) }

@@ -11,19 +11,6 @@ import Testing
 /// A blocking query returns once for a relevant change, and never for unrelated ones.
 @Suite("Blocking queries", .timeLimit(.minutes(1)))
 struct BlockingQueryTests {
-    @Test("The shared response cache is limited even for empty responses")
-    func sharedAnswers() {
-        var shared = SharedResponses(maxBytes: 16 << 20)
-        let state = ChangeIndex.TopicState(revision: 1, membersIndex: 0)
-        let value = IndexedResponse(
-            response: HTTPResponse(status: .ok), state: state, changedAt: 1, isExact: false,
-            version: ResponseVersion(digest: 0, number: 1, since: .now))
-        for query in 0..<20_000 as Range<UInt64> { shared.insert(value, to: query) }
-        #expect(shared.count == 20_000 - shared.maxBytes / SharedResponses.overhead)
-        #expect(shared.response(to: 19_999, at: state) != nil)
-        #expect(shared.response(to: 19_999, at: .init(revision: 1, membersIndex: 2)) == nil)
-    }
-
     struct Case: Sendable, CustomTestStringConvertible {
         let target: String
         /// Unrelated changes. `change` is the one that must wake the query.

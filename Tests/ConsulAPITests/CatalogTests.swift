@@ -115,7 +115,7 @@ struct CatalogTests {
         let (name, id) = ("RackHD-service:api:2.0", NodeServiceID(node: "11:22-33", id: "RackHD-service:api:2.0").text)
         let device = InstanceAttributes(
             service: name, id: id, endpointType: "tcp", endpoint: "10.7.0.1:9090", metadata: Array(#"{"a":"b"}"#.utf8),
-            origin: CatalogOrigin(source: "ssdp", witnesses: ["n1"]).text)
+            origin: SourceOrigin(source: "ssdp", witnesses: ["n1"]).text)
         let key = fixture.registry.layout.primaryKey(service: name, id: id)
         try fixture.registry.apply([
             .put(

@@ -51,8 +51,8 @@ struct CheckTargetTests {
         let extra = try JSONValue.parse(try #require(fixture.api.exportedExtra(of: entry)))
         #expect(extra.at("Checks 0 Registrant")?.stringValue == "remote")
         let target = try ConsulFixture()
-        try await target.api.importService(
-            try #require(entry.registration), lease: .permanent, isLocalRequest: true, in: .default)
+        try await target.api.importInstance(
+            try #require(entry.registration), lease: .permanent, isLocalClient: true, in: .default)
         let imported = try #require(target.api.changes.record(ofService: "n1:web", in: .default))
         #expect(imported.checks.first?.registrant == "remote")
     }
@@ -108,8 +108,8 @@ struct CheckTargetTests {
         #expect(try await Self.isProbed(source))
         let entry = try #require(source.api.changes.node("n1", in: .default)?.entry)
         let fixture = try ConsulFixture()
-        try await fixture.api.importNode(
-            try #require(source.api.exportedNode(entry)), isLocalRequest: isLocal, in: .default)
+        let (field, value) = try #require(source.api.exportedRecord(entry))
+        try await fixture.api.importRecord(field: field, value: value, isLocalClient: isLocal, in: .default)
         #expect(try await Self.isProbed(fixture) == isLocal)
     }
 
@@ -118,9 +118,9 @@ struct CheckTargetTests {
         let registration = try #require(try await Self.register(at: try ConsulFixture()).registration)
         let fixture = try ConsulFixture(checkSigner: Self.signer)
         await #expect(throws: APIError.self) {
-            try await fixture.api.importService(registration, lease: .permanent, isLocalRequest: false, in: .default)
+            try await fixture.api.importInstance(registration, lease: .permanent, isLocalClient: false, in: .default)
         }
-        try await fixture.api.importService(registration, lease: .permanent, isLocalRequest: true, in: .default)
+        try await fixture.api.importInstance(registration, lease: .permanent, isLocalClient: true, in: .default)
         #expect(try await Self.isProbed(fixture))
     }
 }

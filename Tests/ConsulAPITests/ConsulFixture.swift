@@ -29,6 +29,8 @@ struct ConsulFixture {
         self.clock = clock
         let counters = HTTPCounters()
         let dialect = Amalgam8Dialect(clock: clock.registryClock)
+        var limits = limits
+        limits.apis = [.consul]
         let registry =
             try registry
             ?? Registry(
@@ -36,7 +38,7 @@ struct ConsulFixture {
                 limits: limits, clock: clock.registryClock)
         self.registry = registry
         var routes = RouteTable<APISupport.Operation>()
-        Amalgam8API(
+        InstancesAPI(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)

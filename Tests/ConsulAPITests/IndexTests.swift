@@ -70,10 +70,10 @@ struct IndexTests {
     func cluster() async throws {
         let fixture = try ConsulFixture()
         let registry = fixture.registry
-        registry.beginRevisions(at: fixture.clock.registryClock.unixMilliseconds(), mark: 0)
+        registry.beginRevisions(at: fixture.clock.registryClock.unixMilliseconds(), marker: 0)
         try await fixture.put("/v1/kv/a", "1")
         let standalone = try await fixture.index("/v1/kv/a")
-        registry.beginRevisions(at: 0, mark: 7)
+        registry.beginRevisions(at: 0, marker: 7)
         for key in ["a", "b"] { try await fixture.put("/v1/kv/\(key)", "2") }
         let index = try await fixture.index("/v1/kv/a")
         #expect((standalone + 1..<100_000_000_000_000).contains(index))
@@ -97,7 +97,7 @@ struct IndexTests {
         let fixture = try ConsulFixture()
         let index = fixture.api.index
         let before = index.state(of: [.members])
-        async let woke = index.wait(for: [.members], after: before)
+        async let woke = index.wait(for: ChangeIndex.TopicList([.members]), after: before)
         try await fixture.until { fixture.api.counts.waiting == 1 }
         index.membersChanged()
         #expect(await woke)

@@ -1,3 +1,4 @@
+import FeatureAPI
 import JSON
 import RegdnsTestKit
 import RegistryStore
@@ -123,11 +124,15 @@ struct TypedHealthTests {
             service: "web", id: instance.id, status: instance.ownerStatus, endpointType: "tcp",
             endpoint: instance.endpoint, extra: fixture.api.exportedExtra(of: entry), origin: instance.origin)
         fixture.clock.advance(milliseconds: 1_000)
-        let restored = try fixture.api.restoredService(saved, isLocalClient: false, in: .default)
-        #expect(restored.registration == entry.registration)
+        let restored = try fixture.api.restoredInstance(saved, isLocalClient: false, in: .default)
+        guard case .write(let registration, _, _) = restored else {
+            Issue.record("the service was skipped")
+            return
+        }
+        #expect(registration == entry.registration)
 
         let other = try ConsulFixture(node: "n2")
-        try await other.api.importService(saved, lease: .permanent, isLocalRequest: false, in: .default)
+        try await other.api.importInstance(saved, lease: .permanent, isLocalClient: false, in: .default)
         #expect(other.entry()?.status == "DOWN" && other.entry().map(ServiceRecord.isOfAgent) == false)
     }
 

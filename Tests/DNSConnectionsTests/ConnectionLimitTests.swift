@@ -2,6 +2,7 @@ import DNSClient
 import DNSConnections
 import NIOCore
 import NIOPosix
+import Settings
 import Testing
 
 @Suite("Limits of upstream connections", .timeLimit(.minutes(1)))

@@ -7,6 +7,7 @@ import NIOHTTP1
 import NIOHTTP2
 import NIOPosix
 import RegdnsTestKit
+import Settings
 import Synchronization
 import TLS
 
@@ -155,6 +156,7 @@ extension UpstreamConnections {
     static func trustingTestCA(_ adjust: (inout Limits) -> Void = { _ in }) async throws -> UpstreamConnections {
         var limits = Limits()
         limits.connectTimeout = .seconds(30)
+        limits.silenceTimeout = .seconds(30)
         adjust(&limits)
         let trust = try UpstreamTrust(caBundle: await ScriptedServer.material.value.authorities ?? [])
         return UpstreamConnections(group: MultiThreadedEventLoopGroup.singleton, trust: trust, limits: limits)

@@ -1,4 +1,5 @@
 import DNSClient
+import Settings
 import Testing
 
 struct UpstreamAddressTests {

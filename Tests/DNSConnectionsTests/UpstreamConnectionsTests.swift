@@ -105,6 +105,25 @@ struct UpstreamConnectionsTests {
         try await server.stop()
     }
 
+    @Test(arguments: ScriptedServer.Transport.allCases)
+    func retryAvoidsAConnectionThatHasGoneSilent(_ transport: ScriptedServer.Transport) async throws {
+        let (losses, continuation) = AsyncStream.makeStream(of: Void.self)
+        let server = try await ScriptedServer(transport) {
+            if $0.name == "lost.test." { continuation.yield() } else { $0.respond() }
+        }
+        let address = try server.address()
+        let pool = try await UpstreamConnections.trustingTestCA { $0.silenceTimeout = .nanoseconds(1) }
+        try await pool.query("a.test", at: address)
+        let lost = Task { await pool.failure("lost.test", at: address) }
+        await losses.first { true }
+        #expect(pool.statistics.connectionAttempts == 1)
+        try await pool.query("retry.test", at: address)
+        #expect(pool.statistics.connectionAttempts == 2 && pool.statistics.openConnections == 2)
+        pool.shutDown()
+        #expect(await lost.value == .cancelled)
+        try await server.stop()
+    }
+
     @Test func idleConnectionCloses() async throws {
         let (channels, continuation) = AsyncStream.makeStream(of: (any Channel).self)
         let server = try await ScriptedServer(.tcp) { request in

@@ -1,5 +1,6 @@
 import DNSServer
 import DNSWire
+import SignedResponses
 import Synchronization
 import Testing
 

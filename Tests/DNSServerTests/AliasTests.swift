@@ -32,36 +32,36 @@ import Testing
         (["gone.skydns.local"], []), (["127.0.0.257"], []), (["10.0.0.1", "127.0.0.257"], ["A 10.0.0.1"]),
     ])
     func aCNAMEStandsAlone(hosts: [String], expected: [String]) throws {
-        let answer = try Self.server(hosts).ask("shop.skydns.local", .a)
+        let answer = try Self.server(hosts).sendQuery("shop.skydns.local", .a)
         #expect(answer.texts == expected.map { "shop.skydns.local. " + $0 })
         #expect(answer.authorities.isEmpty == !expected.isEmpty)
     }
 
     @Test func aCNAMEOfOneFamilyDoesNotHideTheOther() throws {
         let server = try Self.server(["10.0.0.1", "lb.example.test"])
-        let answer = try server.ask("shop.skydns.local", .aaaa)
+        let answer = try server.sendQuery("shop.skydns.local", .aaaa)
         #expect(answer.rcode == .noError && answer.answers.isEmpty)
     }
 
     @Test func aSingleHostNameKeepsItsOwnAddresses() throws {
         let server = try Self.server(["1.lb.skydns.local"])
         let expected = ["1.lb.skydns.local. A 10.0.0.21", "shop.skydns.local. CNAME 1.lb.skydns.local."]
-        #expect(try server.ask("shop.skydns.local", .a).texts == expected)
-        #expect(try server.ask("shop.skydns.local", .srv).answers.map(\.type) == [.srv])
+        #expect(try server.sendQuery("shop.skydns.local", .a).texts == expected)
+        #expect(try server.sendQuery("shop.skydns.local", .srv).answers.map(\.type) == [.srv])
     }
 
     @Test func anApexAndNamesOfAZoneFileHaveNoAlias() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/web", #"{"host":"lb.example.test"}"#)
-        let apex = try server.ask("skydns.local", .a)
+        let apex = try server.sendQuery("skydns.local", .a)
         #expect(apex.rcode == .noError && apex.answers.isEmpty)
         #expect(apex.authorities.isEmpty, "nobody may keep that there is no address")
         let zone = try ZoneFileParser.parse(
             Array("@ 60 IN SOA ns1 h 1 1 1 1 30\nweb 60 IN TXT \"x\"\n".utf8), file: "skydns.local.zone")
         server.view.setZones([server.view.prepare(zone)])
-        #expect(try server.ask("web.skydns.local", .a).answers.isEmpty)
-        #expect(try server.ask("web.skydns.local", .cname).answers.isEmpty)
-        #expect(try server.ask("web.skydns.local", .txt).texts == [#"web.skydns.local. TXT "x""#])
+        #expect(try server.sendQuery("web.skydns.local", .a).answers.isEmpty)
+        #expect(try server.sendQuery("web.skydns.local", .cname).answers.isEmpty)
+        #expect(try server.sendQuery("web.skydns.local", .txt).texts == [#"web.skydns.local. TXT "x""#])
     }
 
     @Test func aFlattenedAddressHasTheShortestTTLOfItsChain() throws {
@@ -69,13 +69,13 @@ import Testing
         try server.put("/skydns/local/skydns/shop/a", #"{"host":"10.0.0.1"}"#)
         try server.put("/skydns/local/skydns/shop/b", #"{"host":"lb.skydns.local"}"#, leaseSeconds: 20)
         try server.put("/skydns/local/skydns/lb", #"{"host":"10.0.0.2"}"#, leaseSeconds: 50)
-        func ttls() throws -> [UInt32] { try server.ask("shop.skydns.local", .a).answers.map(\.ttl) }
+        func ttls() throws -> [UInt32] { try server.sendQuery("shop.skydns.local", .a).answers.map(\.ttl) }
         #expect(try ttls() == [20, 20])
         server.advance(seconds: 15)
         try server.put("/skydns/local/skydns/shop/b", #"{"host":"lb.skydns.local"}"#, leaseSeconds: 60)
         #expect(try ttls() == [35, 35])
         server.advance(seconds: 36)
-        #expect(try server.ask("shop.skydns.local", .a).texts == ["shop.skydns.local. A 10.0.0.1"])
+        #expect(try server.sendQuery("shop.skydns.local", .a).texts == ["shop.skydns.local. A 10.0.0.1"])
     }
 
     // MARK: External hosts
@@ -84,7 +84,7 @@ import Testing
     func anExternalHostIsNeverDenied(type: RRType) throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
-        let answer = try server.ask("elb.skydns.local", type)
+        let answer = try server.sendQuery("elb.skydns.local", type)
         #expect(answer.rcode == .noError)
         #expect(answer.texts == ["elb.skydns.local. CNAME lb.example.test."])
         #expect(answer.authorities.isEmpty)
@@ -92,14 +92,14 @@ import Testing
 
     @Test(arguments: [
         (RCODE.noError, RCODE.noError, ["elb.skydns.local. CNAME lb.example.test.", "lb.example.test. A 192.0.2.1"]),
-        (.servFail, .noError, ["elb.skydns.local. CNAME lb.example.test."]),
+        (.servFail, .servFail, []),
         (.nxDomain, .nxDomain, ["elb.skydns.local. CNAME lb.example.test."]),
     ])
     func theUpstreamResultDeterminesTheResponseForAnExternalHost(theirs: RCODE, ours: RCODE, expected: [String]) throws
     {
         let server = try ViewHarness { $0.forwards = true }
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
-        let answer = try server.ask("elb.skydns.local", .a) { question in
+        let answer = try server.sendQuery("elb.skydns.local", .a) { question in
             let record = ExternalAnswer.Record(owner: question.name, type: .a, ttl: 60, rdata: [192, 0, 2, 1])
             return ExternalAnswer(rcode: theirs, records: theirs == .noError ? [record] : [])
         }
@@ -110,14 +110,14 @@ import Testing
 
     @Test func anIncompleteAddressSetHasAShortTTL() throws {
         let server = try Self.server(["10.0.0.1", "lb.example.test"]) { $0.forwards = true }
-        let answer = try server.ask("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
+        let answer = try server.sendQuery("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
         #expect(answer.texts == ["shop.skydns.local. A 10.0.0.1"])
         #expect(answer.answers.map(\.ttl) == [60])
     }
 
     @Test func severalUnresolvableExternalHostsGiveServFail() throws {
         let server = try Self.server(["lb1.example.test", "lb2.example.test"]) { $0.forwards = true }
-        let answer = try server.ask("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
+        let answer = try server.sendQuery("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
         #expect(answer.rcode == .servFail && answer.answers.isEmpty && answer.authorities.isEmpty)
     }
 
@@ -125,12 +125,12 @@ import Testing
         let server = try ViewHarness()
         try server.register("ext", "a", host: .name("db.other.test"), tags: ["v1"])
         for name in ["ext", "ext.v1", "a.ext", "any.ext", "_ext._tcp"].map({ $0 + ".skydns.local" }) {
-            #expect(try server.ask(name, .cname).texts == ["\(name). CNAME db.other.test."])
+            #expect(try server.sendQuery(name, .cname).texts == ["\(name). CNAME db.other.test."])
         }
         try server.register("ext", "b", host: .ipv4(1))
-        #expect(try server.ask("ext.skydns.local", .cname).answers.isEmpty)
+        #expect(try server.sendQuery("ext.skydns.local", .cname).answers.isEmpty)
         // As in SkyDNS, a folder of plain keys is not an alias.
         try server.put("/skydns/local/skydns/keys/a", #"{"host":"db.other.test"}"#)
-        #expect(try server.ask("keys.skydns.local", .cname).answers.isEmpty)
+        #expect(try server.sendQuery("keys.skydns.local", .cname).answers.isEmpty)
     }
 }

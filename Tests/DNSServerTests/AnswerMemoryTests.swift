@@ -4,6 +4,7 @@ import Testing
 
 @testable import DNSServer
 @testable import DNSZones
+@testable import HTTPAdmin
 
 /// The response cache: one block for single-instance names, and an overall memory limit.
 @Suite struct AnswerMemoryTests {
@@ -16,7 +17,7 @@ import Testing
         if let edns { query += [0, 0, 41, UInt8(edns >> 8), UInt8(edns & 255), 0, 0, 0x80, 0, 0, 0] }
         server.engine.value.enter(now: server.time.milliseconds, unixSeconds: 0)
         defer { server.engine.value.leave() }
-        let client = ClientAddress(octets: [192, 0, 2, 1])
+        let client = IPAddress(octets: [192, 0, 2, 1])
         let outcome =
             notes.map { server.engine.explain(query, externals: [:], notes: $0) }
             ?? server.engine.answer(query, transport: tcp ? .tcp : .udp, client: client)
@@ -79,15 +80,17 @@ import Testing
         let server = try ViewHarness()
         try server.register("web", "a", host: .ipv4(0x0A00_0001), port: 80)
         for _ in 0..<2 {
-            #expect(try server.ask("a.web.skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 1]])
-            #expect(try server.ask("a.web.skydns.local", .srv).answers.count == 1)
+            #expect(try server.sendQuery("a.web.skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 1]])
+            #expect(try server.sendQuery("a.web.skydns.local", .srv).answers.count == 1)
         }
         #expect(server.engine.value.counters.composed == 1)
         #expect(server.view.answerMemory.octets == 48)
-        for type in [RRType.txt, .aaaa, .mx] { #expect(try server.ask("a.web.skydns.local", type).answers.isEmpty) }
+        for type in [RRType.txt, .aaaa, .mx] {
+            #expect(try server.sendQuery("a.web.skydns.local", type).answers.isEmpty)
+        }
         try server.register("web", "a", host: .ipv4(0x0A00_0002), port: 80)
         #expect(server.view.answerMemory.octets == 48)
-        #expect(try server.ask("a.web.skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 2]])
+        #expect(try server.sendQuery("a.web.skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 2]])
         try server.register("web", "a", host: .ipv6(1, 2), port: 80)
         #expect(server.view.answerMemory.octets == 0)
     }
@@ -104,9 +107,9 @@ import Testing
         server.view.setZones([server.view.prepare(zone)])
         for round in 0..<3 {
             for number in 0..<names {
-                let own = try server.ask("i\(number).web.skydns.local", .a)
+                let own = try server.sendQuery("i\(number).web.skydns.local", .a)
                 #expect(own.answers.map(\.rdata) == [[0, 0, UInt8((number + 1) >> 8), UInt8((number + 1) & 255)]])
-                let other = try server.ask("n\(number).example.test", .a)
+                let other = try server.sendQuery("n\(number).example.test", .a)
                 #expect(other.answers.map(\.rdata) == [[192, 0, 2, UInt8(number % 250)]])
                 #expect(server.view.answerMemory.octets <= most)
             }
@@ -115,7 +118,7 @@ import Testing
             #expect(server.view.answerMemory.dropped > names * round)
         }
         // A response larger than the whole limit is served but not cached.
-        #expect(try server.ask("web.skydns.local", .a, tcp: true).answers.count == names)
+        #expect(try server.sendQuery("web.skydns.local", .a, tcp: true).answers.count == names)
         // Removing a zone frees its responses.
         server.view.setZones([])
         #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)

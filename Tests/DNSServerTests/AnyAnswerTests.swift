@@ -42,7 +42,7 @@ import Testing
         ("dangling.corp.test", [.cname]), ("x.wild.corp.test", [.mx]),
     ])
     func anANYQueryReturnsSomeRRsets(name: String, expected: [RRType]) throws {
-        let answer = try server().ask(name, .any)
+        let answer = try server().sendQuery(name, .any)
         #expect(answer.rcode == .noError)
         let types = Set(answer.answers.map(\.type))
         #expect(types.isSuperset(of: expected), "\(answer.texts)")
@@ -53,12 +53,12 @@ import Testing
     @Test func missingNamesAreDeniedAndDelegationsAreReferred() throws {
         let server = try server()
         for name in ["gone.skydns.local", "gone.corp.test"] {
-            let answer = try server.ask(name, .any)
+            let answer = try server.sendQuery(name, .any)
             #expect(answer.rcode == .nxDomain && answer.authorities.map(\.type) == [.soa], "\(name)")
         }
-        #expect(try server.ask("www.example.test", .any).rcode == .refused)
+        #expect(try server.sendQuery("www.example.test", .any).rcode == .refused)
         for name in ["sub.corp.test", "x.sub.corp.test"] {
-            let referral = try server.ask(name, .any)
+            let referral = try server.sendQuery(name, .any)
             #expect(referral.answers.isEmpty && referral.authorities.map(\.type) == [.ns], "\(name)")
             #expect(!referral.flags.contains(.authoritative))
         }
@@ -68,29 +68,29 @@ import Testing
         let server = try ViewHarness()
         let text = "@ 7200 IN SOA ns1 h 1 1h 30m 2w 30\n@ 9000 NS ns1\nns1 7200 A 192.0.2.1\nns1 9000 TXT x\n"
         server.view.setZones([server.view.prepare(try ZoneFileParser.parse(Array(text.utf8), file: "corp.test.zone"))])
-        #expect(try server.ask("ns1.corp.test", .any).answers.map(\.ttl).sorted() == [7200, 9000])
+        #expect(try server.sendQuery("ns1.corp.test", .any).answers.map(\.ttl).sorted() == [7200, 9000])
     }
 
     @Test func anAnswerIsComposedOnce() throws {
         let server = try server()
         for name in ["db.skydns.local", "ns1.corp.test", "skydns.local"] {
-            let first = try server.ask(name, .any).texts
+            let first = try server.sendQuery(name, .any).texts
             let before = server.engine.value.counters.composed
-            for _ in 0..<5 { #expect(try server.ask(name, .any).texts == first) }
+            for _ in 0..<5 { #expect(try server.sendQuery(name, .any).texts == first) }
             let after = server.engine.value.counters.composed
             #expect(after == before, "\(name)")
         }
         try server.put("/skydns/local/skydns/db/7", #"{"host":"10.0.0.7"}"#)
-        let types = try server.ask("db.skydns.local", .any).answers.map(\.type)
+        let types = try server.sendQuery("db.skydns.local", .any).answers.map(\.type)
         #expect(types.count { $0 == .a } == 2 && types.contains(.aaaa))
     }
 
     @Test func largeSetsAreTruncatedOverUDP() throws {
         let server = try ViewHarness()
         for number in 0..<200 { try server.register("big", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
-        let answer = try server.ask("big.skydns.local", .any, edns: 4096)
+        let answer = try server.sendQuery("big.skydns.local", .any, edns: 4096)
         #expect(answer.octets <= 512 && answer.flags.contains(.truncated))
-        #expect(try server.ask("big.skydns.local", .any, tcp: true).answers.count == 200)
+        #expect(try server.sendQuery("big.skydns.local", .any, tcp: true).answers.count == 200)
     }
 
     @Test func forwardedANYResponsesAreTruncatedOverUDP() async throws {
@@ -100,7 +100,7 @@ import Testing
             try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
                 for (type, isCut) in [(RRType.any, true), (.a, false)] {
                     let query = ClientQuery("www.example.org", type).with { $0.edns = EDNS() }
-                    let answer = try await resolver.ask(query)
+                    let answer = try await resolver.sendQuery(query)
                     #expect(answer.flags.contains(.truncated) == isCut)
                     #expect((answer.answers.count == 35) != isCut)
                 }
@@ -112,7 +112,7 @@ import Testing
         let server = try ViewHarness { $0.forwards = true }
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
         var asked: Set<RRType> = []
-        let answer = try server.ask("elb.skydns.local", .any) { question in
+        let answer = try server.sendQuery("elb.skydns.local", .any) { question in
             asked.insert(question.type)
             guard question.type == .a else { return ExternalAnswer(rcode: .noError) }
             return ExternalAnswer(

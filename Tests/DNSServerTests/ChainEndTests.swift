@@ -36,11 +36,11 @@ import Testing
     }
 
     private static func check(_ example: Example, _ server: ViewHarness) throws {
-        let answer = try server.ask(example.name, example.type)
+        let answer = try server.sendQuery(example.name, example.type)
         #expect(answer.rcode == example.rcode)
         #expect(answer.answers.map(\.type) == example.answers)
         #expect(answer.authorities.map { "\($0.owner) \($0.type)" } == example.authority)
-        #expect(answer.flags.contains(.authoritative))
+        #expect(answer.flags.contains(.authoritative) == (example.rcode != .servFail))
     }
 
     @Test(arguments: [
@@ -90,7 +90,7 @@ import Testing
 
     @Test func anAliasIntoAnUnloadedRegistryIsNotDenied() throws {
         let server = try Self.serve(["corp.test": "web CNAME web.skydns.local.\n"])
-        let unknown = Example(name: "web.corp.test", type: .a, answers: [.cname])
+        let unknown = Example(name: "web.corp.test", type: .a, rcode: .servFail, answers: [])
         server.view.setHasContent(false)
         try Self.check(unknown, server)
         server.view.setHasContent(true)
@@ -106,10 +106,10 @@ import Testing
 
     @Test func theSOAHasTheNegativeTTLAndTheCurrentSerial() throws {
         let server = try Self.serve(["corp.test": "a CNAME missing\ngone CNAME gone.skydns.local.\n"])
-        let own = try server.ask("a.corp.test", .a).authorities
+        let own = try server.sendQuery("a.corp.test", .a).authorities
         #expect(own.map(\.ttl) == [30])
-        let chain = try server.ask("gone.corp.test", .a).authorities
-        #expect(chain == (try server.ask("gone.skydns.local", .a).authorities))
+        let chain = try server.sendQuery("gone.corp.test", .a).authorities
+        #expect(chain == (try server.sendQuery("gone.skydns.local", .a).authorities))
     }
 
     @Test(arguments: [
@@ -173,7 +173,7 @@ import Testing
 
     @Test func aDNAMESynthesizesACNAMEForTheQueryName() throws {
         let server = try Self.serve(["corp.test": "old 600 DNAME new\na.b.new A 192.0.2.7\n"])
-        let answer = try server.ask("a.b.old.corp.test", .a)
+        let answer = try server.sendQuery("a.b.old.corp.test", .a)
         #expect(
             answer.texts == [
                 "a.b.new.corp.test. A 192.0.2.7", "a.b.old.corp.test. CNAME a.b.new.corp.test.",

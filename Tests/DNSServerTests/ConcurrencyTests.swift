@@ -23,18 +23,18 @@ import Testing
     }
 
     /// Queries changing names and a stable one, using its own engine.
-    private static func ask(_ server: ViewHarness, until done: Flag) throws -> Int {
+    private static func sendQuery(_ server: ViewHarness, until done: Flag) throws -> Int {
         let reader = try server.anotherReader()
         var questions = 0
         while !done.isSet {
-            let churning = try reader.ask("s\(questions % 50).skydns.local", .a)
+            let churning = try reader.sendQuery("s\(questions % 50).skydns.local", .a)
             #expect(churning.rcode == .noError || churning.rcode == .nxDomain)
             #expect(churning.answers.allSatisfy { $0.rdata.first == 10 })
-            let zone = try reader.ask("ns.z.test", .a)
+            let zone = try reader.sendQuery("ns.z.test", .a)
             #expect(zone.answers.allSatisfy { $0.rdata.first == 10 })
-            let asked = try reader.ask("_s\(questions % 50)._tcp.skydns.local", .a)
+            let asked = try reader.sendQuery("_s\(questions % 50)._tcp.skydns.local", .a)
             #expect(asked.answers.allSatisfy { $0.rdata.first == 10 })
-            let stable = try reader.ask("stable.skydns.local", .srv)
+            let stable = try reader.sendQuery("stable.skydns.local", .srv)
             #expect(stable.texts == ["stable.skydns.local. SRV 10 100 80 s.stable.skydns.local."])
             questions += 4
         }
@@ -73,7 +73,7 @@ import Testing
         // Use threads, because the readers never suspend and could exhaust the cooperative pool.
         let readers = AsyncStream<Result<Int, any Error>> { continuation in
             for _ in 0..<2 {
-                Thread.detachNewThread { continuation.yield(Result { try Self.ask(server, until: done) }) }
+                Thread.detachNewThread { continuation.yield(Result { try Self.sendQuery(server, until: done) }) }
             }
             Thread.detachNewThread { continuation.yield(Result { try Self.changeZones(server, until: done) }) }
         }
@@ -89,7 +89,7 @@ import Testing
     }
 
     /// Queries a name continuously while `replace` runs, and expects an address every time.
-    private static func askFor(
+    private static func queryFor(
         _ name: String, _ server: ViewHarness, while replace: () throws -> Void
     ) async throws {
         let done = Flag()
@@ -101,7 +101,7 @@ import Testing
                         var questions = 0
                         while !done.isSet || questions == 0 {
                             // A concurrent response may mix old and new addresses.
-                            #expect(try !reader.ask(name, .a, tcp: true).answers.isEmpty)
+                            #expect(try !reader.sendQuery(name, .a, tcp: true).answers.isEmpty)
                             questions += 1
                         }
                         return questions
@@ -132,7 +132,7 @@ import Testing
             (0..<count).map { Self.put(key(round, $0), "10.0.\(round % 250).\($0)") }
         }
         _ = try server.registry.apply(put(0))
-        try await Self.askFor("many.skydns.local", server) {
+        try await Self.queryFor("many.skydns.local", server) {
             for round in 1...500 {
                 let removals = (0..<count).map {
                     Intent.delete(namespace: .default, key: Array(key(round - 1, $0).utf8))
@@ -149,7 +149,7 @@ import Testing
         let server = try ViewHarness()
         let keys = ["Host_1", "HOST-1", "host-1"].map { "/skydns/local/skydns/web/\($0)" }
         _ = try server.registry.apply([Self.put(keys[0], "10.0.0.0")])
-        try await Self.askFor("host-1.web.skydns.local", server) {
+        try await Self.queryFor("host-1.web.skydns.local", server) {
             for round in 1...5_000 {
                 let removal = Intent.delete(namespace: .default, key: Array(keys[(round - 1) % 3].utf8))
                 _ = try server.registry.apply([removal, Self.put(keys[round % 3], "10.0.0.\(round % 250)")])
@@ -158,13 +158,13 @@ import Testing
     }
 
     /// Queries names and wildcards while they are bulk-loaded and removed.
-    private static func askAny(_ server: ViewHarness, until done: Flag) throws -> Int {
+    private static func queryAny(_ server: ViewHarness, until done: Flag) throws -> Int {
         let reader = try server.anotherReader()
         var questions = 0
         while !done.isSet {
             let service = ["web", "blue-sky", "s\(questions % 900)", "any", "*"][questions % 5]
             let name = [service, "any.\(service)", "i\(questions % 9_000).\(service)"][questions % 3]
-            let answer = try reader.ask("\(name).skydns.local", questions % 2 == 0 ? .a : .srv, tcp: true)
+            let answer = try reader.sendQuery("\(name).skydns.local", questions % 2 == 0 ? .a : .srv, tcp: true)
             #expect(answer.rcode == .noError || answer.rcode == .nxDomain)
             #expect((answer.answers + answer.additionals).allSatisfy { $0.type != .a || $0.rdata.first == 10 })
             questions += 1
@@ -178,7 +178,7 @@ import Testing
         let done = Flag()
         let readers = AsyncStream<Result<Int, any Error>> { continuation in
             for _ in 0..<2 {
-                Thread.detachNewThread { continuation.yield(Result { try Self.askAny(server, until: done) }) }
+                Thread.detachNewThread { continuation.yield(Result { try Self.queryAny(server, until: done) }) }
             }
         }
         let changes = Result {

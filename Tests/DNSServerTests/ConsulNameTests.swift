@@ -2,6 +2,7 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import ConsulAPI
 @testable import DNSServer
 
 /// Consul-style names for registrations.
@@ -20,7 +21,7 @@ import Testing
     private static func server() throws -> ViewHarness {
         let name = try OwnerName("consul")
         let server = try ViewHarness {
-            $0.serveConsulNames(in: ConsulDomain(name: name, datacenter: "DC1", directory: directory))
+            $0.serve(ConsulDomain(name: name, datacenter: "DC1", directory: directory))
         }
         try server.register("web", "i1", host: .ipv4(0x0A00_0001), port: 8001, tags: ["blue", "V1.2"])
         try server.register("web", "i2", host: .ipv4(0x0A00_0002), port: 8002)
@@ -72,7 +73,7 @@ import Testing
             ("8.9.0.10.in-addr.arpa", .ptr, "PTR dual.node.dc1.consul.|PTR on-dual.both.skydns.local."),
         ])
     func names(name: String, type: RRType, expected: String) throws {
-        let answer = try Self.server().ask(name, type)
+        let answer = try Self.server().sendQuery(name, type)
         let texts = answer.texts.map { $0.split(separator: " ").dropFirst().joined(separator: " ") }
         #expect((answer.rcode == .nxDomain ? "NXDOMAIN" : texts.joined(separator: "|")) == expected)
         #expect(answer.flags.contains(.authoritative))
@@ -92,7 +93,7 @@ import Testing
         }
         var seen: Set<String> = []
         for _ in 0..<200 {
-            let answer = try server.ask(name, type, edns: edns, tcp: tcp)
+            let answer = try server.sendQuery(name, type, edns: edns, tcp: tcp)
             #expect(Set(answer.texts).count == count && answer.answers.count == count)
             #expect(answer.flags.contains(.truncated) == (count == 3))
             seen.formUnion(answer.texts)
@@ -106,7 +107,7 @@ import Testing
         try server.register("moved", "alone", host: .ipv4(0x0A00_0001))
         try server.register("moved", "other", host: .ipv4(0x0A00_0001))
         for _ in 0..<2 {
-            let answer = try server.ask("moved.service.consul", .a)
+            let answer = try server.sendQuery("moved.service.consul", .a)
             #expect(Set(answer.answers.map(\.rdata)) == [[10, 0, 9, 9], [10, 0, 0, 1]])
         }
     }
@@ -117,22 +118,22 @@ import Testing
             as [(String, UInt8)])
     func hostNames(name: String, lastByte: UInt8) throws {
         let server = try Self.server()
-        let answer = try server.ask(name, .a)
+        let answer = try server.sendQuery(name, .a)
         #expect(answer.answers.map(\.type) == [.cname, .a] && answer.answers.last?.rdata == [10, 0, 0, lastByte])
         guard name.hasSuffix("service.consul") else { return }
-        #expect(try server.ask(name, .srv).additionals.map(\.rdata) == [[10, 0, 0, lastByte]])
+        #expect(try server.sendQuery(name, .srv).additionals.map(\.rdata) == [[10, 0, 0, lastByte]])
     }
 
     @Test func consulResponsesHaveATTLOfZero() throws {
         let server = try Self.server()
-        let answer = try server.ask("web.service.consul", .srv)
+        let answer = try server.sendQuery("web.service.consul", .srv)
         #expect((answer.answers + answer.additionals).allSatisfy { $0.ttl == 0 })
         #expect(answer.additionals.count == 2)
-        let denial = try server.ask("none.service.consul", .a)
+        let denial = try server.sendQuery("none.service.consul", .a)
         let soa = try #require(denial.authorities.first.map(ViewHarness.text))
         #expect(soa.hasPrefix("consul. SOA ns.consul. hostmaster.consul. ") && soa.hasSuffix(" 3600 600 86400 0"))
         // A missing name resolves as soon as it is registered.
         try server.register("none", "i9", host: .ipv4(0x0A00_0007))
-        #expect(try server.ask("none.service.consul", .a).texts == ["none.service.consul. A 10.0.0.7"])
+        #expect(try server.sendQuery("none.service.consul", .a).texts == ["none.service.consul. A 10.0.0.7"])
     }
 }

@@ -50,7 +50,7 @@ import Testing
     }
 
     private static func addresses(_ server: ViewHarness, _ name: [String]) throws -> Set<UInt32> {
-        let answer = try server.ask(name.joined(separator: ".") + ".skydns.local", .a, tcp: true)
+        let answer = try server.sendQuery(name.joined(separator: ".") + ".skydns.local", .a, tcp: true)
         return Set(answer.answers.map { UInt32($0.rdata[2]) << 8 | UInt32($0.rdata[3]) })
     }
 

@@ -20,13 +20,13 @@ import Testing
     static func checkTargets(
         _ server: ViewHarness, _ name: String, _ type: RRType, source: SourceLocation = #_sourceLocation
     ) throws -> [String] {
-        let answer = try server.ask(name, type, tcp: true)
+        let answer = try server.sendQuery(name, type, tcp: true)
         #expect(!answer.answers.isEmpty, "\(name)", sourceLocation: source)
         return try answer.answers.map { record in
             let data = RecordText.format(type: record.type, rdata: record.rdata)
             let target = String(data.split(separator: " ").last?.dropLast() ?? "")
             #expect(isHostName(target), "\(name): \(target)", sourceLocation: source)
-            let found = try server.ask(target, .a).answers.map(\.rdata)
+            let found = try server.sendQuery(target, .a).answers.map(\.rdata)
             let told = answer.additionals.filter { $0.owner.description == target + "." }.map(\.rdata)
             #expect(found.count == 1 && (type == .ptr || found == told), "\(target)", sourceLocation: source)
             return target
@@ -47,10 +47,10 @@ import Testing
             #expect(found == [target + ".skydns.local"])
         }
         for name in others {
-            #expect(try server.ask(name + ".skydns.local", .a).answers.count == 1, "\(name)")
+            #expect(try server.sendQuery(name + ".skydns.local", .a).answers.count == 1, "\(name)")
         }
         try server.delete("/skydns/local/skydns/" + path)
-        #expect(try server.ask(target + ".skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery(target + ".skydns.local", .a).rcode == .nxDomain)
         #expect(server.view.invariantViolations() == [])
     }
 
@@ -78,14 +78,14 @@ import Testing
         #expect(
             try Self.checkTargets(server, "1.0.0.10.in-addr.arpa", .ptr) == ["node1-web-1-80.my-app.skydns.local"])
         #expect(
-            try server.ask("_my_app._tcp.skydns.local", .ptr).texts
+            try server.sendQuery("_my_app._tcp.skydns.local", .ptr).texts
                 == ["_my_app._tcp.skydns.local. PTR node1-web_1-80._my_app._tcp.skydns.local."])
-        #expect(try server.ask("node1-web_1-80._my_app._tcp.skydns.local", .srv).answers.count == 1)
+        #expect(try server.sendQuery("node1-web_1-80._my_app._tcp.skydns.local", .srv).answers.count == 1)
         #expect(
-            try server.ask("_services._dns-sd._udp.skydns.local", .ptr).texts
+            try server.sendQuery("_services._dns-sd._udp.skydns.local", .ptr).texts
                 == ["_services._dns-sd._udp.skydns.local. PTR _my_app._tcp.skydns.local."])
-        #expect(try server.ask("*.my_app.skydns.local", .a).answers.count == 1)
-        #expect(try server.ask("node1-web_1-80.*.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("*.my_app.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("node1-web_1-80.*.skydns.local", .a).answers.count == 1)
     }
 
     @Test func nameServersHaveHostNames() throws {
@@ -97,7 +97,7 @@ import Testing
     @Test func anExactNameWinsOverADerivedOne() throws {
         let server = try ViewHarness()
         func addresses(_ name: String) throws -> [String] {
-            try server.ask(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
+            try server.sendQuery(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
         }
         func delete(_ service: String, _ id: String) throws {
             let key = server.registry.layout.primaryKey(service: service, id: id)
@@ -120,7 +120,7 @@ import Testing
         #expect(try addresses("web-api") == ["3"])
         try server.delete("/skydns/local/skydns/web-api/k")
         try delete("web.api", "x")
-        #expect(try server.ask("web-api.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("web-api.skydns.local", .a).rcode == .nxDomain)
         #expect(server.view.counts.names == 1 && server.view.invariantViolations() == [])
     }
 
@@ -133,12 +133,12 @@ import Testing
             try server.put("/skydns/local/skydns/web-api/b", #"{"host":"10.0.0.2"}"#)
             // Retire a varying number of responses too, to shift the step at which reclamation runs.
             for name in ["web-api", "web_api", "b.web-api"].prefix(random.below(4)) {
-                _ = try server.ask(name + ".skydns.local", .a)
+                _ = try server.sendQuery(name + ".skydns.local", .a)
             }
             try server.delete("/skydns/local/skydns/web-api/b")
         }
         server.view.expireReservations(now: .max)
-        #expect(try server.ask("web-api.skydns.local", .a).texts == ["web-api.skydns.local. A 10.0.0.1"])
+        #expect(try server.sendQuery("web-api.skydns.local", .a).texts == ["web-api.skydns.local. A 10.0.0.1"])
         #expect(server.view.invariantViolations() == [])
     }
 
@@ -146,15 +146,15 @@ import Testing
         let server = try ViewHarness()
         try server.register("東京", "a", host: .ipv4(1))
         try server.register("大阪", "b", host: .ipv4(2))
-        #expect(try server.ask("xn--1lqs71d.skydns.local", .a).texts == ["xn--1lqs71d.skydns.local. A 0.0.0.1"])
-        #expect(try server.ask("xn--pssu33l.skydns.local", .a).texts == ["xn--pssu33l.skydns.local. A 0.0.0.2"])
-        #expect(try server.ask("-.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("xn--1lqs71d.skydns.local", .a).texts == ["xn--1lqs71d.skydns.local. A 0.0.0.1"])
+        #expect(try server.sendQuery("xn--pssu33l.skydns.local", .a).texts == ["xn--pssu33l.skydns.local. A 0.0.0.2"])
+        #expect(try server.sendQuery("-.skydns.local", .a).rcode == .nxDomain)
         // The ASCII fallback resolves unless a service has exactly that name.
         try server.register("größe", "c", host: .ipv4(3))
-        #expect(try server.ask("xn--gre-6ka8i.skydns.local", .a).answers.count == 1)
-        #expect(try server.ask("gr-e.skydns.local", .a).texts == ["gr-e.skydns.local. A 0.0.0.3"])
+        #expect(try server.sendQuery("xn--gre-6ka8i.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("gr-e.skydns.local", .a).texts == ["gr-e.skydns.local. A 0.0.0.3"])
         try server.register("gr-e", "d", host: .ipv4(4))
-        #expect(try server.ask("gr-e.skydns.local", .a).texts == ["gr-e.skydns.local. A 0.0.0.4"])
+        #expect(try server.sendQuery("gr-e.skydns.local", .a).texts == ["gr-e.skydns.local. A 0.0.0.4"])
     }
 
     @Test func keysWithTheSameHostNameGetDistinctTargets() throws {
@@ -181,7 +181,9 @@ import Testing
         #expect(try told("y") == ["web-api.skydns.local", "y.web-api.skydns.local"])
         let others = try told("x")
         #expect(!others.contains("web-api.skydns.local"))
-        for name in others { #expect(try server.ask(name, .a).answers.map(\.rdata) == [[0, 0, 0, 1]], "\(name)") }
+        for name in others {
+            #expect(try server.sendQuery(name, .a).answers.map(\.rdata) == [[0, 0, 0, 1]], "\(name)")
+        }
         try server.register("down", "z", host: .ipv4(3), status: "STARTING")
         try server.register("nowhere", "n", host: .none)
         #expect(try told("z") == [] && told("n") == [])

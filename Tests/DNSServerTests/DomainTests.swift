@@ -42,17 +42,17 @@ import Testing
 
     @Test(arguments: ["skydns.test", "miek.nl"]) func eachDomainHasItsSOA(domain: String) throws {
         let server = try Self.server()
-        let soa = try server.ask(domain, .soa)
+        let soa = try server.sendQuery(domain, .soa)
         #expect(soa.texts.first?.hasPrefix("\(domain). SOA ns.dns.\(domain). hostmaster.\(domain). ") == true)
         for (name, rcode) in [("none.\(domain)", RCODE.nxDomain), ("server1.dev.region1.\(domain)", .noError)] {
-            let answer = try server.ask(name, .mx)
+            let answer = try server.sendQuery(name, .mx)
             #expect(answer.rcode == rcode)
             #expect(answer.authorities.map { "\($0.owner)" } == ["\(domain)."])
         }
     }
 
     @Test func namesOutsideAllDomainsAreRefused() throws {
-        #expect(try Self.server().ask("a.server1.dev.region1.example.org", .srv).rcode == .refused)
+        #expect(try Self.server().sendQuery("a.server1.dev.region1.example.org", .srv).rcode == .refused)
     }
 }
 
@@ -135,13 +135,13 @@ import Testing
             file: "skydns.local.zone")
         for zones in [[], [server.view.prepare(zone)]] {
             server.view.setZones(zones)
-            let address = try server.ask("alias.skydns.local", .a)
+            let address = try server.sendQuery("alias.skydns.local", .a)
             #expect(address.rcode == .noError && address.authorities.isEmpty)
             #expect(address.texts == ["alias.skydns.local. CNAME \(host)."])
             for (name, type) in [
                 ("alias.skydns.local", RRType.srv), ("alias.skydns.local", .any), ("mail.skydns.local", .mx),
             ] {
-                let answer = try server.ask(name, type)
+                let answer = try server.sendQuery(name, type)
                 #expect(answer.additionals.isEmpty, "\(name) \(type.name)")
                 #expect(!answer.texts.contains { $0.contains("10.0.") }, "\(name) \(type.name)")
             }
@@ -154,14 +154,14 @@ import Testing
         try server.register("B", "x", host: .ipv4(0x0A00_0063), tags: ["team"])
         try server.put("/skydns/local/skydns/team/B/y", #"{"host":"10.0.0.99"}"#)
         for name in ["x.b.team.skydns.local", "y.b.team.skydns.local"] {
-            #expect(try server.ask(name, .a).rcode == .nxDomain, "\(name)")
+            #expect(try server.sendQuery(name, .a).rcode == .nxDomain, "\(name)")
         }
-        #expect(try server.ask("b.team.skydns.local", .a).texts.count == 3)
-        for target in try server.ask("team.skydns.local", .srv).additionals {
-            #expect(try server.ask("\(target.owner)", .a).texts == ["\(target.owner) A 10.0.0.99"])
+        #expect(try server.sendQuery("b.team.skydns.local", .a).texts.count == 3)
+        for target in try server.sendQuery("team.skydns.local", .srv).additionals {
+            #expect(try server.sendQuery("\(target.owner)", .a).texts == ["\(target.owner) A 10.0.0.99"])
         }
         try server.put("/skydns/test/blue/deep/er", #"{"host":"10.0.0.7","targetstrip":3}"#, in: Self.blue)
-        let stripped = try server.ask("er.deep.blue.test", .srv)
+        let stripped = try server.sendQuery("er.deep.blue.test", .srv)
         #expect(stripped.additionals.map(ViewHarness.text) == ["er.deep.blue.test. A 10.0.0.7"])
         #expect(server.view.invariantViolations() == [])
     }
@@ -170,14 +170,14 @@ import Testing
         let server = try Self.server()
         let reverse = "9.0.0.10.in-addr.arpa"
         func pointers() throws -> [String] {
-            try server.ask(reverse, .ptr).texts.map { String($0.dropFirst(reverse.count + 6)) }
+            try server.sendQuery(reverse, .ptr).texts.map { String($0.dropFirst(reverse.count + 6)) }
         }
         #expect(try pointers() == ["i2.same.b.team.skydns.local.", "i2.same.blue.test.", "i2.same.skydns.local."])
         let key = String(decoding: server.registry.layout.primaryKey(service: "same", id: "i2"), as: UTF8.self)
         try server.delete(key, in: Self.blue)
         #expect(try pointers() == ["i2.same.b.team.skydns.local.", "i2.same.skydns.local."])
-        #expect(try server.ask("same.blue.test", .a).rcode == .nxDomain)
-        #expect(try server.ask("same.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("same.blue.test", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("same.skydns.local", .a).answers.count == 1)
         let names = ServedNames(server.view)
         let entry = try #require(server.registry.entry(namespace: Self.inner, key: Array(key.utf8)))
         #expect(names.of(entry).first == "same.b.team.skydns.local")
@@ -208,17 +208,17 @@ import Testing
             for type in [RRType.a, .srv, .soa, .ns, .txt, .ds, .any, .ptr] {
                 // Query before and after an allowed client has cached the response.
                 for _ in 0..<2 {
-                    let answer = try server.ask(name + "blue.test", type, edns: 1232, client: Self.stranger)
+                    let answer = try server.sendQuery(name + "blue.test", type, edns: 1232, client: Self.stranger)
                     #expect(answer.rcode == .refused, "\(name) \(type.name)")
                     shapes[type == .any, default: []].insert(Self.shape(answer))
-                    _ = try? server.ask(name + "blue.test", type, edns: 1232, client: Self.friend)
+                    _ = try? server.sendQuery(name + "blue.test", type, edns: 1232, client: Self.friend)
                 }
             }
         }
         #expect(shapes.values.allSatisfy { $0.count == 1 }, "\(shapes)")
         guard !forwards else { return }
         for type in [RRType.a, .any] {
-            let others = try server.ask("nobodys.test", type, edns: 1232, client: Self.stranger)
+            let others = try server.sendQuery("nobodys.test", type, edns: 1232, client: Self.stranger)
             #expect(shapes[type == .any] == [Self.shape(others)], "as for names that are nobody's here")
         }
     }
@@ -226,10 +226,11 @@ import Testing
     @Test func allowedClientsAreAnswered() throws {
         let server = try Self.guarded()
         for _ in 0..<2 {
-            #expect(try server.ask("web.blue.test", .a, client: Self.friend).texts == ["web.blue.test. A 10.0.0.2"])
-            #expect(try server.ask("none.blue.test", .a, client: Self.friend).rcode == .nxDomain)
-            #expect(try server.ask("web.skydns.local", .a, client: Self.stranger).answers.count == 1)
-            #expect(try server.ask("none.skydns.local", .a, client: Self.stranger).rcode == .nxDomain)
+            #expect(
+                try server.sendQuery("web.blue.test", .a, client: Self.friend).texts == ["web.blue.test. A 10.0.0.2"])
+            #expect(try server.sendQuery("none.blue.test", .a, client: Self.friend).rcode == .nxDomain)
+            #expect(try server.sendQuery("web.skydns.local", .a, client: Self.stranger).answers.count == 1)
+            #expect(try server.sendQuery("none.skydns.local", .a, client: Self.stranger).rcode == .nxDomain)
         }
     }
 
@@ -237,7 +238,7 @@ import Testing
         let server = try Self.guarded()
         var configuration = server.view.configuration
         func isAnswered(_ client: [UInt8]) throws -> Bool {
-            try server.ask("web.blue.test", .a, client: client).rcode == .noError
+            try server.sendQuery("web.blue.test", .a, client: client).rcode == .noError
         }
         #expect(try isAnswered(Self.friend) && !isAnswered(Self.stranger))
         configuration.otherTenants[0].clients = [
@@ -254,11 +255,11 @@ import Testing
     @Test func reverseResponsesRespectClientRestrictions() throws {
         let server = try Self.guarded()
         let (both, own) = ("9.0.0.10.in-addr.arpa", "2.0.0.10.in-addr.arpa")
-        #expect(try server.ask(both, .ptr, client: Self.friend).answers.count == 3)
-        #expect(try server.ask(both, .ptr, client: Self.stranger).answers.count == 2)
-        #expect(try server.ask(own, .ptr, client: Self.friend).answers.count == 1)
-        let hidden = try server.ask(own, .ptr, edns: 1232, client: Self.stranger)
-        let missing = try server.ask("77.0.0.10.in-addr.arpa", .ptr, edns: 1232, client: Self.stranger)
+        #expect(try server.sendQuery(both, .ptr, client: Self.friend).answers.count == 3)
+        #expect(try server.sendQuery(both, .ptr, client: Self.stranger).answers.count == 2)
+        #expect(try server.sendQuery(own, .ptr, client: Self.friend).answers.count == 1)
+        let hidden = try server.sendQuery(own, .ptr, edns: 1232, client: Self.stranger)
+        let missing = try server.sendQuery("77.0.0.10.in-addr.arpa", .ptr, edns: 1232, client: Self.stranger)
         #expect(Self.shape(hidden) == Self.shape(missing))
     }
 
@@ -273,17 +274,18 @@ import Testing
             try ZoneFileParser.parse(
                 Array("@ 60 SOA ns h 1 1 1 1 30\n\(text)".utf8), file: "\(apex).zone")
         }
-        server.view.setZones(zones.map(server.view.prepare))
-        #expect(try server.ask("web.skydns.local", .a, client: Self.friend).answers.count == 1)
-        #expect(try server.ask("web.skydns.local", .a, client: Self.stranger).rcode == .refused)
-        #expect(try server.ask("local", .a, client: Self.stranger).answers.isEmpty)
-        #expect(try server.ask("*.local", .a, client: Self.stranger).answers.isEmpty)
-        #expect(try server.ask("x.example.test", .a, client: Self.stranger).rcode == .nxDomain)
+        server.view.setZones(zones.map { server.view.prepare($0) })
+        #expect(try server.sendQuery("web.skydns.local", .a, client: Self.friend).answers.count == 1)
+        #expect(try server.sendQuery("web.skydns.local", .a, client: Self.stranger).rcode == .refused)
+        #expect(try server.sendQuery("local", .a, client: Self.stranger).answers.isEmpty)
+        #expect(try server.sendQuery("*.local", .a, client: Self.stranger).answers.isEmpty)
+        #expect(try server.sendQuery("x.example.test", .a, client: Self.stranger).rcode == .nxDomain)
         #expect(
-            try server.ask("www.local", .a, client: Self.stranger).texts == ["www.local. CNAME web.skydns.local."])
+            try server.sendQuery("www.local", .a, client: Self.stranger).texts == ["www.local. CNAME web.skydns.local."]
+        )
         for (client, count) in [(Self.friend, 1), (Self.stranger, 0)] {
-            #expect(try server.ask("1.0.0.10.in-addr.arpa", .ptr, client: client).answers.count == count)
-            #expect(try server.ask("3.0.0.10.in-addr.arpa", .ptr, client: client).answers.count == count)
+            #expect(try server.sendQuery("1.0.0.10.in-addr.arpa", .ptr, client: client).answers.count == count)
+            #expect(try server.sendQuery("3.0.0.10.in-addr.arpa", .ptr, client: client).answers.count == count)
         }
     }
 
@@ -316,7 +318,7 @@ import Testing
             let key = "/skydns/\(domain)/dns/stub/\(zone)/a"
             try harness.put(key, #"{"host":"192.0.2.\#(address)"}"#, in: tenant)
         }
-        let client = ClientAddress(octets: isFriend ? Self.friend : Self.stranger)
+        let client = IPAddress(octets: isFriend ? Self.friend : Self.stranger)
         let found = stubs.zone(for: try OwnerName(name).wire, client: client)
         let addresses = found?.servers.map { $0.ipAddress ?? "?" } ?? []
         #expect(addresses == (number == 0 ? [] : ["192.0.2.\(number)"]))
@@ -326,7 +328,7 @@ import Testing
 extension ViewHarness {
     /// Returns the answers without their owner name, or the RCODE on failure.
     fileprivate func summary(_ name: String, _ type: RRType) throws -> String {
-        let answer = try ask(name, type)
+        let answer = try sendQuery(name, type)
         guard answer.rcode == .noError else { return "\(answer.rcode)" }
         return answer.texts.map { String($0.dropFirst(name.count + 2)) }.joined(separator: ", ")
     }

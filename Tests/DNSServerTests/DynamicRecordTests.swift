@@ -4,6 +4,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSUpdate
 
 @Suite("Dynamic records in the view")
 struct DynamicRecordTests {
@@ -17,7 +18,7 @@ struct DynamicRecordTests {
         try server.addRecords("pc " + data)
         #expect(try server.answerData("PC", record.type) == [data])
         let composed = server.engine.value.counters.composed
-        #expect(try server.ask("pc.skydns.local", record.type).answers.map(\.ttl) == [60])
+        #expect(try server.sendQuery("pc.skydns.local", record.type).answers.map(\.ttl) == [60])
         #expect(server.engine.value.counters.composed == composed)
         #expect(try server.answerData("pc", .any) == [data])
         try server.removeRecords("pc " + data)
@@ -47,10 +48,10 @@ struct DynamicRecordTests {
         for number in [1, 2] { try server.add("web", number) }
         try server.addRecords("web A 10.0.0.1", "web A 10.1.0.1", "file A 10.2.0.2", "file A 10.1.0.2", ttl: 30)
         #expect(try server.answerData("web", .a) == ["A 10.0.0.1", "A 10.0.0.2", "A 10.1.0.1", "A 10.2.0.1"])
-        #expect(try server.ask("file.skydns.local", .a).answers.map(\.ttl) == [30, 30])
+        #expect(try server.sendQuery("file.skydns.local", .a).answers.map(\.ttl) == [30, 30])
         try server.addRecords("_web._tcp SRV 0 0 8 file", "_sip._udp SRV 2 2 2 out.test.")
         #expect(try server.answerData("_web._tcp", .srv)?.count == 3)
-        #expect(try server.ask("_web._tcp.skydns.local", .srv).additionals.count == 4)
+        #expect(try server.sendQuery("_web._tcp.skydns.local", .srv).additionals.count == 4)
         #expect(try server.answerData("_sip._udp", .srv) == ["SRV 1 1 1 out.test.", "SRV 2 2 2 out.test."])
     }
 
@@ -81,7 +82,7 @@ struct DynamicRecordTests {
             try server.registry.apply([record.put(in: .default)])
         }
         #expect(try server.answerData("two", .cname) == ["CNAME b.test."])
-        #expect(try server.ask("mixed.skydns.local", .a).answers.map(\.ttl) == [5, 5])
+        #expect(try server.sendQuery("mixed.skydns.local", .a).answers.map(\.ttl) == [5, 5])
         #expect(try server.answerData("mixed", .cname) == [])
     }
 
@@ -91,11 +92,11 @@ struct DynamicRecordTests {
         try server.addRecords("alias CNAME pc.lan.test.", "pc.lan.test. A 10.1.0.1", "loop CNAME loop")
         try server.register("web", "i1", host: .name("pc.lan.test"))
         #expect(try server.answerData("www.lan.test.", .a) == ["A 10.1.0.1", "CNAME alias", "CNAME pc.lan.test."])
-        #expect(try server.ask("web.skydns.local", .srv).additionals.map(\.rdata) == [[10, 1, 0, 1]])
+        #expect(try server.sendQuery("web.skydns.local", .srv).additionals.map(\.rdata) == [[10, 1, 0, 1]])
         #expect(try server.answerData("loop", .a) == ["CNAME loop"])
         try server.removeRecords("pc.lan.test. A 10.1.0.1")
         #expect(try server.answerData("www.lan.test.", .a) == nil)
-        #expect(try server.ask("web.skydns.local", .srv).additionals.isEmpty)
+        #expect(try server.sendQuery("web.skydns.local", .srv).additionals.isEmpty)
     }
 
     @Test func dynamicNamesEndFileWildcardsAndAreOccludedByDelegations() throws {
@@ -107,7 +108,7 @@ struct DynamicRecordTests {
         #expect(try server.answerData("x.a.lan.test.", .a) == nil)
         #expect(try server.answerData("pc.sub.lan.test.", .a) == [])
         server.view.setZones([])
-        #expect(try server.ask("pc.a.lan.test", .a).rcode == .refused)
+        #expect(try server.sendQuery("pc.a.lan.test", .a).rcode == .refused)
     }
 
     @Test(arguments: [false, true])
@@ -117,10 +118,10 @@ struct DynamicRecordTests {
         try server.addRecords(name + " PTR pc", name + " DHCID AAEBAg==")
         #expect(try server.answerData(name, .ptr) == ["PTR pc"])
         let composed = server.engine.value.counters.composed
-        #expect(try server.ask(name, .ptr).flags.contains(.authoritative))
+        #expect(try server.sendQuery(name, .ptr).flags.contains(.authoritative))
         #expect(server.engine.value.counters.composed == composed)
         #expect(try server.answerData(name, .dhcid) == ["DHCID AAEBAg=="])
-        #expect(try server.ask("0.10.in-addr.arpa", .ptr).rcode == (hasZone ? .noError : .refused))
+        #expect(try server.sendQuery("0.10.in-addr.arpa", .ptr).rcode == (hasZone ? .noError : .refused))
         try server.add("web", 7)
         #expect(try server.answerData(name, .ptr) == ["PTR i7.web", "PTR pc"])
     }
@@ -137,7 +138,9 @@ struct DynamicRecordTests {
         #expect(try server.answerData("pc", .a) == nil)
         #expect(try server.answerData("c", .a, client: friend) == ["CNAME pc.blue.test."])
         #expect(try server.answerData("1.0.1.10.in-addr.arpa.", .ptr, client: friend) == ["PTR pc.blue.test."])
-        for name in ["pc.blue.test", "1.0.1.10.in-addr.arpa"] { #expect(try server.ask(name, .ptr).rcode == .refused) }
+        for name in ["pc.blue.test", "1.0.1.10.in-addr.arpa"] {
+            #expect(try server.sendQuery(name, .ptr).rcode == .refused)
+        }
     }
 
     @Test func aChangeInvalidatesOnlyItsOwnName() throws {
@@ -160,7 +163,7 @@ struct DynamicRecordTests {
         let server = try ViewHarness(responseBytes: 2_000)
         let records = try (0..<120).map { try DynamicRecord(line: "pc\($0) A 10.1.0.1") }
         try server.registry.apply(records.map { $0.put(in: .default) })
-        for record in records { _ = try server.ask(record.owner.description, .a) }
+        for record in records { _ = try server.sendQuery(record.owner.description, .a) }
         #expect(server.view.answerMemory.dropped > 0 && server.view.dynamicRecordCount == 120)
         try server.registry.apply(records.map { $0.delete(in: .default) })
         #expect(server.view.dynamicRecordCount == 0 && server.view.answerMemory.octets == 0)

@@ -18,6 +18,6 @@ struct EDNSQuery {
     }
 }
 
-extension ClientAddress {
+extension IPAddress {
     init(parsing text: String) throws { self.init(octets: try #require(IPNetwork.parse(text)).octets) }
 }

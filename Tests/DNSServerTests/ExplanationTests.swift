@@ -4,6 +4,7 @@ import Testing
 
 @testable import DNSForwarder
 @testable import DNSServer
+@testable import HTTPAdmin
 
 /// Explanations of responses. The `openapi` conformance suite compares the responses themselves with dig.
 @Suite("Explanations")
@@ -22,10 +23,9 @@ struct ExplanationTests {
             stubs: nil, allowed: allowed, clock: clock,
             udpSizes: UDPSizes())
         let explainer = Explainer(
-            view: server.view, registry: server.registry, engine: try engine(), deferred: deferred,
-            forwarder: forwarder, stubs: nil, clock: clock)
+            registry: server.registry, engine: try engine(), deferred: deferred)
         return await explainer.explain(
-            Question(name: try DomainName(name), type: type), for: namespace, from: ClientAddress(octets: client))
+            Question(name: try DomainName(name), type: type), for: namespace, from: IPAddress(octets: client))
     }
 
     @Test(arguments: [true, false])
@@ -81,7 +81,7 @@ struct ExplanationTests {
         let explanation = try await explain(server, "web.skydns.local", type)
         let rdata = try #require(explanation.message.answers.first).rdata
         let included = Int(rdata[type == .a ? 3 : 5])
-        func text(_ subject: AnswerReason.Subject, _ number: Int) throws -> String {
+        func text(_ subject: NoteSubject, _ number: Int) throws -> String {
             try #require(explanation.reasons.first { $0.subject == subject && $0.entry?.identity?.id == "i\(number)" })
                 .text
         }

@@ -1,6 +1,7 @@
 import DNSWire
 import RegistryStore
 
+@testable import ConsulAPI
 @testable import DNSServer
 
 /// Consul nodes and instance fields that never change.

@@ -38,7 +38,7 @@ import Testing
         func answer(_ query: ClientQuery) throws -> [UInt8]? {
             engine.value.enter(now: clock.now, unixSeconds: 0)
             defer { engine.value.leave() }
-            let client = ClientAddress(octets: [127, 0, 0, 1])
+            let client = IPAddress(octets: [127, 0, 0, 1])
             let outcome = engine.answer(try query.octets, transport: .udp, client: client)
             return outcome.bytes.isEmpty ? nil : outcome.bytes
         }
@@ -78,7 +78,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address], clock: clock)
             let thread = try DNSThread(forwarder, clock)
             for question in Self.questions {
-                _ = try await forwarder.ask(question)
+                _ = try await forwarder.sendQuery(question)
                 clock.advance(milliseconds: 1700)
                 let answer = try #require(try thread.answer(question))
                 let expected = forwarder.cachedAnswer(try question.request)
@@ -164,7 +164,7 @@ import Testing
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
             let thread = try DNSThread(forwarder, clock) { $0.roundRobin = true }
-            _ = try await forwarder.ask(Self.plain)
+            _ = try await forwarder.sendQuery(Self.plain)
             var first: Set<String> = []
             for _ in 0..<200 {
                 let addresses = try Message(reading: try #require(try thread.answer(Self.plain))).addresses
@@ -179,6 +179,6 @@ import Testing
 extension Forwarder {
     /// Forwards a query and expects the first address to be 192.0.2.1.
     fileprivate func expectFirstAddress(_ query: ClientQuery) async throws {
-        #expect(try await ask(query).addresses.first == "192.0.2.1")
+        #expect(try await sendQuery(query).addresses.first == "192.0.2.1")
     }
 }

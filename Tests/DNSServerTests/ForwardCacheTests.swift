@@ -56,7 +56,7 @@ import Testing
                 plain.with { $0.name = "ww.example.org" }, plain.with { $0.type = RRType(rawValue: 65400) },
             ]
             for _ in 0..<2 {
-                for variant in variants { _ = try await forwarder.ask(variant) }
+                for variant in variants { _ = try await forwarder.sendQuery(variant) }
             }
             #expect(upstream.count == variants.count)
         }
@@ -101,11 +101,11 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             clock.advance(milliseconds: 19000)
             try await forwarder.expectTTLs(Self.client, [881, 1])
             clock.advance(milliseconds: 1000)
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             #expect(upstream.count == 2)
         }
     }
@@ -118,7 +118,7 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
-            let first = try await forwarder.ask(Self.client)
+            let first = try await forwarder.sendQuery(Self.client)
             #expect(first.rcode == rcode)
             #expect(first.authorities.map(\.type) == [.soa])
             #expect(first.ttls == [30])
@@ -126,7 +126,7 @@ import Testing
             try await forwarder.expectTTLs(Self.client, [1])
             #expect(upstream.count == 1)
             clock.advance(milliseconds: 1000)
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             #expect(upstream.count == 2)
         }
     }
@@ -160,7 +160,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
             for _ in 0..<2 {
-                let answer = try await forwarder.ask(Self.client)
+                let answer = try await forwarder.sendQuery(Self.client)
                 #expect(answer.rcode == .nxDomain)
                 #expect(answer.authorities == [])
             }
@@ -226,7 +226,7 @@ import Testing
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.cacheSize = 0 }
-            for _ in 0..<3 { _ = try await forwarder.ask(Self.client) }
+            for _ in 0..<3 { _ = try await forwarder.sendQuery(Self.client) }
             #expect(upstream.count == 3)
             #expect(forwarder.counters.cacheEntries == 0)
         }
@@ -238,7 +238,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.cacheSize = 2 }
             for name in ["a", "b", "a", "c", "a", "b"] {
-                _ = try await forwarder.ask(ClientQuery("\(name).example.org"))
+                _ = try await forwarder.sendQuery(ClientQuery("\(name).example.org"))
             }
             #expect(upstream.seen.map(\.message.name) == ["a", "b", "c", "b"].map { "\($0).example.org." })
             #expect(forwarder.counters.cacheEvictions == 2)
@@ -262,9 +262,9 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
-            #expect(Self.reason(try await forwarder.ask(Self.client)) == nil)
+            #expect(Self.reason(try await forwarder.sendQuery(Self.client)) == nil)
             clock.advance(milliseconds: 100000)
-            let stale = try await forwarder.ask(Self.client)
+            let stale = try await forwarder.sendQuery(Self.client)
             #expect(stale.addresses == ["192.0.2.1"])
             #expect(stale.answers.map(\.ttl) == [30])
             #expect(Self.reason(stale) == .staleAnswer)
@@ -273,16 +273,16 @@ import Testing
             clock.advance(milliseconds: 29900)
             let held = try #require(forwarder.cachedAnswer(try Self.client.request)).message()
             #expect(Self.reason(held) == .staleAnswer)
-            let plain = try await forwarder.ask(ClientQuery("www.example.org"))
+            let plain = try await forwarder.sendQuery(ClientQuery("www.example.org"))
             #expect(plain.answers.map(\.ttl) == [30])
             #expect(plain.edns == nil)
             #expect(upstream.count == 3, "nobody is asked for 30 seconds")
 
             clock.advance(milliseconds: 100)
-            #expect(Self.reason(try await forwarder.ask(Self.client)) == .staleAnswer)
+            #expect(Self.reason(try await forwarder.sendQuery(Self.client)) == .staleAnswer)
             #expect(upstream.count == 5)
             clock.advance(milliseconds: 30000)
-            let fresh = try await forwarder.ask(Self.client)
+            let fresh = try await forwarder.sendQuery(Self.client)
             #expect(Self.reason(fresh) == nil)
             #expect(fresh.answers.map(\.ttl) == [100])
             #expect(forwarder.counters.cacheStale == 4)
@@ -297,9 +297,9 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             clock.advance(milliseconds: 6000)
-            let stale = try await forwarder.ask(Self.client)
+            let stale = try await forwarder.sendQuery(Self.client)
             #expect(stale.rcode == .nxDomain)
             #expect(Self.reason(stale) == .staleNXDomain)
             #expect(stale.authorities.map(\.ttl) == [30])
@@ -312,9 +312,9 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             clock.advance(milliseconds: 86_409_999)
-            #expect(Self.reason(try await forwarder.ask(Self.client)) == .staleAnswer)
+            #expect(Self.reason(try await forwarder.sendQuery(Self.client)) == .staleAnswer)
             clock.advance(milliseconds: 30_000)
             #expect(await forwarder.forward(try Self.client.request) == .failure(.servFail, nil))
         }
@@ -326,7 +326,7 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.serveStale = .zero }
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             clock.advance(milliseconds: 10000)
             #expect(await forwarder.forward(try Self.client.request) == .failure(.servFail, nil))
         }
@@ -338,13 +338,13 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             // Waiting for the normal timeout would exceed the test's time limit.
-            let forwarder = forwarder(to: [upstream.address], clock: clock, patience: .seconds(600)) {
+            let forwarder = forwarder(to: [upstream.address], clock: clock, timeLimit: .seconds(600)) {
                 $0.upstreams.totalTimeout = .seconds(600)
                 $0.staleResponseTimeout = .milliseconds(80)
             }
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             clock.advance(milliseconds: 10000)
-            #expect(Self.reason(try await forwarder.ask(Self.client)) == .staleAnswer)
+            #expect(Self.reason(try await forwarder.sendQuery(Self.client)) == .staleAnswer)
         }
     }
 
@@ -354,12 +354,12 @@ import Testing
         } _: { upstream in
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.maxInFlight = 1 }
-            _ = try await forwarder.ask(Self.client)
+            _ = try await forwarder.sendQuery(Self.client)
             clock.advance(milliseconds: 10_000)
             upstream.hold()
-            async let other = forwarder.ask(ClientQuery("other.example.org"))
+            async let other = forwarder.sendQuery(ClientQuery("other.example.org"))
             await eventually("another question is under way") { upstream.count == 2 }
-            let stale = try await forwarder.ask(Self.client)
+            let stale = try await forwarder.sendQuery(Self.client)
             #expect(Self.reason(stale) == .staleAnswer)
             #expect(forwarder.counters.dropped == 1)
             upstream.open()

@@ -1,5 +1,6 @@
 import DNSClient
 import DNSWire
+import Settings
 import Testing
 
 @testable import DNSForwarder
@@ -42,7 +43,7 @@ import Testing
         let upstreams = Upstreams(
             servers: hasUpstreams ? [try .init(parsing: "192.0.2.1")] : [],
             zones: [try OwnerName("example.org"): [try .init(parsing: "192.0.2.2")]], policy: .sequential)
-        let routes = RouteTable(upstreams, holdDown: .zero)
+        let routes = RouteTable(upstreams)
         let query = ClientQuery("example.org", .ds).with { $0.edns = EDNS(dnssecOK: dnssecOK) }
         #expect((routes.route(for: try query.request.key).zone == nil) == usesParent)
         #expect(routes.route(for: try query.with { $0.type = .dnskey }.request.key).zone != nil)

@@ -17,7 +17,7 @@ import Testing
         try await ScriptedUpstream.run {
             [$0.message.reply([expected]).dropLast(OPTRecord.fixedLength)]
         } _: { upstream in
-            let answer = try await forwarder(to: [upstream.address]).ask(ClientQuery("a.example.org", type))
+            let answer = try await forwarder(to: [upstream.address]).sendQuery(ClientQuery("a.example.org", type))
             #expect(answer.answers == [expected])
         }
     }
@@ -38,7 +38,7 @@ import Testing
             UpstreamAddress.plain(try SocketAddress(ipAddress: "192.0.2.\($0)", port: 53))
         }
         var round = UpstreamRound(
-            servers: addresses.map { UpstreamServer($0, holdDown: .zero) },
+            UpstreamOrder(addresses.map(UpstreamServer.init)),
             limits: .init(Upstreams(servers: addresses, policy: .sequential)), isTCPClient: false,
             now: .uptimeNanoseconds(0))
         for milliseconds: UInt64 in [0, 1200, 2400, 3600] {

@@ -21,7 +21,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address])
             var query = ClientQuery("WWW.Example.ORG")
             query.flags = [.recursionDesired, .checkingDisabled]
-            let answer = try await forwarder.ask(query)
+            let answer = try await forwarder.sendQuery(query)
             #expect(answer.id == 0x4711)
             #expect(answer.questions == [Question(name: try DomainName("WWW.Example.ORG"), type: .a)])
             #expect(answer.addresses == ["192.0.2.7"])
@@ -39,7 +39,7 @@ import Testing
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            let answer = try await forwarder.ask(ClientQuery("a.example.org").with { $0.flags = [] })
+            let answer = try await forwarder.sendQuery(ClientQuery("a.example.org").with { $0.flags = [] })
             #expect(answer.flags == [.response, .recursionAvailable])
             #expect(upstream.seen.allSatisfy { $0.message.flags.contains(.recursionDesired) })
         }
@@ -54,7 +54,7 @@ import Testing
             let query = ClientQuery("a.example.org").with {
                 $0.edns = EDNS(payloadSize: 4096, dnssecOK: true, options: options)
             }
-            let answer = try await forwarder.ask(query)
+            let answer = try await forwarder.sendQuery(query)
             #expect(answer.edns == EDNS(payloadSize: 1232, dnssecOK: true))
             let sent = try #require(upstream.seen.first?.message.edns)
             #expect(sent == EDNS(payloadSize: 1232, dnssecOK: true), "nothing of the client's options is handed on")
@@ -106,7 +106,7 @@ import Testing
             [forgery.packet(for: saw.message), saw.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            let answer = try await forwarder.ask(ClientQuery("www.example.org"))
+            let answer = try await forwarder.sendQuery(ClientQuery("www.example.org"))
             #expect(answer.addresses == ["192.0.2.1"])
             #expect(upstream.count == 1)
             #expect(forwarder.counters.mismatchedResponses == 1)
@@ -120,7 +120,7 @@ import Testing
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            async let answer = forwarder.ask(ClientQuery("www.example.org"))
+            async let answer = forwarder.sendQuery(ClientQuery("www.example.org"))
             await eventually("the query came") { upstream.count == 1 }
             let saw = try #require(upstream.seen.first)
             let victim = try SocketAddress(ipAddress: "127.0.0.1", port: saw.port)
@@ -145,7 +145,7 @@ import Testing
                 }
             }
             let forwarder = forwarder(to: [upstream.address], random: random)
-            for place in 0..<50 { _ = try await forwarder.ask(ClientQuery("n\(place).example.org")) }
+            for place in 0..<50 { _ = try await forwarder.sendQuery(ClientQuery("n\(place).example.org")) }
             let ids = upstream.seen.map(\.message.id)
             #expect(ids == (1...50).map { UInt16($0) * 0x101 })
             #expect(Set(upstream.seen.map(\.port)).count > 40)
@@ -173,10 +173,10 @@ import Testing
             return [Array(whole.prefix(333))]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            let small = try await forwarder.ask(ClientQuery("big.example.org").with { $0.limit = 512 })
+            let small = try await forwarder.sendQuery(ClientQuery("big.example.org").with { $0.limit = 512 })
             #expect(small.flags.contains(.truncated))
             #expect(small.addresses.count == (512 - 12 - 21) / 16)
-            let whole = try await forwarder.ask(
+            let whole = try await forwarder.sendQuery(
                 ClientQuery("big.example.org").with {
                     $0.transport = .tcp
                     $0.limit = 0xffff
@@ -193,7 +193,7 @@ import Testing
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            _ = try await forwarder.ask(ClientQuery("a.example.org").with { $0.transport = .tcp })
+            _ = try await forwarder.sendQuery(ClientQuery("a.example.org").with { $0.transport = .tcp })
             #expect(upstream.seen.map(\.transport) == [.udp])
         }
     }
@@ -205,7 +205,7 @@ import Testing
         try await ScriptedUpstream.run {
             [$0.message.reply([expected]) + [0, 0, 0xff]]
         } _: { upstream in
-            let answer = try await forwarder(to: [upstream.address]).ask(ClientQuery("a.example.org", type))
+            let answer = try await forwarder(to: [upstream.address]).sendQuery(ClientQuery("a.example.org", type))
             #expect(answer.answers == [expected])
         }
     }

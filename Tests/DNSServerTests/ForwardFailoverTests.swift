@@ -10,7 +10,7 @@ import Testing
 /// Failover between upstreams, and the error that the client finally gets.
 @Suite struct ForwardFailoverTests {
     /// The timeout for unresponsive servers. It is long enough for working ones on a busy machine.
-    private static let patience = Duration.milliseconds(400)
+    private static let timeLimit = Duration.milliseconds(400)
 
     @Test func servFailIsRetriedOnceAndPassedOn() async throws {
         let error = EDNS.Option(code: .extendedError, data: [0, 6])
@@ -70,8 +70,8 @@ import Testing
             try await ScriptedUpstream.run {
                 [$0.message.address()]
             } _: { good in
-                let patience = fault == .silence ? Self.patience : .seconds(20)
-                let forwarder = forwarder(to: [bad.address, good.address], patience: patience)
+                let timeLimit = fault == .silence ? Self.timeLimit : .seconds(20)
+                let forwarder = forwarder(to: [bad.address, good.address], timeLimit: timeLimit)
                 try await forwarder.expectAddress(ClientQuery("a.example.org"))
                 #expect(bad.count == fault.tries)
                 #expect(good.count == 1)
@@ -83,8 +83,8 @@ import Testing
         try await ScriptedUpstream.run {
             fault.reply(to: $0.message)
         } _: { upstream in
-            let patience = fault == .silence ? Self.patience : .seconds(20)
-            let forwarder = forwarder(to: [upstream.address], patience: patience)
+            let timeLimit = fault == .silence ? Self.timeLimit : .seconds(20)
+            let forwarder = forwarder(to: [upstream.address], timeLimit: timeLimit)
             let outcome = await forwarder.forward(try ClientQuery("a.example.org").request)
             #expect(outcome == fault.verdict)
             #expect(forwarder.counters.failures == 1)
@@ -95,7 +95,7 @@ import Testing
         try await ScriptedUpstream.run {
             [$0.message.address().dropLast(3)]
         } _: { upstream in
-            let forwarder = forwarder(to: [upstream.address], patience: Self.patience)
+            let forwarder = forwarder(to: [upstream.address], timeLimit: Self.timeLimit)
             let outcome = await forwarder.forward(try ClientQuery("badrd.example.org").request)
             #expect(outcome == .failure(.servFail, .noReachableAuthority))
             #expect(upstream.count == 2, "one try more than there are servers")
@@ -128,7 +128,7 @@ import Testing
             $0.ordinal == 0 ? [$0.message.address()] : []
         } _: { slow in
             let forwarder = forwarder(to: [slow.address]) { $0.upstreams.queryTimeout = .milliseconds(10) }
-            async let answer = forwarder.ask(ClientQuery("a.example.org"))
+            async let answer = forwarder.sendQuery(ClientQuery("a.example.org"))
             await eventually("the second attempt has started") { slow.count == 2 }
             slow.open()
             let addresses = try await answer.addresses
@@ -150,7 +150,7 @@ import Testing
         }
     }
 
-    @Test func silentServerComesLastForAWhile() async throws {
+    @Test func silentServerGetsOnlyProbes() async throws {
         try await ScriptedUpstream.run { _ in
             []
         } _: { silent in
@@ -158,18 +158,18 @@ import Testing
                 [$0.message.address()]
             } _: { good in
                 let clock = VirtualClock()
-                let forwarder = forwarder(to: [silent.address, good.address], clock: clock, patience: Self.patience)
-                _ = try await forwarder.ask(ClientQuery("a.example.org"))
+                let forwarder = forwarder(to: [silent.address, good.address], clock: clock, timeLimit: Self.timeLimit)
+                _ = try await forwarder.sendQuery(ClientQuery("a.example.org"))
                 #expect(silent.count == 1)
                 #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)])
-                _ = try await forwarder.ask(ClientQuery("b.example.org"))
+                _ = try await forwarder.sendQuery(ClientQuery("b.example.org"))
                 #expect(silent.count == 1, "not asked again")
-                #expect(forwarder.upstreamStatistics.map { $0.isHeldDown } == [true, false])
-                clock.advance(milliseconds: 10000)
-                #expect(forwarder.upstreamStatistics.map { $0.isHeldDown } == [false, false])
+                clock.advance(milliseconds: 60_000)
+                for name in ["c", "d"] { try await forwarder.expectAddress(ClientQuery("\(name).example.org")) }
+                await eventually("the probe has timed out") { forwarder.counters.inFlight == 0 }
+                #expect(Set(silent.seen.map(\.message.name)) == ["a.example.org.", "c.example.org."])
+                #expect(forwarder.counters.probes == 1 && forwarder.upstreamStatistics.map(\.queries) == [1, 4])
                 #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)], "until it responds")
-                _ = try await forwarder.ask(ClientQuery("c.example.org"))
-                #expect(silent.count == 2)
             }
         }
     }
@@ -178,7 +178,7 @@ import Testing
         try await ScriptedUpstream.run {
             $0.ordinal == 0 ? [] : [$0.message.address()]
         } _: { upstream in
-            let forwarder = forwarder(to: [upstream.address], patience: Self.patience)
+            let forwarder = forwarder(to: [upstream.address], timeLimit: Self.timeLimit)
             try await forwarder.expectAddress(ClientQuery("a.example.org"))
             #expect(forwarder.unresponsiveUpstreams == [])
         }

@@ -2,6 +2,7 @@ import DNSClient
 import DNSWire
 import Logging
 import RegdnsTestKit
+import Settings
 import Synchronization
 import Testing
 
@@ -16,12 +17,12 @@ struct ForwardLimitTests {
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.maxCacheBytes = 10_000 }
-            for number in 0..<100 { _ = try await forwarder.ask(ClientQuery("n\(number).example.org")) }
+            for number in 0..<100 { _ = try await forwarder.sendQuery(ClientQuery("n\(number).example.org")) }
             let counters = forwarder.counters
             #expect((2..<100).contains(counters.cacheEntries) && counters.cacheEvictions == 100 - counters.cacheEntries)
-            _ = try await forwarder.ask(ClientQuery("n99.example.org"))
+            _ = try await forwarder.sendQuery(ClientQuery("n99.example.org"))
             #expect(upstream.count == 100)
-            _ = try await forwarder.ask(ClientQuery("n0.example.org"))
+            _ = try await forwarder.sendQuery(ClientQuery("n0.example.org"))
             #expect(upstream.count == 101)
         }
     }

@@ -33,7 +33,7 @@ import Testing
 
     @Test func cacheIsSharedWithClientQueries() async throws {
         try await Self.run({ [$0.message.address()] }) { forwarder, upstream in
-            _ = try await forwarder.ask(ClientQuery("WWW.example.org"))
+            _ = try await forwarder.sendQuery(ClientQuery("WWW.example.org"))
             #expect(try await forwarder.lookup("www.EXAMPLE.org").records.map(\.rdata) == [[192, 0, 2, 1]])
             #expect(upstream.count == 1)
         }

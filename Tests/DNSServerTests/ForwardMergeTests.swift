@@ -17,7 +17,7 @@ import Testing
                     let name = place.isMultiple(of: 2) ? "www.example.org" : "wWw.EXAMPLE.org"
                     let query = ClientQuery(name).with { $0.id = UInt16(place) }
                     group.addTask {
-                        let answer = try await forwarder.ask(query)
+                        let answer = try await forwarder.sendQuery(query)
                         #expect(answer.id == UInt16(place))
                         #expect("\(answer.questions[0].name)" == name + ".")
                         #expect(answer.addresses == ["192.0.2.1"])
@@ -53,11 +53,11 @@ import Testing
         try await ScriptedUpstream.run(isOpen: false) {
             [$0.message.address()]
         } _: { upstream in
-            let forwarder = forwarder(to: [upstream.address]) { $0.maxWaiters = 2 }
+            let forwarder = forwarder(to: [upstream.address]) { $0.maxWaiters = 4 }
             let request = try ClientQuery("www.example.org").request
             await withTaskGroup(of: ForwardOutcome.self) { group in
                 for _ in 0..<5 { group.addTask { await forwarder.forward(request) } }
-                await eventually("two wait, two are refused") {
+                await eventually("the route has half of the waiters, and two are refused") {
                     let counters = forwarder.counters
                     return counters.coalesced == 2 && counters.dropped == 2
                 }
@@ -74,8 +74,8 @@ import Testing
             [$0.message.address()]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.maxInFlight = 2 }
-            async let first = forwarder.ask(ClientQuery("a.example.org"))
-            async let second = forwarder.ask(ClientQuery("b.example.org"))
+            async let first = forwarder.sendQuery(ClientQuery("a.example.org"))
+            async let second = forwarder.sendQuery(ClientQuery("b.example.org"))
             await eventually("two are under way") { upstream.count == 2 }
             let third = await forwarder.forward(try ClientQuery("c.example.org").request)
             #expect(third == .failure(.servFail, .other))
@@ -83,7 +83,7 @@ import Testing
             upstream.open()
             _ = try await (first, second)
             #expect(upstream.count == 2)
-            _ = try await forwarder.ask(ClientQuery("c.example.org"))
+            _ = try await forwarder.sendQuery(ClientQuery("c.example.org"))
         }
     }
 

@@ -22,7 +22,7 @@ import Testing
     {
         try await ScriptedUpstream.run(script: Self.nothing) { upstream in
             try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
-                let answer = try await resolver.ask(ClientQuery(name, type))
+                let answer = try await resolver.sendQuery(ClientQuery(name, type))
                 #expect(answer.rcode == rcode)
                 #expect(answer.answers == [])
                 #expect(answer.flags.contains(.recursionAvailable) && !answer.flags.contains(.authoritative))
@@ -53,7 +53,7 @@ import Testing
     ])
     func localhostIsThisMachine(_ name: String, _ type: RRType, _ records: [String]) throws {
         for forwards in [true, false] {
-            let answer = try ViewHarness { $0.forwards = forwards }.ask(name, type)
+            let answer = try ViewHarness { $0.forwards = forwards }.sendQuery(name, type)
             #expect(answer.rcode == .noError)
             #expect(answer.texts.map { $0.lowercased() } == records.map { $0.lowercased() })
         }
@@ -63,17 +63,17 @@ import Testing
         let server = try ViewHarness()
         try server.put("/skydns/localhost/web", #"{"host":"10.0.0.1"}"#)
         for name in ["localhost", "web.localhost", "a.web.localhost"] {
-            #expect(try server.ask(name, .a).texts == ["\(name). A 127.0.0.1"])
+            #expect(try server.sendQuery(name, .a).texts == ["\(name). A 127.0.0.1"])
         }
         let domain = try ViewHarness(domain: "svc.localhost")
         try domain.put("/skydns/localhost/svc/web", #"{"host":"10.0.0.1"}"#)
-        #expect(try domain.ask("web.svc.localhost", .a).texts == ["web.svc.localhost. A 10.0.0.1"])
+        #expect(try domain.sendQuery("web.svc.localhost", .a).texts == ["web.svc.localhost. A 10.0.0.1"])
     }
 
     @Test func registrationsOverrideTheLoopbackReverseName() throws {
         let server = try ViewHarness()
         try server.register("redis", "r1", host: .ipv4(0x7f00_0001))
-        let texts = try server.ask("1.0.0.127.in-addr.arpa", .ptr).texts
+        let texts = try server.sendQuery("1.0.0.127.in-addr.arpa", .ptr).texts
         #expect(texts == ["1.0.0.127.in-addr.arpa. PTR r1.redis.skydns.local."])
     }
 
@@ -113,7 +113,7 @@ import Testing
             let configuration = ForwarderConfiguration(upstreams: elsewhere + [site], policy: .sequential)
             var state = Forwarder.State(configuration, ForwardCache(ndots: 2), random: .system)
             let flight = state.admit(request, in: nil, waiter: { _ in }, now: 0).flight
-            #expect(flight?.servers.map(\.address) == servers.map { .plain($0) })
+            #expect(flight?.order.servers.map(\.address) == servers.map { .plain($0) })
         }
     }
 
@@ -124,12 +124,12 @@ import Testing
             try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
                 let plain = ClientQuery("www.example.org")
                 let local = plain.with { $0.flags = [] }
-                let first = try await resolver.ask(local)
+                let first = try await resolver.sendQuery(local)
                 #expect(first.rcode == .refused)
                 #expect(upstream.count == 0)
-                #expect(try await resolver.ask(plain).addresses == ["192.0.2.1"])
-                #expect(try await resolver.ask(local).addresses == ["192.0.2.1"])
-                #expect(try await resolver.ask(local, from: [192, 0, 2, 9]).rcode == .refused)
+                #expect(try await resolver.sendQuery(plain).addresses == ["192.0.2.1"])
+                #expect(try await resolver.sendQuery(local).addresses == ["192.0.2.1"])
+                #expect(try await resolver.sendQuery(local, from: [192, 0, 2, 9]).rcode == .refused)
                 #expect(upstream.count == 1)
             }
         }

@@ -81,13 +81,13 @@ import Testing
     /// Returns a route to servers on the ports 1, 2 and so on.
     private static func route(count: Int, _ policy: ForwardPolicy) throws -> UpstreamRoute {
         let servers = try (0..<count).map {
-            UpstreamServer(.plain(try SocketAddress(ipAddress: "192.0.2.1", port: $0 + 1)), holdDown: .seconds(10))
+            UpstreamServer(.plain(try SocketAddress(ipAddress: "192.0.2.1", port: $0 + 1)))
         }
         return UpstreamRoute(zone: nil, servers: servers, cacheSource: [], policy: policy)
     }
 
     private static func ports(_ route: UpstreamRoute, now: Int64 = 0, random: ForwarderRandom = .system) -> [Int] {
-        route.nextOrder(now: now, random: random).compactMap { $0.address.socketAddress?.port }
+        route.nextOrder(now: now, random: random).servers.compactMap { $0.address.socketAddress?.port }
     }
 
     @Test func sequentialIsTheOrderGiven() throws {
@@ -116,14 +116,25 @@ import Testing
         let route = try Self.route(count: 3, policy)
         let (start, later) = (NIODeadline.uptimeNanoseconds(1000), NIODeadline.uptimeNanoseconds(2000))
         route.servers[0].recordNoResponse(.timeout, since: start, now: 1000)
-        #expect(Self.ports(route, now: 10_999).last == 1)
-        #expect(!route.servers[0].isHeldDown(now: 11_000))
+        #expect(Self.ports(route, now: 3_600_000).last == 1, "until it responds")
         route.servers[1].recordNoResponse(.timeout, since: start, now: 2000)
         route.servers[1].recordResponse(sentAt: start, receivedAt: later, failure: nil, now: 2000)
         // The server has responded since this attempt started.
         route.servers[1].recordNoResponse(.timeout, since: start, now: 2000)
-        #expect(route.servers.map { $0.isHeldDown(now: 2000) } == [true, false, false])
+        #expect(route.servers.map(\.standing.health) == [.unresponsive, .healthy, .healthy])
         #expect(Set(Self.ports(route, now: 2000)) == [1, 2, 3], "every server is still tried")
+    }
+
+    @Test(arguments: [(ForwardPolicy.fastest, Set([2, 3])), (.random, Set([1, 2, 3])), (.sequential, Set([1]))])
+    func onlyFastestPrefersFastServers(_ policy: ForwardPolicy, _ first: Set<Int>) throws {
+        let route = try Self.route(count: 3, policy)
+        let start = NIODeadline.uptimeNanoseconds(1000)
+        for (server, latency) in zip(route.servers, [700, 20, 24] as [Int64]) {
+            server.recordResponse(sentAt: start, receivedAt: start + .milliseconds(latency), failure: nil, now: 0)
+        }
+        let probed = [0, 19_999, 20_000].map { route.nextOrder(now: $0, random: .system).probed != nil }
+        #expect(probed == [policy == .fastest, false, policy == .fastest])
+        #expect(Set((0..<200).compactMap { _ in Self.ports(route).first }) == first)
     }
 
     @Test func noServersGiveAnEmptyOrder() throws {
@@ -152,8 +163,8 @@ import Testing
     func ownAddressesAreExcluded(_ upstream: String, _ listener: String, _ isKept: Bool) throws {
         let local = try ["10.0.0.5:0", "127.0.0.1:0", "[2001:db8::5]:0", "[::1]:0"].map(Self.address)
         let upstream = try Self.address(upstream)
-        let kept = Forwarder.excluding([upstream], listeners: [try Self.address(listener)], localAddresses: local)
-        #expect(kept == (isKept ? [upstream] : []))
+        let retained = Forwarder.excluding([upstream], listeners: [try Self.address(listener)], localAddresses: local)
+        #expect(retained == (isKept ? [upstream] : []))
     }
 
     @Test func addressesOfThisMachineAreFound() throws {

@@ -36,7 +36,7 @@ import Testing
             ]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            let answer = try await forwarder.ask(ClientQuery("stray.example.org"))
+            let answer = try await forwarder.sendQuery(ClientQuery("stray.example.org"))
             #expect(answer.addresses == ["192.0.2.1"])
             #expect(answer.authorities == [])
             #expect(answer.additionals == [])
@@ -77,7 +77,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
             for _ in 0..<2 {
-                let answer = try await forwarder.ask(ClientQuery("www.example.org").with { $0.limit = 0xffff })
+                let answer = try await forwarder.sendQuery(ClientQuery("www.example.org").with { $0.limit = 0xffff })
                 #expect(answer.answers == loop)
             }
             #expect(upstream.count == 2)

@@ -117,5 +117,7 @@ extension Forwarder {
         use(next)
     }
 
-    fileprivate func addresses(of name: String) async throws -> [String] { try await ask(ClientQuery(name)).addresses }
+    fileprivate func addresses(of name: String) async throws -> [String] {
+        try await sendQuery(ClientQuery(name)).addresses
+    }
 }

@@ -32,7 +32,7 @@ import Testing
                 [$0.message.address()]
             } _: { new in
                 let forwarder = forwarder(to: [old.address])
-                async let first = forwarder.ask(Self.client)
+                async let first = forwarder.sendQuery(Self.client)
                 await eventually("the old one is asked") { old.count == 1 }
                 forwarder.use(Upstreams(servers: [.plain(new.address)], policy: .sequential))
                 try await forwarder.expectAddress(Self.client)

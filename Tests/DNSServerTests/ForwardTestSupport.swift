@@ -171,16 +171,16 @@ func closedPort() async throws -> SocketAddress {
     return address
 }
 
-/// Creates a sequential forwarder with test timeouts. `patience` is the time until the next attempt
+/// Creates a sequential forwarder with test timeouts. `timeLimit` is the time until the next attempt
 /// starts, and a third of the total timeout. Prefetching is off.
 func forwarder(
     to upstreams: [SocketAddress], clock: VirtualClock = VirtualClock(),
-    patience: Duration = .seconds(20), random: ForwarderRandom = .system,
+    timeLimit: Duration = .seconds(20), random: ForwarderRandom = .system,
     _ adjust: (inout ForwarderConfiguration) -> Void = { _ in }
 ) -> Forwarder {
     var configuration = ForwarderConfiguration(upstreams: upstreams, policy: .sequential)
-    configuration.upstreams.queryTimeout = patience
-    configuration.upstreams.totalTimeout = patience * 3
+    configuration.upstreams.queryTimeout = timeLimit
+    configuration.upstreams.totalTimeout = timeLimit * 3
     configuration.prefetches = false
     configuration.staleResponseTimeout = .seconds(60)
     adjust(&configuration)
@@ -236,7 +236,7 @@ extension ForwardOutcome {
 extension Forwarder {
     /// Forwards a query and expects the default address, 192.0.2.1.
     func expectAddress(_ query: ClientQuery, _ location: SourceLocation = #_sourceLocation) async throws {
-        let answer = try await ask(query, location)
+        let answer = try await sendQuery(query, location)
         #expect(answer.addresses == ["192.0.2.1"], sourceLocation: location)
     }
 
@@ -244,12 +244,12 @@ extension Forwarder {
     func expectTTLs(
         _ query: ClientQuery, _ ttls: [UInt32], _ location: SourceLocation = #_sourceLocation
     ) async throws {
-        let answer = try await ask(query, location)
+        let answer = try await sendQuery(query, location)
         #expect(answer.ttls == ttls, sourceLocation: location)
     }
 
     /// Forwards a query and parses the response.
-    func ask(_ query: ClientQuery, _ location: SourceLocation = #_sourceLocation) async throws -> Message {
+    func sendQuery(_ query: ClientQuery, _ location: SourceLocation = #_sourceLocation) async throws -> Message {
         try await forward(try query.request).message(location)
     }
 }

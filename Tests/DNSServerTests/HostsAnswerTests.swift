@@ -19,17 +19,17 @@ extension ViewHarness {
     @Test func overridesOnlyTheListedNames() throws {
         let server = try ViewHarness()
         server.serveHosts("10.0.0.1 nas.test nas\n2001:db8::1 nas.test\n0.0.0.0 ads.test")
-        let response = try server.ask("NAS.test", .a, edns: 1_232)
+        let response = try server.sendQuery("NAS.test", .a, edns: 1_232)
         #expect(response.numbers == [1] && response.answers.first?.ttl == 7 && response.hasOPT)
-        #expect(try server.ask("nas.test", .aaaa).texts == ["nas.test. AAAA 2001:db8::1"])
-        #expect(try server.ask("nas", .any).texts == ["nas. A 10.0.0.1"])
-        #expect(try server.ask("1.0.0.10.in-addr.arpa", .ptr).texts == ["1.0.0.10.in-addr.arpa. PTR nas.test."])
+        #expect(try server.sendQuery("nas.test", .aaaa).texts == ["nas.test. AAAA 2001:db8::1"])
+        #expect(try server.sendQuery("nas", .any).texts == ["nas. A 10.0.0.1"])
+        #expect(try server.sendQuery("1.0.0.10.in-addr.arpa", .ptr).texts == ["1.0.0.10.in-addr.arpa. PTR nas.test."])
         for type in [RRType.aaaa, .https, .cname, .txt] {
-            let blocked = try server.ask("ads.test", type)
+            let blocked = try server.sendQuery("ads.test", type)
             #expect(blocked.rcode == .noError && blocked.answers.isEmpty && blocked.flags.contains(.authoritative))
         }
         #expect(server.composedCount == 0)
-        for name in ["www.nas.test", "test"] { #expect(try server.ask(name, .a).rcode == .refused) }
+        for name in ["www.nas.test", "test"] { #expect(try server.sendQuery(name, .a).rcode == .refused) }
     }
 
     @Test func aReloadReplacesCachedResponses() throws {
@@ -39,7 +39,7 @@ extension ViewHarness {
         server.serveHosts("10.0.0.9 web.skydns.local i1.web.skydns.local")
         try server.add("web", 1, weight: 5)
         #expect(try server.numbers("web") == [9] && server.numbers("i1.web") == [9])
-        let service = try server.ask("web.skydns.local", .srv)
+        let service = try server.sendQuery("web.skydns.local", .srv)
         #expect(service.answers.isEmpty && service.authorities.map(\.type) == [.soa])
         server.serveHosts()
         #expect(try server.numbers("web") == [1])
@@ -49,29 +49,29 @@ extension ViewHarness {
         let server = try ViewHarness()
         try server.serveZone("10.in-addr.arpa")
         server.serveHosts("10.0.0.1 skydns.local a.b.skydns.local")
-        #expect(try server.ask("skydns.local", .soa).answers.map(\.type) == [.soa])
+        #expect(try server.sendQuery("skydns.local", .soa).answers.map(\.type) == [.soa])
         #expect(try server.numbers("b") == [] && server.numbers("c.b") == nil)
-        #expect(try server.ask("0.10.in-addr.arpa", .ns).rcode == .noError)
-        #expect(try server.ask("1.10.in-addr.arpa", .ns).rcode == .nxDomain)
+        #expect(try server.sendQuery("0.10.in-addr.arpa", .ns).rcode == .noError)
+        #expect(try server.sendQuery("1.10.in-addr.arpa", .ns).rcode == .nxDomain)
     }
 
     @Test func combinesFilesRotatesAndTruncates() throws {
         let server = try ViewHarness()
         let many = (1...40).map { "10.0.0.\($0) many.test\n" }.joined()
         server.serveHosts("0.0.0.0 a.test\n10.0.0.1 b.test", "10.0.0.2 a.test b.test\n10.0.0.1 b.test\n" + many)
-        #expect(try server.ask("a.test", .a).numbers == [2])
-        #expect(Set(try (0..<64).map { _ in try server.ask("b.test", .a).numbers }) == [[1, 2], [2, 1]])
-        let response = try server.ask("many.test", .a)
+        #expect(try server.sendQuery("a.test", .a).numbers == [2])
+        #expect(Set(try (0..<64).map { _ in try server.sendQuery("b.test", .a).numbers }) == [[1, 2], [2, 1]])
+        let response = try server.sendQuery("many.test", .a)
         #expect(response.isTruncated && response.octets <= 512)
-        #expect(try server.ask("many.test", .a, tcp: true).numbers.sorted() == Array(1...40))
+        #expect(try server.sendQuery("many.test", .a, tcp: true).numbers.sorted() == Array(1...40))
     }
 
     @Test func externalNamesRequireRecursion() throws {
         let server = try ViewHarness { $0.forwarding.clients = [IPNetwork.parse("192.0.2.0/24")].compactMap(\.self) }
         server.serveHosts("10.0.0.1 nas.test nas.skydns.local")
-        #expect(try server.ask("nas.skydns.local", .a, client: stranger).numbers == [1])
+        #expect(try server.sendQuery("nas.skydns.local", .a, client: stranger).numbers == [1])
         for (name, type) in [("nas.test", RRType.a), ("nas.test", .any), ("1.0.0.10.in-addr.arpa", .ptr)] {
-            #expect(try server.ask(name, type, client: stranger).rcode == .refused)
+            #expect(try server.sendQuery(name, type, client: stranger).rcode == .refused)
         }
     }
 
@@ -79,8 +79,8 @@ extension ViewHarness {
         let server = try ViewHarness { $0.tenant.clients = [IPNetwork.parse("192.0.2.1")].compactMap(\.self) }
         server.serveHosts("10.0.0.1 nas.skydns.local")
         for (name, type) in [("nas.skydns.local", RRType.a), ("1.0.0.10.in-addr.arpa", .ptr)] {
-            #expect(try server.ask(name, type).answers.count == 1)
-            #expect(try server.ask(name, type, client: [192, 0, 2, 2]).rcode == .refused)
+            #expect(try server.sendQuery(name, type).answers.count == 1)
+            #expect(try server.sendQuery(name, type, client: [192, 0, 2, 2]).rcode == .refused)
         }
     }
 

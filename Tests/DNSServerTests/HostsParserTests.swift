@@ -6,14 +6,19 @@ import Testing
 
 extension HostsFile {
     /// Parses text in chunks of `chunkSize` bytes.
-    init(text: String, path: String = "hosts", chunkSize: Int = 4_096) {
-        var parser = HostsParser(path: path)
+    init(text: String, path: String = "hosts", role: Role = .hosts, chunkSize: Int = 4_096) {
+        var parser: any HostsFileParser =
+            role == .hosts ? HostsParser(path: path) : BlocklistParser(path: path, isAllowlist: role == .allowlist)
         let bytes = Array(text.utf8)
         for start in stride(from: 0, to: bytes.count, by: chunkSize) {
             parser.parse(Array(bytes[start...].prefix(chunkSize)))
         }
         self = parser.finish()
     }
+
+    var index: HostsIndex { indexes[0] }
+    var warnings: [String] { skipped.warnings }
+    var invalidCount: Int { skipped.count }
 }
 
 @Suite struct HostsParserTests {

@@ -19,13 +19,13 @@ import Testing
         init(asking server: SocketAddress, _ questions: [ClientQuery]) throws {
             descriptor = socket(server.family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
             self.questions = questions
-            var patience = timeval(tv_sec: 5, tv_usec: 0)
+            var timeLimit = timeval(tv_sec: 5, tv_usec: 0)
             unsafe setsockopt(
-                descriptor, SOL_SOCKET, SO_RCVTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
+                descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeLimit, socklen_t(MemoryLayout<timeval>.size))
             #expect(unsafe server.withSockAddr { unsafe connect(descriptor, $0, socklen_t($1)) } == 0)
         }
 
-        func ask() throws {
+        func sendQuery() throws {
             for question in questions {
                 let octets = try question.octets
                 #expect(unsafe send(descriptor, octets, octets.count, 0) == octets.count)
@@ -87,7 +87,7 @@ import Testing
             worker.stop()
             for client in clients { close(client.descriptor) }
         }
-        for client in clients { try client.ask() }
+        for client in clients { try client.sendQuery() }
         try worker.start()
         try await body(worker)
     }
@@ -145,7 +145,7 @@ import Testing
             for client in clients { try client.expectAnswers() }
             let parted = worker.segmentFallbackCount
             #expect(parted > 0)
-            for client in clients { try client.ask() }
+            for client in clients { try client.sendQuery() }
             for client in clients { try client.expectAnswers() }
             #expect(worker.segmentFallbackCount == parted && worker.segmentedCount == 0)
         }

@@ -1,5 +1,4 @@
 import DNSWire
-import SourceAttributes
 import Testing
 
 @testable import DNSServer
@@ -24,7 +23,7 @@ struct KubernetesNameTests {
     @Test func servicesHaveNamesInTheirNamespaces() throws {
         let server = try ViewHarness()
         func addresses(_ name: String) throws -> [String] {
-            try server.ask(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
+            try server.sendQuery(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
         }
         try register(server, "cart", "a", 1, in: "shop")
         try register(server, "cart", "b", 2, in: "default")
@@ -34,7 +33,7 @@ struct KubernetesNameTests {
         #expect(try addresses("a.cart.shop") == ["1"])
         #expect(try addresses("cart.v1") == ["1", "2"])
         #expect(try addresses("shop") == ["1", "3"])
-        #expect(try server.ask("till.default.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("till.default.skydns.local", .a).rcode == .nxDomain)
     }
 
     /// Registers or replaces an instance of the service `db` in the namespace `shop`.
@@ -58,7 +57,7 @@ struct KubernetesNameTests {
     @Test func hostNamesResolveAndAreTargets() throws {
         let server = try ViewHarness()
         func targets(_ name: String) throws -> [[UInt8]] {
-            try server.ask(name + ".skydns.local", .srv).answers.map { Array($0.rdata.dropFirst(6)) }
+            try server.sendQuery(name + ".skydns.local", .srv).answers.map { Array($0.rdata.dropFirst(6)) }
         }
         try putPod(server, id: "i1", .ipv4(0x0A00_0001), port: 5432)
         #expect(try targets("db.shop") == [wire("i1.db.shop")])
@@ -67,11 +66,11 @@ struct KubernetesNameTests {
         #expect(try targets("db") == [pod] && targets("i1.db") == [pod])
         try putPod(server, id: "i2", .ipv6(0xfd00 << 48, 1), port: 5432, hostName: "db-0")
         for name in ["db", "db.shop", "db-0.db.shop", "i1.db.shop", "_db._tcp.shop"] {
-            #expect(try targets(name) == [pod] && server.ask(name + ".skydns.local", .a).answers.count == 1)
+            #expect(try targets(name) == [pod] && server.sendQuery(name + ".skydns.local", .a).answers.count == 1)
         }
-        #expect(try server.ask("db-0.db.shop.skydns.local", .aaaa).answers.count == 1)
-        #expect(try server.ask("1.0.0.10.in-addr.arpa", .ptr).answers.map(\.rdata) == [pod])
-        #expect(try server.ask("_db._tcp.shop.skydns.local", .ptr).answers.count == 2)
+        #expect(try server.sendQuery("db-0.db.shop.skydns.local", .aaaa).answers.count == 1)
+        #expect(try server.sendQuery("1.0.0.10.in-addr.arpa", .ptr).answers.map(\.rdata) == [pod])
+        #expect(try server.sendQuery("_db._tcp.shop.skydns.local", .ptr).answers.count == 2)
         try server.remove("db", 2)
         try putPod(server, id: "i1", .ipv4(0x0A00_0001), port: 5432, hostName: "db-1")
         #expect(try server.numbers("db-0.db.shop") == nil && server.numbers("db-1.db.shop") == [1])
@@ -81,7 +80,7 @@ struct KubernetesNameTests {
     @Test func namedPortsHaveTheirOwnNames() throws {
         let server = try ViewHarness()
         func ports(_ name: String) throws -> [UInt8]? {
-            let response = try server.ask(name + ".db.shop.skydns.local", .srv)
+            let response = try server.sendQuery(name + ".db.shop.skydns.local", .srv)
             return response.rcode == .nxDomain ? nil : response.answers.map { $0.rdata[5] }
         }
         try putPod(server, id: "a", .ipv4(1), port: 1, hostName: "sql", portNames: ["pg", "sql"])
@@ -97,20 +96,20 @@ struct KubernetesNameTests {
         let server = try ViewHarness()
         try putPod(server, id: "i1", .ipv4(0x0A00_0001), port: 0)
         for name in ["db.shop", "i1.db.shop"] {
-            #expect(try server.numbers(name) == [1] && server.ask(name + ".skydns.local", .srv).answers.isEmpty)
+            #expect(try server.numbers(name) == [1] && server.sendQuery(name + ".skydns.local", .srv).answers.isEmpty)
         }
     }
 
     @Test func aServiceIsNotMixedWithItsNamespace() throws {
         let server = try ViewHarness()
         func addresses(_ name: String) throws -> [String] {
-            try server.ask(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
+            try server.sendQuery(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
         }
         try register(server, "redis", "a", 1, in: "redis")
         try register(server, "exporter", "b", 2, in: "redis")
         #expect(try addresses("redis") == ["1"])
         #expect(try addresses("redis.redis") == ["1"])
         #expect(try addresses("exporter.redis") == ["2"])
-        #expect(try server.ask("_redis._tcp.skydns.local", .srv).answers.count == 1)
+        #expect(try server.sendQuery("_redis._tcp.skydns.local", .srv).answers.count == 1)
     }
 }

@@ -37,9 +37,9 @@ import Testing
         let server = try ViewHarness()
         let names = server.view.counts.names
         try fill(server)
-        #expect(try server.ask("many.skydns.local", .a, tcp: true).answers.count == 250)
+        #expect(try server.sendQuery("many.skydns.local", .a, tcp: true).answers.count == 250)
         try removeAll(server)
-        #expect(try server.ask("many.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("many.skydns.local", .a).rcode == .nxDomain)
         #expect(server.view.counts.names == names && server.view.invariantViolations().isEmpty)
     }
 
@@ -56,16 +56,17 @@ import Testing
                 try server.put("\(Self.directory)/i10", #"{"host":"10.9.9.10"}"#)
                 try server.delete("\(Self.directory)/i10")
                 // An entry that is being removed may still be served briefly.
-                #expect(try server.ask("i11.many.skydns.local", .a).texts == ["i11.many.skydns.local. A 10.0.0.11"])
+                #expect(
+                    try server.sendQuery("i11.many.skydns.local", .a).texts == ["i11.many.skydns.local. A 10.0.0.11"])
             }
         }
         try removeAll(server)
         #expect(meanwhile.errors.withLock { $0.isEmpty })
-        let answer = try server.ask("many.skydns.local", .a)
+        let answer = try server.sendQuery("many.skydns.local", .a)
         #expect(answer.texts.map { $0.split(separator: " ").last } == ["10.0.0.8", "10.9.9.7", "10.9.9.9"])
-        #expect(try server.ask("i10.many.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("i10.many.skydns.local", .a).rcode == .nxDomain)
         #expect(server.view.invariantViolations().isEmpty)
         try removeAll(server)
-        #expect(try server.ask("many.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("many.skydns.local", .a).rcode == .nxDomain)
     }
 }

@@ -1,6 +1,7 @@
 import DNSClient
 import DNSWire
 import Logging
+import Settings
 import Synchronization
 import Testing
 
@@ -29,7 +30,7 @@ struct LoopDetectorTests {
                 guard let zone = network.loopingZone.withLock({ $0 }), question.name.folded.isSubdomain(of: zone),
                     let name = try? DomainName(question.name.description.uppercased())
                 else { return }
-                let client = ClientAddress(octets: [192, 0, 2, 7])
+                let client = IPAddress(octets: [192, 0, 2, 7])
                 let header = [UInt8](repeating: 0, count: 12)
                 #expect(!probes.intercept(header + [1, 97, 0, 0, 1, 0, 1], from: client))
                 #expect(probes.intercept(header + name.wire + [0, 16, 0, 1], from: client))

@@ -51,12 +51,12 @@ import Testing
             try server.put("/skydns/local/skydns/\(key)", #"{"host":"10.0.0.\#(address)"}"#)
         }
         for (name, address) in [("b.a", 2), ("\(long).a", 3), ("B.A", 2)] {
-            #expect(try server.ask("\(name).\(tail)", .a).answers.map(\.rdata) == [[10, 0, 0, UInt8(address)]])
+            #expect(try server.sendQuery("\(name).\(tail)", .a).answers.map(\.rdata) == [[10, 0, 0, UInt8(address)]])
         }
         for name in ["a.a", "c.a", "b.b", "\(long)n.a", "\(long.dropLast()).a", "b.a.a"] {
-            #expect(try server.ask("\(name).\(tail)", .a).rcode == .nxDomain, "\(name)")
+            #expect(try server.sendQuery("\(name).\(tail)", .a).rcode == .nxDomain, "\(name)")
         }
-        #expect(try server.ask("a.\(tail)", .a).answers.count == 3)
+        #expect(try server.sendQuery("a.\(tail)", .a).answers.count == 3)
         #expect(server.view.invariantViolations() == [])
     }
 
@@ -76,9 +76,9 @@ import Testing
         // Add enough other names to make the table grow.
         for number in 0..<2_000 { try server.register("web", "i\(number)", host: .ipv4(0x0A00_0002)) }
         #expect(server.view.invariantViolations() == [])
-        #expect(try server.ask("1i.s.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("1i.s.skydns.local", .a).answers.count == 1)
         server.advance(seconds: 60)
         #expect(server.view.invariantViolations() == [])
-        #expect(try server.ask("1i.s.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("1i.s.skydns.local", .a).rcode == .nxDomain)
     }
 }

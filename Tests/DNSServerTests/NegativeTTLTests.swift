@@ -3,14 +3,17 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import SignedResponses
 
 extension ViewHarness {
     /// Returns the TTL of the SOA in the authority section, or nil if there is none. The name is relative to the domain
     /// unless it ends with a dot. The query is repeated, so that a cached response is checked too.
     func negativeTTL(_ name: String, _ type: RRType = .a) throws -> UInt32? {
         let ttls: [UInt32?] = try (0..<2).map { _ in
-            try ask(name.hasSuffix(".") ? name : name + ".skydns.local", type).authorities.first { $0.type == .soa }?
-                .ttl
+            try sendQuery(name.hasSuffix(".") ? name : name + ".skydns.local", type).authorities.first {
+                $0.type == .soa
+            }?
+            .ttl
         }
         #expect(ttls[0] == ttls[1], "\(name)")
         return ttls[0]
@@ -41,7 +44,7 @@ extension ViewHarness {
         if cause == "withheld" { server.view.withhold([.default: ["i1"]], in: server.registry) }
         try server.set("web", 1, cause == "critical" ? .critical : cause == "pending" ? .pending : nil, tags: ["v1"])
         try expect(5)
-        #expect(try server.ask("web.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("web.skydns.local", .a).rcode == .nxDomain)
         for name in ["nosuch", "i2.web", "web.v2", "*.nosuch", "_nosuch._tcp", "i2._web._tcp"] {
             #expect(try server.negativeTTL(name) == 60, "\(name)")
         }

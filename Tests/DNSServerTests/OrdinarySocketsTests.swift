@@ -1,3 +1,4 @@
+import DNSWire
 import NIOCore
 import Testing
 
@@ -32,8 +33,8 @@ import Testing
             sockets.register(
                 socket, at: try SocketAddress(ipAddress: text, port: 53), onlyIPv6: each.listeners.count > 1)
         }
-        func address(_ text: String) throws -> ClientAddress {
-            ClientAddress(try SocketAddress(ipAddress: text, port: 53))
+        func address(_ text: String) throws -> IPAddress {
+            IPAddress(try SocketAddress(ipAddress: text, port: 53))
         }
         let wanted = try Set(each.places.map { LocalEndpoint(address: try address($0), port: 53) })
         #expect(sockets.endpoints(at: try Self.own.map(address)) == wanted)

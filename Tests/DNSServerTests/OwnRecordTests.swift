@@ -20,7 +20,7 @@ import Testing
         try put("east/db/primary", 3)
         #expect(try server.numbers("site") == [1] && server.numbers("www.site") == [2])
         #expect(try server.numbers("east") == [] && server.numbers("db.east") == [] && server.numbers("west") == nil)
-        #expect(try server.ask("db.east.skydns.local", .srv).answers.isEmpty)
+        #expect(try server.sendQuery("db.east.skydns.local", .srv).answers.isEmpty)
         #expect(try server.numbers("*.db.east") == [3] && server.numbers("primary.any.east") == [3])
     }
 
@@ -42,7 +42,7 @@ import Testing
         for (name, numbers) in [("web", [1, 2]), ("blue", [1]), ("web.blue", [1]), ("api.shop", [3]), ("shop", [3])] {
             #expect(try server.numbers(name) == numbers, "\(name)")
         }
-        #expect(try server.ask("skydns.local", .a).answers.isEmpty)
+        #expect(try server.sendQuery("skydns.local", .a).answers.isEmpty)
     }
 
     @Test func aLargeSubtreeDoesNotTruncateTheResponse() throws {
@@ -53,7 +53,7 @@ import Testing
                 let key = Array("/skydns/local/skydns/site/h\($0)".utf8)
                 return .put(namespace: .default, key: key, value: .bytes(value), lease: .permanent)
             })
-        let response = try server.ask("site.skydns.local", .a)
+        let response = try server.sendQuery("site.skydns.local", .a)
         #expect(response.numbers == [1] && !response.isTruncated)
     }
 

@@ -6,6 +6,7 @@ import Testing
 
 @testable import DNSServer
 @testable import DNSZones
+@testable import HTTPAdmin
 
 /// Compares the fast path (`Resolver.plainAnswer`) with the general path, which explanations use.
 @Suite struct PlainAnswerTests {
@@ -42,8 +43,8 @@ import Testing
                     try DomainName(question).folded.wire, domains: harness.view.domains,
                     derivedNames: harness.view.names.derivedNames, tenant: 0)
                 // The order matters, because the general path caches its response.
-                let short = try harness.ask(question, type, edns: 4096, tcp: true)
-                let long = try harness.ask(question, type, edns: 4096, tcp: true, notes: notes)
+                let short = try harness.sendQuery(question, type, edns: 4096, tcp: true)
+                let long = try harness.sendQuery(question, type, edns: 4096, tcp: true, notes: notes)
                 // Above 1,000 members, each response may be a different sample.
                 guard count <= 1000 else {
                     #expect(short.answers.count == long.answers.count)
@@ -66,9 +67,9 @@ import Testing
         for name in ["a", "b"] {
             try harness.put("/skydns/local/skydns/web/\(name)", #"{"host":"10.0.0.1","port":80}"#)
         }
-        #expect(try harness.ask("web.skydns.local", .a).answers.count == 1)
+        #expect(try harness.sendQuery("web.skydns.local", .a).answers.count == 1)
         try harness.put("/skydns/local/skydns/web/b", #"{"host":"10.0.0.2","port":80}"#)
-        #expect(try harness.ask("web.skydns.local", .a).answers.count == 2)
+        #expect(try harness.sendQuery("web.skydns.local", .a).answers.count == 2)
     }
 
     @Test(
@@ -84,14 +85,16 @@ import Testing
         let harness = try ViewHarness()
         let (key, name) = ("/skydns/local/skydns/web/a", "a.web.skydns.local")
         try harness.put(key, #"{"host":"10.0.0.1","port":80}"#)
-        _ = try harness.ask(name, .a)
+        _ = try harness.sendQuery(name, .a)
         let before = harness.engine.value.counters.composed
         try harness.put(key, value, leaseSeconds: leaseSeconds)
         let fresh = try ViewHarness()
         try fresh.put(key, value, leaseSeconds: leaseSeconds)
         // An external host cannot be resolved here.
         for type in value.contains("other") ? [.srv] : [RRType.a, .srv, .a] {
-            let (answer, expected) = (try? harness.ask(name, type, edns: 1232), try? fresh.ask(name, type, edns: 1232))
+            let (answer, expected) = (
+                try? harness.sendQuery(name, type, edns: 1232), try? fresh.sendQuery(name, type, edns: 1232)
+            )
             #expect(answer?.octets == expected?.octets)
             #expect(Self.texts(answer?.answers ?? []) == Self.texts(expected?.answers ?? []))
             #expect(Self.texts(answer?.additionals ?? []) == Self.texts(expected?.additionals ?? []))
@@ -108,12 +111,12 @@ import Testing
         let harness = try ViewHarness()
         let (key, name) = ("/skydns/local/skydns/web/a", "a.web.skydns.local")
         try harness.put(key, #"{"host":"10.0.0.1","port":80}"#)
-        #expect(try harness.ask(name, .a).answers.map(\.ttl) == [3600])
+        #expect(try harness.sendQuery(name, .a).answers.map(\.ttl) == [3600])
         var configuration = harness.view.configuration
         configuration.ttl = 77
         harness.view.use(configuration)
         try harness.put(key, #"{"host":"10.0.0.2","port":80}"#)
-        #expect(try harness.ask(name, .a).answers.map(\.ttl) == [77])
+        #expect(try harness.sendQuery(name, .a).answers.map(\.ttl) == [77])
         let file = """
             $ORIGIN skydns.local.
             @ 60 SOA ns root 1 1 1 1 1
@@ -122,8 +125,8 @@ import Testing
             """
         harness.view.setZones([harness.view.prepare(try ZoneFileParser.parse(Array(file.utf8), file: "test.zone"))])
         try harness.put(key, #"{"host":"10.0.0.3","port":80}"#)
-        #expect(try harness.ask(name, .a).texts == ["a.web.skydns.local. A 10.0.0.3"])
-        #expect(try harness.ask(name, .txt).answers.count == 1)
+        #expect(try harness.sendQuery(name, .a).texts == ["a.web.skydns.local. A 10.0.0.3"])
+        #expect(try harness.sendQuery(name, .txt).answers.count == 1)
     }
 
     /// Exercises the cached member lists in `MemberCache`.
@@ -153,9 +156,9 @@ import Testing
             for (name, services) in [("a", ["a", "b.a"]), ("b.a", ["b.a"]), ("c", ["c"])] {
                 let expected = services.flatMap { members[$0, default: [:]].values }.sorted()
                 for question in [name, "any.\(name)", "*.\(name)"] {
-                    let answer = try harness.ask("\(question).skydns.local", .a, tcp: true)
+                    let answer = try harness.sendQuery("\(question).skydns.local", .a, tcp: true)
                     try #require(Self.addresses(answer.answers) == expected, "seed \(random.seed), step \(step)")
-                    let services = try harness.ask("\(question).skydns.local", .srv, tcp: true)
+                    let services = try harness.sendQuery("\(question).skydns.local", .srv, tcp: true)
                     try #require(services.answers.count == expected.count, "seed \(random.seed), step \(step)")
                     try #require(Self.addresses(services.additionals) == expected, "seed \(random.seed), step \(step)")
                 }
@@ -176,7 +179,7 @@ import Testing
         }
         /// Sends a query and returns the number of responses composed so far.
         func composed(_ type: RRType = .a, answers: Int) throws -> UInt64 {
-            #expect(try harness.ask("\(label).web.skydns.local", type).answers.count == answers)
+            #expect(try harness.sendQuery("\(label).web.skydns.local", type).answers.count == answers)
             return harness.engine.value.counters.composed
         }
         let first = try composed(answers: 3)
@@ -195,11 +198,11 @@ import Testing
         #expect(try composed(answers: 4) == first + 4)
         // The pseudo-types don't expose the cached wildcard response.
         for type in [RRType.tkey, .tsig, .mailb, .maila] {
-            #expect(try harness.ask("web.skydns.local", type).answers.isEmpty)
+            #expect(try harness.sendQuery("web.skydns.local", type).answers.isEmpty)
         }
         for number in 1...5 { try harness.delete("/skydns/local/skydns/web/i\(number)") }
         try harness.delete("/skydns/local/skydns/web/deep/i4")
-        #expect(try harness.ask("\(label).web.skydns.local", .a).rcode == .nxDomain)
+        #expect(try harness.sendQuery("\(label).web.skydns.local", .a).rcode == .nxDomain)
         #expect(harness.view.invariantViolations() == [])
     }
 
@@ -213,8 +216,8 @@ import Testing
                 "web", "i\(number)", host: .ipv4(UInt32(0x0A00_0000 + number)), leaseSeconds: number == 0 ? 10 : 1000)
         }
         func answers(_ name: String) throws -> [ResourceRecord] {
-            let services = try harness.ask("\(name).skydns.local", .srv, tcp: true).answers
-            let addresses = try harness.ask("\(name).skydns.local", .a, tcp: true).answers
+            let services = try harness.sendQuery("\(name).skydns.local", .srv, tcp: true).answers
+            let addresses = try harness.sendQuery("\(name).skydns.local", .a, tcp: true).answers
             #expect(services.count == addresses.count)
             return addresses
         }

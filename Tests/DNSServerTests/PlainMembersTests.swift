@@ -5,6 +5,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import HTTPAdmin
 
 /// Incremental updates of the cached member lists under constant change.
 @Suite struct PlainMembersTests {
@@ -77,9 +78,9 @@ import Testing
                     }
                     let known = server.view.readTree { look(&$0) }
                     let new = server.view.readTree { tree in
-                        let kept = tree.memberCache
+                        let retained = tree.memberCache
                         tree.memberCache = MemberCache()
-                        defer { tree.memberCache = kept }
+                        defer { tree.memberCache = retained }
                         return look(&tree)
                     }
                     guard known == new, known.0?.count ?? 0 == known.1.count else {
@@ -97,8 +98,8 @@ import Testing
                     let notes = AnswerNotes(
                         try DomainName(question).folded.wire, domains: server.view.domains,
                         derivedNames: server.view.names.derivedNames, tenant: question.contains("blue") ? 1 : 0)
-                    let short = try server.ask(question, type, tcp: true)
-                    let long = try server.ask(question, type, tcp: true, notes: notes)
+                    let short = try server.sendQuery(question, type, tcp: true)
+                    let long = try server.sendQuery(question, type, tcp: true, notes: notes)
                     // Above 1,000 members, each response may be a different sample.
                     guard !short.flags.contains(.truncated) else { continue }
                     for (one, other) in [(short.answers, long.answers), (short.additionals, long.additionals)] {
@@ -170,7 +171,7 @@ import Testing
             try register(isShared ? .shared(lease) : .own(milliseconds: 60_000))
         }
         func composed() throws -> UInt64 {
-            for type in [RRType.a, .srv] { _ = try harness.ask("web.skydns.local", type) }
+            for type in [RRType.a, .srv] { _ = try harness.sendQuery("web.skydns.local", type) }
             return harness.engine.value.counters.composed
         }
         let before = try composed()
@@ -200,7 +201,7 @@ import Testing
         try server.registry.apply([
             .delete(namespace: .default, key: server.registry.layout.primaryKey(service: "web", id: "i1"))
         ])
-        #expect(try server.ask("web.xn--caf-dma.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("web.xn--caf-dma.skydns.local", .a).rcode == .nxDomain)
         #expect(server.view.invariantViolations() == [])
     }
 

@@ -1,3 +1,4 @@
+import DNSWire
 import RegistryStore
 import Testing
 
@@ -10,7 +11,7 @@ struct PrefixRateLimiterTests {
     /// Returns how many of `count` simultaneous events are admitted.
     private func admitted(_ count: Int, from client: String = "192.0.2.1", rate: Int = 10, at now: Int64) throws -> Int
     {
-        let client = try ClientAddress(parsing: client)
+        let client = try IPAddress(parsing: client)
         return (0..<count).count { _ in limiter.admit(client, rate: rate, now: now) }
     }
 

@@ -28,7 +28,7 @@ struct PreservedAnswerTests {
         let server = try Self.harness(preserved: ["a", "b", "c"])
         for type in [RRType.a, .srv] {
             for _ in 0..<3 {
-                let answer = try server.ask("web.skydns.local", type, edns: 1232, tcp: tcp)
+                let answer = try server.sendQuery("web.skydns.local", type, edns: 1232, tcp: tcp)
                 #expect(answer.answers.map(\.ttl) == [5, 5, 5])
                 #expect(answer.additionals.allSatisfy { $0.ttl == 5 })
                 #expect(answer.options == Self.staleAnswer)
@@ -36,24 +36,24 @@ struct PreservedAnswerTests {
             }
         }
         #expect(server.engine.value.counters.preserved == 6)
-        let plain = try server.ask("web.skydns.local", .a)
+        let plain = try server.sendQuery("web.skydns.local", .a)
         #expect(plain.answers.map(\.ttl) == [5, 5, 5])
         #expect(!plain.hasOPT, "who does not know EDNS gets the TTL alone")
-        let reverse = try server.ask("1.0.0.10.in-addr.arpa", .ptr, edns: 1232, tcp: tcp)
+        let reverse = try server.sendQuery("1.0.0.10.in-addr.arpa", .ptr, edns: 1232, tcp: tcp)
         #expect(reverse.answers.map(\.ttl) == [5])
         #expect(reverse.options == Self.staleAnswer)
     }
 
     @Test func oneFreshRecordMakesTheAnswerFresh() throws {
         let server = try Self.harness(preserved: ["a", "b"])
-        let answer = try server.ask("web.skydns.local", .a, edns: 1232)
+        let answer = try server.sendQuery("web.skydns.local", .a, edns: 1232)
         #expect(answer.answers.count == 3)
         #expect(answer.options.isEmpty)
         #expect(answer.answers.allSatisfy { $0.ttl == 5 }, "one TTL for all, and none beyond a record's own bound")
-        let own = try server.ask("c.web.skydns.local", .a, edns: 1232)
+        let own = try server.sendQuery("c.web.skydns.local", .a, edns: 1232)
         #expect(own.options.isEmpty)
         #expect(try #require(own.answers.first).ttl > 5)
-        #expect(try server.ask("a.web.skydns.local", .a, edns: 1232).options == Self.staleAnswer)
+        #expect(try server.sendQuery("a.web.skydns.local", .a, edns: 1232).options == Self.staleAnswer)
         #expect(server.engine.value.counters.preserved == 1)
     }
 
@@ -63,17 +63,17 @@ struct PreservedAnswerTests {
         server.time.advance(20_000)
         let due = server.registry.dueLeases(limit: 100)
         server.registry.preserve(due.map(\.id), ownedBy: server.registry.node)
-        let answer = try server.ask("web.skydns.local", .a, edns: 1232)
+        let answer = try server.sendQuery("web.skydns.local", .a, edns: 1232)
         #expect(answer.answers.map(\.ttl) == [2])
         #expect(answer.options == Self.staleAnswer)
     }
 
     @Test func aRenewalClearsStalenessWithoutRecomposing() throws {
         let server = try Self.harness(preserved: ["a", "b", "c"])
-        _ = try server.ask("web.skydns.local", .a, edns: 1232)
+        _ = try server.sendQuery("web.skydns.local", .a, edns: 1232)
         let composed = server.engine.value.counters.composed
         for id in ["a", "b", "c"] { try server.registry.renew(namespace: .default, id: id) }
-        let answer = try server.ask("web.skydns.local", .a, edns: 1232)
+        let answer = try server.sendQuery("web.skydns.local", .a, edns: 1232)
         #expect(answer.options.isEmpty)
         #expect(answer.answers.map(\.ttl) == [10, 10, 10])
         #expect(server.engine.value.counters.composed == composed)
@@ -81,8 +81,8 @@ struct PreservedAnswerTests {
 
     @Test func negativeResponsesAreNotMarkedStale() throws {
         let server = try Self.harness(preserved: ["a", "b", "c"])
-        #expect(try server.ask("none.skydns.local", .a, edns: 1232).options.isEmpty)
-        #expect(try server.ask("web.skydns.local", .aaaa, edns: 1232).options.isEmpty)
+        #expect(try server.sendQuery("none.skydns.local", .a, edns: 1232).options.isEmpty)
+        #expect(try server.sendQuery("web.skydns.local", .aaaa, edns: 1232).options.isEmpty)
         #expect(server.engine.value.counters.preserved == 0)
     }
 
@@ -91,7 +91,7 @@ struct PreservedAnswerTests {
         let server = try Self.harness(preserved: Set(ids), all: ids)
         var marked = 0
         for size in 512...700 {
-            let answer = try server.ask("web.skydns.local", .a, edns: size)
+            let answer = try server.sendQuery("web.skydns.local", .a, edns: size)
             #expect(answer.octets <= size)
             #expect(answer.options.isEmpty || answer.options == Self.staleAnswer)
             #expect(answer.answers.allSatisfy { $0.ttl == 5 })

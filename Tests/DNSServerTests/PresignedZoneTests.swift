@@ -3,6 +3,7 @@ import Testing
 
 @testable import DNSServer
 @testable import DNSZones
+@testable import SignedResponses
 
 /// Loading pre-signed zones. The `authoritative` conformance suite validates the responses.
 @Suite struct PresignedZoneTests {
@@ -69,15 +70,18 @@ import Testing
 
     @Test func registrationsAreHiddenAndReported() throws {
         let server = try ViewHarness(domain: "registry.example")
-        let zone = server.view.prepare(try Self.zone("www A 192.0.2.1\n*.wild A 192.0.2.2\nalias CNAME any.web"))
+        let file = try Self.zone("www A 192.0.2.1\n*.wild A 192.0.2.2\nalias CNAME any.web")
+        let zone = ZoneFile(file, server.view).served
         server.view.setZones([zone])
         try server.put("/skydns/example/registry/web", #"{"host":"10.0.0.1"}"#)
         #expect(server.view.hiddenName(in: zone) == nil)
         for key in ["www", "web/a", "wild/x"] { try server.put("/skydns/example/\(key)", #"{"host":"10.0.0.1"}"#) }
         #expect(server.view.hiddenName(in: zone) != nil)
-        #expect(try server.ask("www.example", .a).texts == ["www.example. A 192.0.2.1"])
-        #expect(try server.ask("y.x.wild.example", .a).texts == ["y.x.wild.example. A 192.0.2.2"])
-        for name in ["a.web", "any.web", "alias"] { #expect(try server.ask("\(name).example", .a).rcode == .nxDomain) }
-        #expect(try server.ask("web.registry.example", .a).answers.count == 1)
+        #expect(try server.sendQuery("www.example", .a).texts == ["www.example. A 192.0.2.1"])
+        #expect(try server.sendQuery("y.x.wild.example", .a).texts == ["y.x.wild.example. A 192.0.2.2"])
+        for name in ["a.web", "any.web", "alias"] {
+            #expect(try server.sendQuery("\(name).example", .a).rcode == .nxDomain)
+        }
+        #expect(try server.sendQuery("web.registry.example", .a).answers.count == 1)
     }
 }

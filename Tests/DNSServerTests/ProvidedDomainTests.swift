@@ -7,9 +7,12 @@ import Testing
 
 /// Resolution and caching of a domain whose records come from a `RecordProvider`.
 struct ProvidedDomainTests {
-    /// Serves the names directly below `cluster.local`. Each is its own scope.
+    /// Serves the names directly below `domain`. Each is its own scope.
     private final class Provider: RecordProvider {
         let names = Mutex<[String: ProvidedAnswer.Content]>([:])
+        let domain: String
+
+        init(domain: String = "cluster.local") { self.domain = domain }
 
         func find(_ labels: [String], type: RRType) -> ProvidedAnswer {
             let top = labels.last ?? ""
@@ -21,7 +24,7 @@ struct ProvidedDomainTests {
 
         func pointers(to address: ServiceHost) -> (targets: [OwnerName], scope: ChangeScope)? {
             let name = names.withLock { $0.first { $0.value == .records([.address(address)]) }?.key }
-            return name.map { ([try? OwnerName("\($0).cluster.local")].compactMap(\.self), ChangeScope($0)) }
+            return name.map { ([try? OwnerName("\($0).\(domain)")].compactMap(\.self), ChangeScope($0)) }
         }
 
         func explain(_ labels: [String]) -> String { "" }
@@ -47,7 +50,7 @@ struct ProvidedDomainTests {
     /// Returns the RCODE, the data of the answers, and whether the response came from the cache.
     private func resolve(_ name: String, _ type: RRType = .a) throws -> String {
         let before = server.engine.value.counters.composed
-        let answer = try server.ask(name.hasSuffix(".") ? name : "\(name).cluster.local", type)
+        let answer = try server.sendQuery(name.hasSuffix(".") ? name : "\(name).cluster.local", type)
         let data = answer.answers.map { RecordText.format(type: $0.type, rdata: $0.rdata) }
         let origin = server.engine.value.counters.composed == before ? "cached" : "composed"
         return (["\(answer.rcode)"] + data + [origin]).joined(separator: " ")
@@ -65,8 +68,8 @@ struct ProvidedDomainTests {
         #expect(try resolve("web") == "NOERROR 0.0.0.2 composed")
         #expect(try resolve("1.0.0.0.in-addr.arpa.", .ptr) == "NOERROR i1.other.skydns.local. composed")
         domain.setTTL(30, in: server.view)
-        #expect(try server.ask("web.cluster.local", .a).answers.map(\.ttl) == [30])
-        #expect(try server.ask("none.cluster.local", .a).authorities.map(\.ttl) == [30])
+        #expect(try server.sendQuery("web.cluster.local", .a).answers.map(\.ttl) == [30])
+        #expect(try server.sendQuery("none.cluster.local", .a).authorities.map(\.ttl) == [30])
     }
 
     @Test("One denial covers all names and types below the missing name, except in other zones")
@@ -86,7 +89,7 @@ struct ProvidedDomainTests {
         try server.serveZone("10.in-addr.arpa", "9.9.9 PTR other.test.")
         set("db", .records([.address(.ipv4(0x0a01_0203))]))
         let names = ["3.2.1", "2.1", "1", "4.2.1"]
-        let codes = try names.map { try server.ask("\($0).10.in-addr.arpa", .a).rcode }
+        let codes = try names.map { try server.sendQuery("\($0).10.in-addr.arpa", .a).rcode }
         #expect(codes == [.noError, .noError, .noError, .nxDomain])
     }
 
@@ -107,8 +110,35 @@ struct ProvidedDomainTests {
         set("late", .notLoaded)
         server.view.setHasContent(false)
         server.view.setAwaitsSource(true)
-        let codes = try ["late", "late", "web", "none"].map { try server.ask("\($0).cluster.local", .a).rcode }
+        let codes = try ["late", "late", "web", "none"].map { try server.sendQuery("\($0).cluster.local", .a).rcode }
         #expect(codes == [.servFail, .servFail, .noError, .nxDomain])
+    }
+
+    @Test("Several provided domains are served, and each invalidates only its own responses")
+    func severalDomains() throws {
+        let other = Provider(domain: "second.test")
+        let second = ProvidedDomain(try OwnerName("second.test"), summary: "tests", ttl: 5, provider: other)
+        let server = try ViewHarness { for scheme in [domain, second] { $0.serve(scheme) } }
+        func data(_ name: String, _ type: RRType = .a) throws -> [String] {
+            try server.sendQuery(name, type).answers.map { RecordText.format(type: $0.type, rdata: $0.rdata) }
+        }
+        for number: UInt32 in 2...3 {
+            other.names.withLock { $0["web"] = .records([.address(.ipv4(number))]) }
+            second.invalidate([ChangeScope("web")])
+            #expect(try data("web.second.test") == ["0.0.0.\(number)"])
+            let composed = server.engine.value.counters.composed
+            #expect(try data("web.cluster.local") == ["0.0.0.1"])
+            #expect(server.engine.value.counters.composed == composed + (number == 2 ? 1 : 0))
+            #expect(try data("\(number).0.0.0.in-addr.arpa", .ptr) == ["web.second.test."])
+        }
+        // The address moves to the first domain.
+        other.names.withLock { $0["web"] = nil }
+        second.invalidate([ChangeScope("web")])
+        for name in ["web", "db"] {
+            set("web", nil)
+            set(name, .records([.address(.ipv4(3))]))
+            #expect(try data("3.0.0.0.in-addr.arpa", .ptr) == ["\(name).cluster.local."])
+        }
     }
 
     @Test("A full cache evicts names and stays within its limit")

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import DNSServer
+@testable import FeatureAPI
 
 @Suite("DNS latency percentiles")
 struct QueryRateTests {

@@ -6,12 +6,13 @@ import Testing
 
 @testable import DNSForwarder
 @testable import DNSServer
+@testable import Telemetry
 
 /// The query log, dnstap and latency histograms.
 @Suite struct QueryTapTests {
     private static let endpoints = MessageEndpoints(
-        client: ClientAddress(octets: [10, 0, 0, 1]), clientPort: 4242,
-        server: ClientAddress(octets: [0xfd, 0] + [UInt8](repeating: 0, count: 13) + [1]), serverPort: 53)
+        client: IPAddress(octets: [10, 0, 0, 1]), clientPort: 4242,
+        server: IPAddress(octets: [0xfd, 0] + [UInt8](repeating: 0, count: 13) + [1]), serverPort: 53)
     private static let metadata = QueryMetadata(
         endpoints: endpoints, isTCP: false, queryTime: 1_700_000_000_000_000_005, answeredAt: 1_700_000_000_002_000_000)
 
@@ -43,16 +44,17 @@ import Testing
         let query = try Self.query("web.skydns.local")
         // The record size does not divide the ring size, so one record wraps around.
         let answers = (0..<3000).map { [UInt8](repeating: UInt8($0 % 251), count: 1001) }
-        var kept = 0
+        var retained = 0
         for turn in 1...3 {
             for answer in answers { ring.record(Self.metadata, query, answer, now: 0) }
             let questions = Self.take(tap)
             #expect(
-                questions.count < answers.count && kept + questions.count + tap.droppedCount == turn * answers.count)
+                questions.count < answers.count && retained + questions.count + tap.droppedCount == turn * answers.count
+            )
             #expect(zip(questions, answers).allSatisfy { $0.query.elementsEqual(query) && $0.answer.elementsEqual($1) })
-            kept += questions.count
+            retained += questions.count
         }
-        #expect(kept > 3 * 1500)
+        #expect(retained > 3 * 1500)
         #expect(Self.take(tap).isEmpty)
     }
 
@@ -161,7 +163,7 @@ import Testing
         var configuration = DNSServerConfiguration(
             listen: [try SocketAddress(ipAddress: "127.0.0.1", port: 0)], threads: 1,
             view: harness.view.configuration, allowRecursion: [], version: "test")
-        configuration.taps = [tap]
+        configuration.taps = [tap.makeRing]
         let service = DNSServerService(
             configuration: configuration, registry: harness.registry, clock: .system, forwarder: forwarder(to: []),
             stubs: nil, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })

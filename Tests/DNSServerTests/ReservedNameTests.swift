@@ -14,9 +14,9 @@ import Testing
             for name in ["redis", "*.redis", "any.redis"] {
                 #expect(try server.numbers(name) == numbers, "\(name)", sourceLocation: source)
             }
-            let targets = try server.ask("redis.skydns.local", .srv).additionals.map { Int($0.rdata[3]) }
+            let targets = try server.sendQuery("redis.skydns.local", .srv).additionals.map { Int($0.rdata[3]) }
             #expect(targets == numbers, sourceLocation: source)
-            let any = try server.ask("redis.skydns.local", .any, tcp: true).answers.filter { $0.type == .a }
+            let any = try server.sendQuery("redis.skydns.local", .any, tcp: true).answers.filter { $0.type == .a }
             #expect(any.map { Int($0.rdata[3]) } == numbers, sourceLocation: source)
             #expect(try server.numbers("exporter.redis") == [2], sourceLocation: source)
             #expect(try server.numbers("i2.exporter.redis") == [2], sourceLocation: source)
@@ -28,7 +28,7 @@ import Testing
         try expect([])
         try server.add(service, 1)
         try expect([1])
-        #expect(try server.ask("_redis._tcp.skydns.local", .srv).answers.count == 1)
+        #expect(try server.sendQuery("_redis._tcp.skydns.local", .srv).answers.count == 1)
         #expect(ServedNames(server.view).of(service: service).first == "redis.skydns.local")
         try server.add(service, 1, status: "DOWN")
         try expect([])
@@ -121,7 +121,7 @@ import Testing
         for name in ["web.staging", "*.web.staging", "staging", "*.staging"] {
             #expect(try server.numbers(name) == [4], "\(name)")
         }
-        #expect(try server.ask("_web._tcp.staging.skydns.local", .srv).answers.count == 1)
+        #expect(try server.sendQuery("_web._tcp.staging.skydns.local", .srv).answers.count == 1)
         #expect(try server.numbers("web") == [3, 4])
         #expect(try server.numbers("db.staging") == [5], "the namespace has no such service")
         let tagged = try #require(server.registry.entry(namespace: .default, id: "i3"))
@@ -153,9 +153,9 @@ import Testing
         let server = try ViewHarness()
         for number in 2...4_200 { try server.add("app\(number % 3)", number, tags: ["kubernetes"]) }
         // This leaves the sampling cursor inside a subtree that the next query skips.
-        #expect(try server.ask("kubernetes.skydns.local", .a, tcp: true).flags.contains(.truncated))
+        #expect(try server.sendQuery("kubernetes.skydns.local", .a, tcp: true).flags.contains(.truncated))
         try server.add("kubernetes", 1)
-        let response = try server.ask("kubernetes.skydns.local", .a)
+        let response = try server.sendQuery("kubernetes.skydns.local", .a)
         #expect(response.texts == ["kubernetes.skydns.local. A 10.0.0.1"] && !response.flags.contains(.truncated))
     }
 
@@ -163,7 +163,7 @@ import Testing
         let server = try ViewHarness()
         try server.add("prod", 1)
         for number in 2...ViewTree.maxNamesPerRead + 10 { try server.add("app\(number)", number, tags: ["prod"]) }
-        let response = try server.ask("prod.skydns.local", .a)
+        let response = try server.sendQuery("prod.skydns.local", .a)
         #expect(response.texts == ["prod.skydns.local. A 10.0.0.1"] && !response.flags.contains(.truncated))
     }
 

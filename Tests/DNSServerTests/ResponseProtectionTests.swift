@@ -26,7 +26,7 @@ struct ResponseProtectionTests {
         _ query: EDNSQuery, _ path: Path, over transport: AnswerEngine.Transport = .udp,
         from client: String = "192.0.2.1"
     ) throws -> (message: Message, size: Int)? {
-        let (engine, now, client) = (harness.engine, harness.time.clock.now, try ClientAddress(parsing: client))
+        let (engine, now, client) = (harness.engine, harness.time.clock.now, try IPAddress(parsing: client))
         engine.value.enter(now: now.monotonic, unixSeconds: now.unix / 1_000)
         defer { engine.value.leave() }
         let bytes =

@@ -78,12 +78,12 @@ import Testing
     @Test("Every record eventually comes first, and the set stays the same", arguments: cases)
     func everyRecordComesFirst(_ wanted: Case) throws {
         let server = try server()
-        let all = try server.ask(wanted.name, wanted.type, edns: 1232)
+        let all = try server.sendQuery(wanted.name, wanted.type, edns: 1232)
         let records = Set(all.answers.filter { $0.type == wanted.type }.map(ViewHarness.text))
         #expect(records.count >= wanted.records)
         var first = Set<String>()
         for _ in 0..<200 {
-            let answer = try server.ask(wanted.name, wanted.type, edns: 1232)
+            let answer = try server.sendQuery(wanted.name, wanted.type, edns: 1232)
             #expect(answer.texts == all.texts)
             #expect(answer.additionals.map(ViewHarness.text).sorted() == all.additionals.map(ViewHarness.text).sorted())
             let aliases = answer.answers.prefix { $0.type == .cname }
@@ -100,7 +100,7 @@ import Testing
         try server.put("/skydns/local/skydns/front/one", #"{"host":"web.skydns.local","port":80}"#)
         var first = Set<[UInt8]>()
         for _ in 0..<200 {
-            let answer = try server.ask("front.skydns.local", .srv, edns: 1232)
+            let answer = try server.sendQuery("front.skydns.local", .srv, edns: 1232)
             #expect(answer.answers.count == 1)
             #expect(Set(answer.additionals.map(\.rdata)).count == 5)
             #expect(answer.additionals.allSatisfy { "\($0.owner)" == "web.skydns.local." })
@@ -112,9 +112,9 @@ import Testing
     @Test("Without round robin the order is fixed", arguments: cases)
     func withoutRoundRobin(_ wanted: Case) throws {
         let server = try server(roundRobin: false)
-        let all = try server.ask(wanted.name, wanted.type, edns: 1232)
+        let all = try server.sendQuery(wanted.name, wanted.type, edns: 1232)
         for _ in 0..<20 {
-            let answer = try server.ask(wanted.name, wanted.type, edns: 1232)
+            let answer = try server.sendQuery(wanted.name, wanted.type, edns: 1232)
             #expect(answer.answers.map(\.rdata) == all.answers.map(\.rdata))
         }
     }
@@ -137,7 +137,7 @@ import Testing
         try server.put("/skydns/local/skydns/alias", #"{"host":"many.skydns.local"}"#)
         var seen = Set<[UInt8]>()
         for _ in 0..<400 {
-            let answer = try server.ask(name, type, edns: size)
+            let answer = try server.sendQuery(name, type, edns: size)
             #expect(answer.flags.contains(.truncated))
             #expect(answer.octets <= size && answer.octets > size - 140, "as many as fit")
             #expect(name != "alias.skydns.local" || answer.answers.first?.type == .cname)
@@ -155,7 +155,7 @@ import Testing
         }
         var seen = Set<[UInt8]>()
         for _ in 0..<100 {
-            let answer = try server.ask("long.skydns.local", .txt, tcp: true)
+            let answer = try server.sendQuery("long.skydns.local", .txt, tcp: true)
             #expect(answer.flags.contains(.truncated) && answer.octets <= 65_535)
             seen.formUnion(answer.answers.map(\.rdata))
             server.time.advance(1000)
@@ -168,7 +168,7 @@ import Testing
         let server = try ViewHarness()
         for number in 0..<1500 { try server.register("large", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
         for _ in 0..<5 {
-            let answer = try server.ask("large.skydns.local", .a, tcp: true)
+            let answer = try server.sendQuery("large.skydns.local", .a, tcp: true)
             #expect(answer.answers.count == 1500 && !answer.flags.contains(.truncated))
             server.time.advance(60)
         }
@@ -182,7 +182,7 @@ import Testing
                 "/skydns/local/skydns/wide/i\(number)", #"{"host":"10.0.\#(number / 250).\#(number % 250)"}"#)
         }
         for _ in 0..<20 {
-            let answer = try server.ask("wide.skydns.local", .srv, tcp: true)
+            let answer = try server.sendQuery("wide.skydns.local", .srv, tcp: true)
             #expect(answer.answers.count == 700 && answer.additionals.count == 700)
             #expect(Set(answer.additionals.map { "\($0.owner)" }).count == 700)
         }
@@ -227,7 +227,7 @@ import Testing
         for number in 0..<250 {
             try server.put("/skydns/local/skydns/many/i\(number)", #"{"host":"10.0.0.\#(number)"}"#)
         }
-        let answer = try server.ask("many.skydns.local", .a, edns: offered, client: client)
+        let answer = try server.sendQuery("many.skydns.local", .a, edns: offered, client: client)
         #expect(answer.octets <= limit && answer.octets > limit - 16)
     }
 }

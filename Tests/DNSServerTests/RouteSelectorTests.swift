@@ -2,10 +2,11 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import ConsulAPI
 @testable import DNSServer
 
 /// The route of a name. `Tests/Conformance/resolver/test_routes.py` follows aliases between all routes.
-@Suite struct RouterTests {
+@Suite struct RouteSelectorTests {
     private static func server(zones: [String], hasUpstreams: Bool = true) throws -> ViewHarness {
         let policy = RecursionPolicy(
             isAvailable: hasUpstreams, clients: [try #require(IPNetwork(octets: [10, 0, 0, 0], prefixLength: 8))],
@@ -13,9 +14,9 @@ import Testing
         return try ViewHarness { $0.use(policy) }
     }
 
-    private static func router(_ server: ViewHarness) -> Router {
+    private static func router(_ server: ViewHarness) -> RouteSelector {
         let view = server.view
-        return Router(zones: view.base.zones, table: view.table, stubs: nil, configuration: view.configuration)
+        return RouteSelector(zones: view.base.zones, table: view.table, stubs: nil, configuration: view.configuration)
     }
 
     private static func wire(_ name: String) throws -> [UInt8] { try OwnerName(name).wire }
@@ -23,7 +24,7 @@ import Testing
     @Test func theLongestMatchWins() throws {
         let router = Self.router(
             try Self.server(zones: ["local", "skydns.local", "a.b.skydns.local"], hasUpstreams: false))
-        let expected: [(String, Route)] = [
+        let expected: [(String, NameRoute)] = [
             ("x.local", .forwardZone(try Self.wire("local"))), ("skydns.local", .zone), ("b.skydns.local", .zone),
             ("x.b.skydns.local", .zone), ("x.a.b.skydns.local", .forwardZone(try Self.wire("a.b.skydns.local"))),
             ("example.org", .unavailable),
@@ -36,16 +37,16 @@ import Testing
     @Test func aNewForwardZoneHidesCachedResponses() throws {
         let server = try Self.server(zones: [])
         try server.put("/skydns/local/skydns/lab/web", #"{"host":"10.0.0.1"}"#)
-        #expect(try server.ask("web.lab.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("web.lab.skydns.local", .a).answers.count == 1)
         server.view.use(try Self.server(zones: ["lab.skydns.local"]).view.configuration)
-        #expect(throws: ViewHarness.HarnessError.deferred) { try server.ask("web.lab.skydns.local", .a) }
+        #expect(throws: ViewHarness.HarnessError.deferred) { try server.sendQuery("web.lab.skydns.local", .a) }
     }
 
     @Test func anAliasIsResolvedOnlyForClientsWithRecursion() throws {
         let server = try Self.server(zones: [])
         try server.put("/skydns/local/skydns/web", #"{"host":"www.example.org"}"#)
         for (client, types) in [([192, 0, 2, 1], [.cname]), ([10, 0, 0, 1], [.cname, .a])] as [([UInt8], [RRType])] {
-            let answer = try server.ask("web.skydns.local", .a, client: client) {
+            let answer = try server.sendQuery("web.skydns.local", .a, client: client) {
                 ExternalAnswer(
                     rcode: .noError, records: [.init(owner: $0.name, type: .a, ttl: 9, rdata: [1, 2, 3, 4])])
             }
@@ -57,7 +58,7 @@ import Testing
         let server = try ViewHarness.withConsulNames()
         try server.register("web", "1", host: .ipv4(0x0A00_0001))
         try server.put("/skydns/local/skydns/shop", #"{"host":"web.service.consul"}"#)
-        #expect(try server.ask("shop.skydns.local", .a).answers.map(\.type) == [.cname, .a])
+        #expect(try server.sendQuery("shop.skydns.local", .a).answers.map(\.type) == [.cname, .a])
     }
 
     @Test func findsAliasTargetsInAnyPrefixOfAMessage() throws {

@@ -24,7 +24,7 @@ import Testing
                 group.addTask {
                     var counts = SIMD2<Int>.zero
                     for round in 0..<5_000 {
-                        let numbers = try reader.ask(Self.web, round.isMultiple(of: 2) ? .a : .aaaa).numbers
+                        let numbers = try reader.sendQuery(Self.web, round.isMultiple(of: 2) ? .a : .aaaa).numbers
                         try #require(numbers.sorted() == [1, 2])
                         if numbers[0] == 2 { counts[round % 2] += 1 }
                     }
@@ -50,7 +50,7 @@ import Testing
         var (first, included) = (weights.map { _ in 0 }, weights.map { _ in 0 })
         server.engine.value.random = 0x1234_5678_9abc_def1
         for _ in 0..<2_000 {
-            let numbers = try server.ask(Self.web, .a).numbers
+            let numbers = try server.sendQuery(Self.web, .a).numbers
             try #require(Set(numbers).count == numbers.count && numbers.count == min(limit, weights.count))
             first[numbers[0]] += 1
             for number in numbers { included[number] += 1 }
@@ -71,7 +71,7 @@ import Testing
                 var answer = ComposedAnswer(type: .a)
                 answer.addresses = (0..<count).map { _ in .init(address: 1, ttl: 1, deadlineSlot: LeaseDeadlines.none) }
                 (answer.answerCount, answer.rotating) = (count, 0..<count)
-                answer.routing = RoutingPlan(
+                answer.selection = SelectionPlan(
                     weights: (0..<count).map(shape), isWeighted: true, limit: limit,
                     additionals: Array(repeating: 0..<0, count: count))
                 // A copy must include the table, which AddressSanitizer checks.
@@ -81,7 +81,7 @@ import Testing
                 defer { unsafe block.free() }
                 for random in randoms {
                     var chosen: [Int] = []
-                    block.routing.select(random: random) { chosen.append($0) }
+                    block.selection.select(random: random) { chosen.append($0) }
                     #expect(chosen.count == limit && Set(chosen).count == limit)
                     #expect(chosen.allSatisfy((0..<count).contains))
                 }
@@ -104,11 +104,11 @@ import Testing
         }
         try server.set("alias", 9, host: .name(Self.web))
         try server.serveZone("example.test", "www CNAME web.skydns.local.")
-        #expect(try server.ask(name, .a, tcp: true).numbers.count == 5)
+        #expect(try server.sendQuery(name, .a, tcp: true).numbers.count == 5)
         try server.setPolicy("web", #"{"failover":true,"max_answers":2}"#)
         var seen: Set<Int> = []
         for round in 0..<60 {
-            let response = try server.ask(name, .a, tcp: round.isMultiple(of: 2))
+            let response = try server.sendQuery(name, .a, tcp: round.isMultiple(of: 2))
             #expect(response.numbers.count == 2 && !response.isTruncated)
             #expect(response.answers.dropLast(2).allSatisfy { $0.type == .cname })
             seen.formUnion(response.numbers)
@@ -116,7 +116,7 @@ import Testing
         #expect(seen == [1, 2, 3, 4])
         #expect(try server.numbers("i5.web") == [5])
         try server.setPolicy("web", nil)
-        #expect(try server.ask(name, .a, tcp: true).numbers.count == 5)
+        #expect(try server.sendQuery(name, .a, tcp: true).numbers.count == 5)
     }
 
     @Test func appliesInTheOrderFailOpenFailoverWeightsLimit() throws {
@@ -165,7 +165,7 @@ import Testing
         try server.setPolicy("web", #"{"max_answers":1}"#, in: blue.namespace)
         try server.setPolicy("web", #"{"fail_open":100}"#)
         try server.setPolicy("web", #"{"max_answers":2}"#, in: Namespace("without-domain"))
-        #expect(try server.ask("web.blue.test", .a).numbers.count == 1)
+        #expect(try server.sendQuery("web.blue.test", .a).numbers.count == 1)
         #expect(try server.numbers("web") == [1, 2, 3])
     }
 
@@ -179,10 +179,10 @@ import Testing
         try server.set("web", 5, host: .ipv6(1 << 61, 5))
         for name in [Self.web, "_web._tcp.skydns.local", "web.service.consul", "srv.example.test"] {
             try server.setPolicy("web", nil)
-            let all = try server.ask(name, .srv, tcp: true)
+            let all = try server.sendQuery(name, .srv, tcp: true)
             try server.setPolicy("web", #"{"max_answers":\#(limit)}"#)
             for _ in 0..<30 {
-                let response = try server.ask(name, .srv, edns: 1_232)
+                let response = try server.sendQuery(name, .srv, edns: 1_232)
                 let records = response.answers.filter { $0.type == .srv }.map(ViewHarness.text)
                 #expect(records.count == limit && Set(records).isSubset(of: all.texts) && !response.isTruncated)
                 let expected = all.additionals.filter { additional in
@@ -199,13 +199,13 @@ import Testing
         try server.register("web", "b", host: .ipv4(2), leaseSeconds: 20)
         try server.setPolicy("web", #"{"max_answers":1}"#)
         for _ in 0..<20 {
-            let response = try server.ask(Self.web, .a)
+            let response = try server.sendQuery(Self.web, .a)
             #expect(response.answers.map { Int($0.ttl) } == response.numbers.map { 10 * $0 })
-            let service = try server.ask(Self.web, .srv)
+            let service = try server.sendQuery(Self.web, .srv)
             #expect(service.answers.map(\.ttl) == service.additionals.map(\.ttl))
         }
         try server.setPolicy("web", Self.weighted)
-        #expect(try server.ask(Self.web, .a).answers.map(\.ttl) == [10, 10])
+        #expect(try server.sendQuery(Self.web, .a).answers.map(\.ttl) == [10, 10])
     }
 
     @Test func responsesThatDoNotFitAreTruncated() throws {
@@ -214,14 +214,14 @@ import Testing
         try server.setPolicy("web", #"{"weighted":true,"max_answers":500}"#)
         for type in [RRType.a, .srv] {
             for size in [nil, 513, 1_232] {
-                let response = try server.ask(Self.web, type, edns: size)
+                let response = try server.sendQuery(Self.web, type, edns: size)
                 #expect(response.isTruncated && response.octets <= size ?? 512 && response.answers.count > 5)
                 #expect(response.additionals.isEmpty)
             }
-            let response = try server.ask(Self.web, type, tcp: true)
+            let response = try server.sendQuery(Self.web, type, tcp: true)
             #expect(Set(response.texts).count == 500 && !response.isTruncated)
         }
-        #expect(try server.ask("web.service.consul", .a).answers.count == AnswerBlock.maxAnswersWithoutEDNS)
+        #expect(try server.sendQuery("web.service.consul", .a).answers.count == AnswerBlock.maxAnswersWithoutEDNS)
         #expect(server.view.countedAnswerBytes == server.view.answerMemory.octets)
     }
 
@@ -231,12 +231,12 @@ import Testing
         try server.apply((1...count).map { server.instanceIntent("web", $0, priority: $0 % 2_000 == 1 ? 1 : 2) })
         try server.setPolicy("web", #"{"max_answers":3}"#)
         for type in [RRType.a, .srv] {
-            let response = try server.ask(Self.web, type)
+            let response = try server.sendQuery(Self.web, type)
             #expect(response.answers.count == 3 && !response.isTruncated)
         }
         try server.setPolicy("web", #"{"failover":true}"#)
         for name in [Self.web, "*.web.skydns.local", "_web._tcp.skydns.local"] {
-            let response = try server.ask(name, .a)
+            let response = try server.sendQuery(name, .a)
             #expect(response.numbers.sorted() == [1, 2_001, 4_001] && !response.isTruncated)
         }
         #expect(server.view.maxReadSteps <= ViewTree.maxNamesPerRead)
@@ -245,12 +245,12 @@ import Testing
     @Test func routedResponsesAreCached() throws {
         let server = try ViewHarness { $0.roundRobin = false }
         for number in 1...3 { try server.set("web", number) }
-        _ = try server.ask("i1.web.skydns.local", .a)
+        _ = try server.sendQuery("i1.web.skydns.local", .a)
         try server.setPolicy("web", #"{"max_answers":1}"#)
         let composed = server.composedCount
         var seen: Set<Int> = []
-        for _ in 0..<60 { seen.formUnion(try server.ask(Self.web, .a).numbers) }
-        _ = try server.ask("i1.web.skydns.local", .a)
+        for _ in 0..<60 { seen.formUnion(try server.sendQuery(Self.web, .a).numbers) }
+        _ = try server.sendQuery("i1.web.skydns.local", .a)
         #expect(seen == [1, 2, 3] && server.composedCount == composed + 1)
     }
 }

@@ -8,7 +8,7 @@ import Testing
     private static let names = ["web", "*.web", "_web._tcp", "web.v1", "web.any"]
 
     private func weights(_ server: ViewHarness, _ name: String) throws -> [Int] {
-        let records = try server.ask(name + ".skydns.local", .srv, tcp: true).answers
+        let records = try server.sendQuery(name + ".skydns.local", .srv, tcp: true).answers
         return records.map { Int($0.rdata[2]) << 8 | Int($0.rdata[3]) }.sorted()
     }
 

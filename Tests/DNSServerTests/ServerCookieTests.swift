@@ -19,7 +19,7 @@ struct ServerCookieTests {
         let query = try EDNSQuery("example.com", options: [.init(code: .cookie, data: octets(hex: cookie))]).bytes
         let result = ServerCookies(primary: secrets[0], others: Array(secrets.dropFirst())).cookie(
             for: QueryParser.parse(query.span.octets, length: query.count), in: query.span.octets,
-            client: try ClientAddress(parsing: client), unixSeconds: time)
+            client: try IPAddress(parsing: client), unixSeconds: time)
         let words: [UInt64] = [result.clientCookie, result.header, result.hash]
         let shifts: [UInt64] = [56, 48, 40, 32, 24, 16, 8, 0]
         return (result.status, words.flatMap { word in shifts.map { UInt8(truncatingIfNeeded: word >> $0) } })

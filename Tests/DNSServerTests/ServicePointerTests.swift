@@ -7,7 +7,9 @@ import Testing
 extension ViewHarness {
     /// The PTR targets of the address of a numbered instance.
     func pointerTargets(_ number: Int) throws -> [String] {
-        try ask("\(number).0.0.10.in-addr.arpa", .ptr).answers.map { RecordText.format(type: .ptr, rdata: $0.rdata) }
+        try sendQuery("\(number).0.0.10.in-addr.arpa", .ptr).answers.map {
+            RecordText.format(type: .ptr, rdata: $0.rdata)
+        }
     }
 }
 

@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import SignedResponses
 
 /// Signed denials, referrals and alias chains.
 @Suite struct SignedDenialTests {

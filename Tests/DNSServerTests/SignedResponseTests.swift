@@ -141,7 +141,7 @@ import Testing
 
     @Test("Selections that are drawn in advance follow the weights")
     func weights() {
-        let plan = RoutingPlan(weights: [3, 1], isWeighted: true, limit: 1, additionals: [0..<0, 0..<0])
+        let plan = SelectionPlan(weights: [3, 1], isWeighted: true, limit: 1, additionals: [0..<0, 0..<0])
         let (selections, isExact) = plan.draw(atMost: 64)
         #expect((47...49).contains(selections.count { $0 == [0] }) && selections.count == 64 && !isExact)
     }

@@ -5,6 +5,7 @@ import Testing
 
 @testable import DNSServer
 @testable import DNSZones
+@testable import SignedResponses
 
 /// A signer whose signatures are hashes, so that a test can check them without cryptography.
 final class FakeSigner: ZoneSigner {
@@ -72,7 +73,7 @@ final class FakeSigner: ZoneSigner {
     func denialRecords(for denial: Denial, in zone: OwnerName, mode: DenialMode, ttl: UInt32) -> [Zone.RRset] {
         state.withLock { $0.denials.append(denial) }
         switch denial {
-        case .noName(let name, _, _), .noData(let name, _, _), .unsignedDelegation(let name):
+        case .noName(let name, _, _, _), .noData(let name, _, _), .unsignedDelegation(let name):
             return [Zone.RRset(owner: name, type: .nsec, ttl: ttl, rdata: [name.wire + [0, 6, 0, 0, 0, 0, 0, 3]])]
         }
     }
@@ -136,7 +137,7 @@ struct SigningHarness {
             let now = server.time.milliseconds
             engine.value.enter(now: now, unixSeconds: server.time.clock.unixMilliseconds() / 1000)
             defer { engine.value.leave() }
-            let (transport, client) = (tcp ? AnswerEngine.Transport.tcp : .udp, ClientAddress(octets: [127, 0, 0, 1]))
+            let (transport, client) = (tcp ? AnswerEngine.Transport.tcp : .udp, IPAddress(octets: [127, 0, 0, 1]))
             if externals.isEmpty { return engine.answer(query, transport: transport, client: client) }
             return engine.answer(query, externals: externals, transport: transport, client: client)
         }

@@ -9,7 +9,7 @@ import Testing
 @Suite struct SimpleResponseTests {
     private static let name = "www.example.org"
     private static let alias = record(name, .cname, ttl: 50, "a.cdn.example.net.")
-    private static let ttlLimits = ForwardedAnswer.TTLLimits(lower: 5, upper: 3600)
+    private static let ttlLimits = ForwardedAnswer.TTLLimits(lower: 5, upper: 3600, negative: 45)
 
     private static let samples: [(type: RRType, reply: @Sendable (Message) -> [UInt8])] = [
         (.a, { $0.address() }),

@@ -33,7 +33,7 @@ import Testing
     func deferral(name: String, type: RRType, priority: SlowQueryQueue.Priority?) throws {
         let server = try Self.populatedView()
         server.engine.value.stepBudget = AnswerEngine.inlineStepBudget
-        let answer = try? server.ask(name, type)
+        let answer = try? server.sendQuery(name, type)
         var deferred: SlowQueryQueue.Priority?
         if case .slow(let found) = server.engine.value.deferral { deferred = found }
         #expect(deferred == priority)
@@ -44,9 +44,9 @@ import Testing
     func cachedResponse() throws {
         let server = try Self.populatedView()
         server.engine.value.stepBudget = AnswerEngine.inlineStepBudget
-        let composed = try server.anotherReader().ask("big.skydns.local", .aaaa, tcp: true)
+        let composed = try server.anotherReader().sendQuery("big.skydns.local", .aaaa, tcp: true)
         #expect(composed.answers.count == 100)
-        #expect(try server.ask("big.skydns.local", .aaaa, tcp: true).texts == composed.texts)
+        #expect(try server.sendQuery("big.skydns.local", .aaaa, tcp: true).texts == composed.texts)
     }
 
     @Test("The server answers slow queries over UDP and counts each once")

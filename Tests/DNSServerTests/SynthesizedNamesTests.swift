@@ -3,8 +3,10 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import ConsulAPI
 @testable import DNSServer
 @testable import DNSZones
+@testable import HTTPAdmin
 
 /// Caching of responses for synthesized names.
 @Suite struct SynthesizedNamesTests {
@@ -13,7 +15,7 @@ import Testing
         let server = try ViewHarness(responseBytes: responseBytes) {
             let directory = FixedConsulDirectory(instances: ["alone": .init(addressNode: "far")])
             let domain = ConsulDomain(name: consul, datacenter: "dc1", directory: directory)
-            $0.serveConsulNames(in: domain)
+            $0.serve(domain)
         }
         for number in 1...3 {
             try server.register("web", "i\(number)", host: .ipv4(0x0A00_0000 + UInt32(number)), tags: ["blue"])
@@ -41,7 +43,7 @@ import Testing
         let server = try Self.server()
         func composed() throws -> (answers: [String], count: UInt64) {
             let before = server.engine.value.counters.composed
-            let answer = try server.ask(name, type, tcp: true)
+            let answer = try server.sendQuery(name, type, tcp: true)
             #expect(answer.rcode == .noError)
             return (answer.texts, server.engine.value.counters.composed - before)
         }
@@ -59,7 +61,7 @@ import Testing
     func nodes() throws {
         let server = try Self.server()
         try server.register("lone", "alone", host: .ipv4(0x0A00_0909))
-        for _ in 0..<2 { _ = try server.ask("lone.service.consul", .srv) }
+        for _ in 0..<2 { _ = try server.sendQuery("lone.service.consul", .srv) }
         #expect(server.engine.value.counters.composed == 2)
     }
 
@@ -85,9 +87,11 @@ import Testing
                 let folded = try DomainName(name).folded.wire
                 let notes = AnswerNotes(
                     folded, domains: server.view.domains, derivedNames: server.view.names.derivedNames, tenant: 0)
-                let kept = try server.ask(name, type, tcp: true)
-                let anew = try server.ask(name, type, tcp: true, notes: notes)
-                #expect(kept.texts == anew.texts && kept.rcode == anew.rcode, "\(name) \(type), seed \(random.seed)")
+                let retained = try server.sendQuery(name, type, tcp: true)
+                let anew = try server.sendQuery(name, type, tcp: true, notes: notes)
+                #expect(
+                    retained.texts == anew.texts && retained.rcode == anew.rcode, "\(name) \(type), seed \(random.seed)"
+                )
             }
             #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes, "seed \(random.seed)")
         }
@@ -98,9 +102,9 @@ import Testing
         let server = try Self.server()
         let text = "$ORIGIN z.test.\n@ 60 SOA ns h 1 1 1 1 30\nx.any 60 A 192.0.2.2\n"
         server.view.setZones([server.view.prepare(try ZoneFileParser.parse(Array(text.utf8), file: "z.test.zone"))])
-        #expect(try server.ask("any.z.test", .a).answers.isEmpty)
+        #expect(try server.sendQuery("any.z.test", .a).answers.isEmpty)
         try server.put("/skydns/test/z/web", #"{"host":"10.0.0.1"}"#)
-        #expect(try server.ask("any.z.test", .a).texts == ["any.z.test. A 10.0.0.1"])
+        #expect(try server.sendQuery("any.z.test", .a).texts == ["any.z.test. A 10.0.0.1"])
     }
 
     @Test("Instances that share an address can be selected by tag or ID")
@@ -111,9 +115,11 @@ import Testing
             "tx.both.service.consul", "ty.both.service.consul", "x._both._tcp.skydns.local",
             "y._both._tcp.skydns.local", "both.service.consul",
         ] {
-            for type in [RRType.a, .srv] { #expect(try server.ask(name, type).answers.count == 1, "\(name) \(type)") }
+            for type in [RRType.a, .srv] {
+                #expect(try server.sendQuery(name, type).answers.count == 1, "\(name) \(type)")
+            }
         }
-        #expect(try server.ask("_both._tcp.skydns.local", .ptr).answers.count == 2)
+        #expect(try server.sendQuery("_both._tcp.skydns.local", .ptr).answers.count == 2)
     }
 
     /// The first case reaches the byte limit and the second the name limit.
@@ -122,7 +128,7 @@ import Testing
         arguments: [(40_000, 300), (1 << 20, 1_100)])
     func bound(responseBytes: Int, names: Int) throws {
         let server = try Self.server(responseBytes: responseBytes)
-        #expect(try server.ask("web.skydns.local", .a).answers.count == 3)
+        #expect(try server.sendQuery("web.skydns.local", .a).answers.count == 3)
         let others = server.view.answerMemory.octets
         let tags = (0..<names).map { "t\($0)" }
         for (number, start) in stride(from: 0, to: names, by: 64).enumerated() {
@@ -130,7 +136,7 @@ import Testing
             try server.register("tagged", "i\(number)", host: .ipv4(UInt32(number) + 1), tags: own)
         }
         for number in 0..<names {
-            #expect(try server.ask("t\(number).tagged.service.consul", .a).answers.count == 1)
+            #expect(try server.sendQuery("t\(number).tagged.service.consul", .a).answers.count == 1)
             #expect(server.view.answerMemory.octets <= others + responseBytes / 8)
         }
         #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)

@@ -20,17 +20,17 @@ import Testing
         for number in 0..<5_000 { try server.register("one", "o\(number)", host: .ipv4(0x0A02_0001)) }
         for name in ["huge", "deep", "one", "*.huge", "*.deep", "any.any", "_huge._tcp", "_services._dns-sd._udp"] {
             for type in [RRType.a, .srv, .ptr, .any] {
-                _ = try server.ask("\(name).skydns.local", type, tcp: true)
+                _ = try server.sendQuery("\(name).skydns.local", type, tcp: true)
             }
         }
-        let reverse = try server.ask("1.0.2.10.in-addr.arpa", .ptr, tcp: true)
+        let reverse = try server.sendQuery("1.0.2.10.in-addr.arpa", .ptr, tcp: true)
         #expect(reverse.flags.contains(.truncated) && reverse.answers.count > 1_000)
         #expect(server.view.maxReadSteps > ViewTree.sampleMembers)
         #expect(server.view.maxReadSteps <= ViewTree.maxNamesPerRead)
         // Each sample sets TC, and the next one continues after it.
         var seen: Set<[UInt8]> = []
         for _ in 0..<4 {
-            let answer = try server.ask("deep.skydns.local", .a, tcp: true)
+            let answer = try server.sendQuery("deep.skydns.local", .a, tcp: true)
             #expect(answer.flags.contains(.truncated))
             seen.formUnion(answer.answers.map(\.rdata))
             server.time.advance(60)
@@ -75,7 +75,7 @@ import Testing
             #expect(wasPublished == published.contains(change), "\(host), \(change)")
             // The next query sees the current data.
             let count = change == .below || change == .sameName ? 2 : 1
-            #expect(try server.ask("web.skydns.local", .a).answers.count == count, "\(host), \(change)")
+            #expect(try server.sendQuery("web.skydns.local", .a).answers.count == count, "\(host), \(change)")
             #expect(server.view.invariantViolations() == [])
         }
     }
@@ -88,7 +88,7 @@ import Testing
         let base = view.base
         let question = try OwnerName(name).wire
         var lookup = Lookup(
-            question: question, type: .a, client: ClientAddress(octets: []),
+            question: question, type: .a, client: IPAddress(octets: []),
             tenant: Domains.defaultTenant,
             deadlines: server.registry.deadlines, now: server.time.milliseconds, unixSeconds: 0)
         let resolver = view.resolver(base, &lookup)

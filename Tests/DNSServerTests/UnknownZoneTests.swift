@@ -19,20 +19,20 @@ import Testing
         server.view.setZones([good, server.view.prepareUnknown(try OwnerName("bad.test"))])
         for name in ["bad.test", "www.bad.test", "a.b.bad.test", "*.bad.test", "_http._tcp.bad.test"] {
             for type in [RRType.a, .soa, .ns, .txt] {
-                let answer = try server.ask(name, type, edns: 1232)
+                let answer = try server.sendQuery(name, type, edns: 1232)
                 #expect(answer.rcode == .servFail, "\(name) \(type.name)")
                 #expect(answer.options.suffix(2) == [0, 24], "\(name) \(type.name)")
             }
         }
-        #expect(try server.ask("www.good.test", .a).texts == ["www.good.test. A 192.0.2.1"])
-        #expect(try server.ask("none.good.test", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("www.good.test", .a).texts == ["www.good.test. A 192.0.2.1"])
+        #expect(try server.sendQuery("none.good.test", .a).rcode == .nxDomain)
         // The file is fixed, and then replaced by an unreadable zone again.
         server.view.setZones([good, try Self.zone("bad.test", server)])
-        #expect(try server.ask("www.bad.test", .a).texts == ["www.bad.test. A 192.0.2.1"])
-        #expect(try server.ask("none.bad.test", .a).rcode == .nxDomain)
-        #expect(try server.ask("bad.test", .soa).rcode == .noError)
+        #expect(try server.sendQuery("www.bad.test", .a).texts == ["www.bad.test. A 192.0.2.1"])
+        #expect(try server.sendQuery("none.bad.test", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("bad.test", .soa).rcode == .noError)
         server.view.setZones([good, server.view.prepareUnknown(try OwnerName("bad.test"))])
-        #expect(try server.ask("www.bad.test", .a).rcode == .servFail)
+        #expect(try server.sendQuery("www.bad.test", .a).rcode == .servFail)
         #expect(server.view.invariantViolations() == [])
     }
 
@@ -42,14 +42,14 @@ import Testing
         try server.register("web", "i1", host: .ipv4(0x0A00_0001))
         server.view.setZones([server.view.prepareUnknown(try OwnerName("skydns.local"))])
         for _ in 0..<2 {
-            #expect(try server.ask("web.skydns.local", .a).texts == ["web.skydns.local. A 10.0.0.1"])
-            #expect(try server.ask("web.skydns.local", .aaaa).rcode == .noError)
-            #expect(try server.ask("skydns.local", .a).texts == ["skydns.local. A 10.0.0.1"])
-            #expect(try server.ask("skydns.local", .soa).rcode == .servFail)
-            #expect(try server.ask("www.skydns.local", .a).rcode == .servFail)
+            #expect(try server.sendQuery("web.skydns.local", .a).texts == ["web.skydns.local. A 10.0.0.1"])
+            #expect(try server.sendQuery("web.skydns.local", .aaaa).rcode == .noError)
+            #expect(try server.sendQuery("skydns.local", .a).texts == ["skydns.local. A 10.0.0.1"])
+            #expect(try server.sendQuery("skydns.local", .soa).rcode == .servFail)
+            #expect(try server.sendQuery("www.skydns.local", .a).rcode == .servFail)
         }
         server.view.setZones([])
-        #expect(try server.ask("www.skydns.local", .a).rcode == .nxDomain)
-        #expect(try server.ask("skydns.local", .soa).rcode == .noError)
+        #expect(try server.sendQuery("www.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("skydns.local", .soa).rcode == .noError)
     }
 }

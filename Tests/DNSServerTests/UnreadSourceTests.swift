@@ -2,6 +2,7 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import ConsulAPI
 @testable import DNSServer
 @testable import DNSZones
 
@@ -12,8 +13,7 @@ import Testing
         let tenant = Tenant(Namespace("team"), domain: try OwnerName("team.test"))
         let server = try ViewHarness {
             $0.otherTenants = [tenant]
-            $0.serveConsulNames(
-                in: ConsulDomain(name: consul, datacenter: "dc1", directory: FixedConsulDirectory()))
+            $0.serve(ConsulDomain(name: consul, datacenter: "dc1", directory: FixedConsulDirectory()))
         }
         let zone = "corp.test. 60 SOA ns h 1 1 1 1 30\nshop.corp.test. 60 CNAME cart.shop.skydns.local.\n"
         server.view.setZones([server.view.prepare(try ZoneFileParser.parse(Array(zone.utf8), file: "test.zone"))])
@@ -23,14 +23,16 @@ import Testing
         ]
 
         server.view.setAwaitsSource(true)
-        for name in missing { #expect(try server.ask(name, .a).rcode == .servFail, "\(name)") }
-        for name in ["none.team.test", "none.corp.test"] { #expect(try server.ask(name, .a).rcode == .nxDomain) }
-        #expect(try server.ask("web.skydns.local", .a).answers.count == 1)
-        #expect(try server.ask("web.skydns.local", .aaaa).rcode == .noError)
-        #expect(try server.ask("shop.corp.test", .a).rcode == .noError)
+        for name in missing { #expect(try server.sendQuery(name, .a).rcode == .servFail, "\(name)") }
+        for name in ["none.team.test", "none.corp.test"] { #expect(try server.sendQuery(name, .a).rcode == .nxDomain) }
+        #expect(try server.sendQuery("web.skydns.local", .a).answers.count == 1)
+        #expect(try server.sendQuery("web.skydns.local", .aaaa).rcode == .noError)
+        #expect(try server.sendQuery("shop.corp.test", .a).rcode == .servFail)
 
         server.view.setAwaitsSource(false)
         server.advance(seconds: 1)
-        for name in missing + ["shop.corp.test"] { #expect(try server.ask(name, .a).rcode == .nxDomain, "\(name)") }
+        for name in missing + ["shop.corp.test"] {
+            #expect(try server.sendQuery(name, .a).rcode == .nxDomain, "\(name)")
+        }
     }
 }

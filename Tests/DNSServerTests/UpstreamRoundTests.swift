@@ -1,6 +1,7 @@
 import DNSClient
 import DNSWire
 import NIOCore
+import Settings
 import Testing
 
 @testable import DNSForwarder
@@ -19,13 +20,16 @@ import Testing
 
     /// Runs a round with the default limits. `reply` returns a message's immediate outcome, or nil for silence.
     private static func run(
-        _ servers: [String], isTCPClient: Bool = false, reply: (Sent) -> UpstreamReply? = { _ in nil }
+        _ servers: [String], isTCPClient: Bool = false, awaitedCount: Int? = nil, hedgedCount: Int = 0,
+        reply: (Sent) -> UpstreamReply? = { _ in nil }
     ) throws -> (sent: [Sent], endedAt: Int64, counters: AttemptCounters) {
         let start = NIODeadline.uptimeNanoseconds(1)
         var now = start
+        var order = UpstreamOrder(
+            try servers.map { UpstreamServer(try UpstreamAddress(parsing: $0)) }, awaitedCount: awaitedCount)
+        order.hedgedCount = hedgedCount
         var round = UpstreamRound(
-            servers: try servers.map { UpstreamServer(try UpstreamAddress(parsing: $0), holdDown: .zero) },
-            limits: .init(Upstreams(servers: [], policy: .sequential)), isTCPClient: isTCPClient, now: start)
+            order, limits: .init(Upstreams(servers: [], policy: .sequential)), isTCPClient: isTCPClient, now: start)
         var sent: [Sent] = []
         while true {
             let elapsed = (now - start).nanoseconds / 1_000_000
@@ -54,6 +58,22 @@ import Testing
         let result = try Self.run(["192.0.2.1", "192.0.2.2"]) { $0.server == 1 ? .rejected(.refused, nil) : nil }
         #expect(result.sent == [Sent(milliseconds: 0), Sent(milliseconds: 1500, server: 1), Sent(milliseconds: 1500)])
         #expect(result.endedAt == 4500)
+    }
+
+    @Test(arguments: [UpstreamReply.serverFailure(nil), .rejected(.refused, nil)])
+    func errorOfAHealthyServerDoesNotWaitForADeadOne(_ error: UpstreamReply) throws {
+        let result = try Self.run(["192.0.2.1", "192.0.2.2"], awaitedCount: 1) { $0.server == 0 ? error : nil }
+        #expect(result.sent.allSatisfy { $0.server == 0 } && result.endedAt == 0)
+    }
+
+    @Test func deadServerIsALastResortThatDoesNotDelayTheRetry() throws {
+        let result = try Self.run(["192.0.2.1", "192.0.2.2"], awaitedCount: 1)
+        #expect(result.sent == [Sent(milliseconds: 0), Sent(milliseconds: 1500, server: 1), Sent(milliseconds: 1500)])
+    }
+
+    @Test func hedgedAttemptIsFollowedEarly() throws {
+        let result = try Self.run(["192.0.2.1", "192.0.2.2"], hedgedCount: 1)
+        #expect(result.sent == [Sent(milliseconds: 0), Sent(milliseconds: 30, server: 1), Sent(milliseconds: 2030)])
     }
 
     @Test func closedUDPPortIsRetriedOverTCP() throws {

@@ -29,7 +29,7 @@ extension ViewHarness {
 
     /// Returns the sorted `TYPE DATA` of the answers, without the domain; nil for NXDOMAIN.
     func answerData(_ name: String, _ type: RRType, client: [UInt8] = [192, 0, 2, 1]) throws -> [String]? {
-        let response = try ask(Self.absolute(name), type, tcp: true, client: client)
+        let response = try sendQuery(Self.absolute(name), type, tcp: true, client: client)
         guard response.rcode != .nxDomain else { return nil }
         return response.answers.map {
             "\($0.type) \(RecordText.format(type: $0.type, rdata: $0.rdata))".replacing(".skydns.local.", with: "")

@@ -1,6 +1,5 @@
 import DNSWire
 import RegistryStore
-import SourceAttributes
 
 @testable import DNSServer
 @testable import DNSZones
@@ -32,7 +31,7 @@ extension ViewHarness {
 
     /// The numbers of the instances in the A response for a name relative to the domain; nil for NXDOMAIN.
     func numbers(_ name: String) throws -> [Int]? {
-        let response = try ask(name + ".skydns.local", .a, tcp: true)
+        let response = try sendQuery(name + ".skydns.local", .a, tcp: true)
         guard response.rcode != .nxDomain else { return nil }
         return response.answers.map { Int($0.rdata[2]) << 8 | Int($0.rdata[3]) }.sorted()
     }

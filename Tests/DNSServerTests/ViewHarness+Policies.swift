@@ -1,6 +1,7 @@
 import DNSWire
 import RegistryStore
 
+@testable import ConsulAPI
 @testable import DNSServer
 
 /// Shorthands for routing policies and health. Instances are numbered as in `ViewHarness+Instances`.
@@ -80,7 +81,7 @@ extension ViewHarness {
     /// A server that also has Consul-style names.
     static func withConsulNames() throws -> ViewHarness {
         let domain = ConsulDomain(name: try OwnerName("consul"), datacenter: "dc1", directory: FixedConsulDirectory())
-        return try ViewHarness { $0.serveConsulNames(in: domain) }
+        return try ViewHarness { $0.serve(domain) }
     }
 
     /// The number of responses that the engine has had to compose.

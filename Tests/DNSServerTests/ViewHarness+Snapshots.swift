@@ -4,6 +4,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSTransfer
 @testable import DNSZones
 
 /// Shorthands for zone snapshots.

@@ -3,6 +3,8 @@ import RegistryStore
 import Synchronization
 
 @testable import DNSServer
+@testable import HTTPAdmin
+@testable import SignedResponses
 
 /// A registry with a view and one engine, on a manual clock.
 /// SAFETY: registry, view and time are thread-safe; the engine is used by one task (`anotherReader` for more).
@@ -39,6 +41,7 @@ final class ViewHarness: @unchecked Sendable {
         view = DNSView(
             configuration: configuration, layout: registry.layout, seed: 7, responseBytes: responseBytes,
             clock: time.clock)
+        view.serveSignatures()
         if let observer { registry.addObserver(observer) }
         registry.addObserver(view)
         guard
@@ -147,7 +150,7 @@ final class ViewHarness: @unchecked Sendable {
     ///   - client: The client's address, as 4 or 16 bytes.
     ///   - others: Supplies upstream responses for external names.
     ///   - notes: Bypasses the cache and records an explanation.
-    func ask(
+    func sendQuery(
         _ name: String, _ type: RRType, edns: Int? = nil, tcp: Bool = false, client: [UInt8] = [192, 0, 2, 1],
         others: ((ExternalQuestion) -> ExternalAnswer)? = nil, notes: AnswerNotes? = nil
     ) throws -> Answer {
@@ -157,7 +160,7 @@ final class ViewHarness: @unchecked Sendable {
         if let edns { query += [0, 0, 41, UInt8(edns >> 8), UInt8(edns & 255), 0, 0, 0, 0, 0, 0] }
         engine.value.enter(now: time.milliseconds, unixSeconds: 1_700_000_000)
         defer { engine.value.leave() }
-        let client = ClientAddress(octets: client)
+        let client = IPAddress(octets: client)
         var outcome =
             notes.map { engine.explain(query, externals: [:], notes: $0) }
             ?? engine.answer(query, transport: tcp ? .tcp : .udp, client: client)

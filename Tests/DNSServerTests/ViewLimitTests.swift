@@ -6,6 +6,7 @@ import Testing
 
 @testable import DNSHosts
 @testable import DNSServer
+@testable import DNSTransfer
 
 @Suite("Limits of hosts files, signed responses, snapshots and slow queries", .timeLimit(.minutes(1)))
 struct ViewLimitTests {
@@ -25,7 +26,7 @@ struct ViewLimitTests {
         func file(_ numbers: ClosedRange<Int>) -> String { numbers.map { "10.0.0.\($0) many.test\n" }.joined() }
         let server = try ViewHarness()
         server.serveHosts(file(1...40), file(41...80))
-        #expect(Set(try server.ask("many.test", .a, tcp: true).answers.map(\.rdata)).count == 64)
+        #expect(Set(try server.sendQuery("many.test", .a, tcp: true).answers.map(\.rdata)).count == 64)
     }
 
     @Test("A signed RRset has a TTL of at most one day", arguments: [86_400, 86_401, 1_000_000] as [UInt32])

@@ -56,7 +56,7 @@ import Testing
             for _ in 0..<random.below(800) { try add() }
             var seen: Set<String> = []
             for _ in 0..<20 where seen.count < members.count {
-                let texts = try server.ask("big.skydns.local", .a, tcp: true).texts
+                let texts = try server.sendQuery("big.skydns.local", .a, tcp: true).texts
                 let foreign = texts.filter { $0.hasSuffix(" 172.16.0.1") }
                 try #require(foreign.isEmpty, "seed \(random.seed), step \(step): \(foreign.prefix(3))")
                 seen.formUnion(texts)

@@ -41,7 +41,7 @@ struct ViewRun {
     /// Runs one step and returns a description of any mismatch.
     mutating func step() throws -> String? {
         switch random.below(100) {
-        case 0..<62: return try ask()
+        case 0..<62: return try sendQuery()
         case 62..<80: try register()
         case 80..<87: try deregister()
         case 87..<90: try replace()
@@ -94,9 +94,9 @@ struct ViewRun {
     }
 
     private mutating func deregister() throws {
-        guard let place = model.registrations.keys.sorted().randomElement(using: &random) else { return }
-        try server.delete(place.key, in: Namespace(place.tenant))
-        model.registrations[place] = nil
+        guard let position = model.registrations.keys.sorted().randomElement(using: &random) else { return }
+        try server.delete(position.key, in: Namespace(position.tenant))
+        model.registrations[position] = nil
     }
 
     /// Removes and adds instances of one service in a single transaction.
@@ -155,7 +155,7 @@ struct ViewRun {
             model.files[apex] = file
         }
         let zones = try model.files.sorted { $0.key < $1.key }.map { apex, file in try Self.zone(apex, file) }
-        server.view.setZones(zones.map(server.view.prepare))
+        server.view.setZones(zones.map { server.view.prepare($0) })
     }
 
     private func delegate(_ apex: String, _ file: inout ReferenceModel.File) {
@@ -205,10 +205,10 @@ struct ViewRun {
         }
     }
 
-    private mutating func ask() throws -> String? {
+    private mutating func sendQuery() throws -> String? {
         let name = question()
         let type = random.oneIn(6) ? "TXT" : "A"
-        let answer = try server.ask(name, type == "A" ? .a : .txt, tcp: true)
+        let answer = try server.sendQuery(name, type == "A" ? .a : .txt, tcp: true)
         let expected = model.answer(name, type)
         let found: ReferenceModel.Answer
         let isReferral = answer.rcode == .noError && !answer.flags.contains(.authoritative)

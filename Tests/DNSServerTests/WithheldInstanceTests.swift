@@ -60,7 +60,7 @@ import Testing
         try expect([1, 2, 3])
         withhold(2)
         try expect([1, 3])
-        #expect(server.view.routingCounts.failingOpen == 0)
+        #expect(server.view.policyCounts.failingOpen == 0)
     }
 
     @Test func failsOver() throws {

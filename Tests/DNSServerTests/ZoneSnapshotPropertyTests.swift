@@ -5,6 +5,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSTransfer
 
 /// Compares snapshots with the responses to real queries, after `REGDNS_SNAPSHOT_STEPS` random changes.
 @Suite struct ZoneSnapshotPropertyTests {
@@ -82,6 +83,7 @@ private struct SnapshotRun {
         server = try ViewHarness {
             $0.otherTenants = [tenant]
             $0.subtreeAnswers = !usesOtherSettings
+            $0.flattensAliases = usesOtherSettings
             $0.ptrNames = usesOtherSettings ? .service : .instance
         }
         snapshotter = try server.makeSnapshotter()
@@ -139,7 +141,8 @@ private struct SnapshotRun {
     private mutating func changeDynamicRecord() throws {
         let (type, text) = pick([(RRType.a, "10.2.0.1"), (.txt, "dynamic"), (.cname, "db.skydns.local.")])
         let record = try DynamicRecord(
-            owner: OwnerName(pick(["dyn.skydns.local", "web.skydns.local", "x.y.corp.test", "www.corp.test"])),
+            owner: OwnerName(
+                pick(["dyn.skydns.local", "web.skydns.local", "x.y.corp.test", "www.corp.test", "*.y.corp.test"])),
             type: type, ttl: 45, rdata: RecordText.parse(type: type, text: text), keyName: "key", updatedAt: 1)
         _ = try? server.registry.apply([random.oneIn(2) ? record.put(in: .default) : record.delete(in: .default)])
     }
@@ -151,6 +154,7 @@ private struct SnapshotRun {
         let update = try #require(snapshotter.refreshNow())
         var problems: [String] = []
         var records: Records = [:]
+        let glue = try OwnerName("ns.dns.blue.skydns.local")
         for (apex, snapshot) in update.zones {
             let all = Array(snapshot.records)
             if Set(all).count != snapshot.recordCount { problems.append("\(apex) has duplicates or a wrong count") }
@@ -164,6 +168,8 @@ private struct SnapshotRun {
             }
             for record in all {
                 let owner = try OwnerName(wire: record.owner.wire)
+                if owner != apex, update.zones[owner] != nil, record.type == .ns { continue }
+                if owner == glue, apex.labelCount == 2 { continue }
                 records[owner, default: []].append(record)
                 if update.zones.keys.filter(owner.isSubdomain(of:)).max(by: { $0.labelCount < $1.labelCount }) != apex {
                     problems.append("\(apex) has a record at \(owner)")
@@ -189,7 +195,7 @@ private struct SnapshotRun {
     }
 
     private func compare(_ name: OwnerName, _ records: [ResourceRecord]) throws -> [String] {
-        func query(_ type: RRType) throws -> ViewHarness.Answer { try server.ask("\(name)", type, tcp: true) }
+        func query(_ type: RRType) throws -> ViewHarness.Answer { try server.sendQuery("\(name)", type, tcp: true) }
         let shown = records.map { "\(ViewHarness.text($0)) \($0.ttl)" }
         let address = try query(.a)
         if address.answers.isEmpty, address.authorities.contains(where: { $0.type == .ns }) {
@@ -209,9 +215,12 @@ private struct SnapshotRun {
                 guard records.contains(where: { $0.type == .srv }) else { return "\(name) lacks its CNAME" }
                 answers = answers.filter { $0.type == type && (type == .a || type == .aaaa) }
             }
+            // A transfer has only the addresses of a flattened alias's host.
+            let mayBeFlattened = server.view.configuration.flattensAliases && records.contains { $0.type == .srv }
+            if mayBeFlattened, own.isEmpty, [.txt, .mx].contains(type) { return nil }
             let hasSameTTL = isAlias || own.allSatisfy { $0.ttl == answers.map(\.ttl).min() }
             let expected = Set(answers.map { RDATA.canonical(type: type, $0.rdata) })
-            guard Set(own.map(\.rdata)) != expected || !hasSameTTL else { return nil }
+            guard Set(own.map { RDATA.canonical(type: type, $0.rdata) }) != expected || !hasSameTTL else { return nil }
             return "\(name) \(type): \(answers.map { "\(ViewHarness.text($0)) \($0.ttl)" }), but the zone has \(shown)"
         }
     }

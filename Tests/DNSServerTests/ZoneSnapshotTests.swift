@@ -5,6 +5,7 @@ import Testing
 
 @testable import DNSHosts
 @testable import DNSServer
+@testable import DNSTransfer
 
 @Suite struct ZoneSnapshotTests {
     @Test func heartbeatsAndMetadataChangeNothing() throws {
@@ -68,7 +69,7 @@ import Testing
         let server = try ViewHarness()
         let lines = [
             "@ NS ns", "sub NS ns.sub", "sub TXT no", "ns.sub A 192.0.2.2", "x.sub A 192.0.2.3", "d DNAME example.org.",
-            "x.d A 192.0.2.4", "x.child A 192.0.2.5", "listed TXT no",
+            "x.d A 192.0.2.4", "x.child A 192.0.2.5", "listed TXT yes", "listed AAAA 2001:db8::1",
         ]
         server.view.setZones([try server.makeZone("corp.test", lines), try server.makeZone("child.corp.test", [])])
         server.view.setHosts(HostsTable(files: [HostsFile(text: "10.0.0.9 listed.corp.test").index], ttl: 7))
@@ -76,7 +77,9 @@ import Testing
         let texts = try server.makeSnapshotter().snapshot(of: "corp.test").texts
         #expect(
             texts.filter { !$0.hasPrefix("corp.test.") } == [
-                "d.corp.test. DNAME example.org.", "listed.corp.test. A 10.0.0.9", "ns.sub.corp.test. A 192.0.2.2",
+                "child.corp.test. NS ns.dns.child.corp.test.", "d.corp.test. DNAME example.org.",
+                "listed.corp.test. A 10.0.0.9", "listed.corp.test. TXT \"yes\"",
+                "ns.dns.child.corp.test. A 192.0.2.53", "ns.sub.corp.test. A 192.0.2.2",
                 "sub.corp.test. NS ns.sub.corp.test.",
             ])
     }
@@ -93,8 +96,8 @@ import Testing
             try snapshotter.snapshot(of: "10.in-addr.arpa").texts == [
                 "1.0.0.10.in-addr.arpa. PTR i1.web.skydns.local.", "10.in-addr.arpa. NS ns.test.",
             ])
-        #expect(snapshotter.allows(ClientAddress(octets: [192, 0, 2, 1]), toQuery: blue.domain))
-        #expect(!snapshotter.allows(ClientAddress(octets: [203, 0, 113, 1]), toQuery: blue.domain))
+        #expect(snapshotter.allows(IPAddress(octets: [192, 0, 2, 1]), toQuery: blue.domain))
+        #expect(!snapshotter.allows(IPAddress(octets: [203, 0, 113, 1]), toQuery: blue.domain))
     }
 
     @Test func incompleteZonesHaveNoSnapshot() throws {
@@ -147,7 +150,7 @@ import Testing
         try server.serveZone("corp.test", "@ NS ns", "www A 10.0.0.1", "alias CNAME missing")
         func serials() throws -> Set<String> {
             let queries = [("", RRType.soa), ("missing.", .a), ("www.", .txt), ("alias.", .a)]
-            let responses = try queries.map { try server.ask($0.0 + "corp.test", $0.1) }
+            let responses = try queries.map { try server.sendQuery($0.0 + "corp.test", $0.1) }
             let records = responses.flatMap { $0.answers + $0.authorities }.filter { $0.type == .soa }
             #expect(records.count == queries.count)
             return Set(records.map { ViewHarness.text($0).split(separator: " ").suffix(5).joined(separator: " ") })
@@ -174,10 +177,10 @@ import Testing
         try listen(server, "::", interfaces: ["127.0.0.1", "fe80::1", "192.0.2.53", "2001:db8::53"])
         try server.serveZone("corp.test")
         for (zone, name) in [("consul", "ns.consul."), ("corp.test", "ns.dns.corp.test.")] {
-            let response = try server.ask(zone, .ns)
+            let response = try server.sendQuery(zone, .ns)
             #expect(response.texts == ["\(zone). NS \(name)"] && response.additionals.count == 2)
-            #expect(try server.ask(name, .a).texts == ["\(name) A 192.0.2.53"])
-            #expect(try server.ask(name, .aaaa).texts == ["\(name) AAAA 2001:db8::53"])
+            #expect(try server.sendQuery(name, .a).texts == ["\(name) A 192.0.2.53"])
+            #expect(try server.sendQuery(name, .aaaa).texts == ["\(name) AAAA 2001:db8::53"])
         }
     }
 
@@ -185,23 +188,23 @@ import Testing
         let server = try ViewHarness()
         let snapshotter = try server.makeSnapshotter()
         try server.put("/skydns/local/skydns/dns/ns/a", #"{"host":"ns1.example.org"}"#)
-        #expect(try server.ask("skydns.local", .ns).texts == ["skydns.local. NS ns1.example.org."])
+        #expect(try server.sendQuery("skydns.local", .ns).texts == ["skydns.local. NS ns1.example.org."])
         #expect(try snapshotter.snapshot().texts(at: "skydns.local").contains("NS ns1.example.org."))
     }
 
     @Test func theFirstDomainHasOneOnlyForTransfers() throws {
         let server = try ViewHarness()
         try listen(server, "0.0.0.0")
-        #expect(try server.ask("skydns.local", .ns).answers.isEmpty)
-        #expect(try server.ask("ns.dns.skydns.local", .a).rcode == .nxDomain)
+        #expect(try server.sendQuery("skydns.local", .ns).answers.isEmpty)
+        #expect(try server.sendQuery("ns.dns.skydns.local", .a).rcode == .nxDomain)
         let snapshotter = try server.makeSnapshotter()
-        #expect(try server.ask("skydns.local", .ns).texts == ["skydns.local. NS ns.dns.skydns.local."])
+        #expect(try server.sendQuery("skydns.local", .ns).texts == ["skydns.local. NS ns.dns.skydns.local."])
         try server.put("/skydns/local/skydns/dns/ns/a", #"{"host":"10.0.0.53"}"#)
-        #expect(try server.ask("skydns.local", .ns).texts == ["skydns.local. NS a.ns.dns.skydns.local."])
-        #expect(try server.ask("ns.dns.skydns.local", .a).texts == ["ns.dns.skydns.local. A 10.0.0.53"])
+        #expect(try server.sendQuery("skydns.local", .ns).texts == ["skydns.local. NS a.ns.dns.skydns.local."])
+        #expect(try server.sendQuery("ns.dns.skydns.local", .a).texts == ["ns.dns.skydns.local. A 10.0.0.53"])
         try server.delete("/skydns/local/skydns/dns/ns/a")
-        #expect(try server.ask("ns.dns.skydns.local", .a).texts == ["ns.dns.skydns.local. A 192.0.2.53"])
+        #expect(try server.sendQuery("ns.dns.skydns.local", .a).texts == ["ns.dns.skydns.local. A 192.0.2.53"])
         snapshotter.stop()
-        #expect(try server.ask("skydns.local", .ns).answers.isEmpty)
+        #expect(try server.sendQuery("skydns.local", .ns).answers.isEmpty)
     }
 }

@@ -41,43 +41,44 @@ import Testing
 
     @Test func answersFromAZone() throws {
         let server = try server()
-        let answer = try server.ask("www.example.test", .a)
+        let answer = try server.sendQuery("www.example.test", .a)
         #expect(answer.texts == ["www.example.test. A 192.0.2.2", "www.example.test. A 192.0.2.3"])
         #expect(answer.answers.allSatisfy { $0.ttl == 7200 }, "the cap of SkyDNS is for registrations")
-        #expect(try server.ask("alias.example.test", .a).texts.count == 3)
-        let mail = try server.ask("mail.example.test", .mx)
+        #expect(try server.sendQuery("alias.example.test", .a).texts.count == 3)
+        let mail = try server.sendQuery("mail.example.test", .mx)
         #expect(mail.additionals.count == 2)
-        #expect(try server.ask("example.test", .ns).answers.count == 2)
+        #expect(try server.sendQuery("example.test", .ns).answers.count == 2)
         #expect(
-            try server.ask("example.test", .soa).texts
+            try server.sendQuery("example.test", .soa).texts
                 == ["example.test. SOA ns1.example.test. hostmaster.example.test. 5 3600 600 86400 120"])
     }
 
     @Test func negativeAnswersCarryTheZonesSOA() throws {
         let server = try server()
-        let missing = try server.ask("nope.example.test", .a)
+        let missing = try server.sendQuery("nope.example.test", .a)
         #expect(missing.rcode == .nxDomain)
         #expect(
             missing.authorities.map { ViewHarness.text($0) }
                 == ["example.test. SOA ns1.example.test. hostmaster.example.test. 5 3600 600 86400 120"])
         #expect(missing.authorities.first?.ttl == 120)
-        #expect(try server.ask("ent.example.test", .txt).rcode == .noError)
-        #expect(try server.ask("b.ent.example.test", .a).answers.isEmpty)
-        #expect(try server.ask("x.skydns.local", .a).authorities.first?.owner.description == "skydns.local.")
+        #expect(try server.sendQuery("ent.example.test", .txt).rcode == .noError)
+        #expect(try server.sendQuery("b.ent.example.test", .a).answers.isEmpty)
+        #expect(try server.sendQuery("x.skydns.local", .a).authorities.first?.owner.description == "skydns.local.")
     }
 
     @Test func wildcardsFollowRFC4592() throws {
         let server = try server()
-        #expect(try server.ask("any-name.wild.example.test", .a).texts == ["any-name.wild.example.test. A 192.0.2.9"])
-        #expect(try server.ask("deeper.name.wild.example.test", .a).texts.count == 1)
-        #expect(try server.ask("x.wild.example.test", .mx).rcode == .noError)
-        #expect(try server.ask("wild.example.test", .a).answers.isEmpty)
+        #expect(
+            try server.sendQuery("any-name.wild.example.test", .a).texts == ["any-name.wild.example.test. A 192.0.2.9"])
+        #expect(try server.sendQuery("deeper.name.wild.example.test", .a).texts.count == 1)
+        #expect(try server.sendQuery("x.wild.example.test", .mx).rcode == .noError)
+        #expect(try server.sendQuery("wild.example.test", .a).answers.isEmpty)
     }
 
     @Test func namesBelowADelegationAreReferred() throws {
         let server = try server()
         for name in ["sub.example.test", "host.sub.example.test", "ns.sub.example.test"] {
-            let answer = try server.ask(name, .a)
+            let answer = try server.sendQuery(name, .a)
             #expect(answer.rcode == .noError, "\(name)")
             #expect(!answer.flags.contains(.authoritative))
             #expect(answer.answers.isEmpty)
@@ -90,11 +91,11 @@ import Testing
         let server = try server()
         let changed = Self.example.replacingOccurrences(of: "www A 192.0.2.2\n", with: "")
         try Self.serve(changed, server)
-        #expect(try server.ask("www.example.test", .a).texts == ["www.example.test. A 192.0.2.3"])
+        #expect(try server.sendQuery("www.example.test", .a).texts == ["www.example.test. A 192.0.2.3"])
         server.view.setZones([])
-        #expect(try server.ask("www.example.test", .a).rcode == .refused)
+        #expect(try server.sendQuery("www.example.test", .a).rcode == .refused)
         try Self.serve(Self.example, server)
-        #expect(try server.ask("www.example.test", .a).answers.count == 2)
+        #expect(try server.sendQuery("www.example.test", .a).answers.count == 2)
     }
 
     @Test func zoneAndRegistrationsOfOneNameBothAnswer() throws {
@@ -109,13 +110,14 @@ import Testing
             """, server)
         try server.register("web", "i", host: .ipv4(0x0A00_0001))
         #expect(
-            try server.ask("web.skydns.local", .a).texts
+            try server.sendQuery("web.skydns.local", .a).texts
                 == ["web.skydns.local. A 10.0.0.1", "web.skydns.local. A 192.0.2.1"])
-        #expect(try server.ask("web.skydns.local", .hinfo).answers.count == 1)
+        #expect(try server.sendQuery("web.skydns.local", .hinfo).answers.count == 1)
         #expect(
-            try server.ask("skydns.local", .soa).texts.first?.contains("ns1.example.test. hostmaster.example.test. 9")
+            try server.sendQuery("skydns.local", .soa).texts.first?.contains(
+                "ns1.example.test. hostmaster.example.test. 9")
                 == true)
-        #expect(try server.ask("skydns.local", .ns).answers.count == 1)
+        #expect(try server.sendQuery("skydns.local", .ns).answers.count == 1)
     }
 
     @Test func anAliasBesideRegisteredDataIsAConflict() throws {

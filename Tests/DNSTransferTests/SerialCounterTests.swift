@@ -31,9 +31,9 @@ struct SerialCounterTests {
     }
 
     @Test(arguments: [nil, 7] as [UInt8?])
-    func theSerialWrapsAround(mark: UInt8?) {
+    func theSerialWrapsAround(marker: UInt8?) {
         let now = Moment(monotonic: 0, unix: 1_800_000_000_000)
-        var counter = SerialCounter(policy: .init(mark: mark), saved: Serial(.max - 5), now: now)
+        var counter = SerialCounter(policy: .init(marker: marker), saved: Serial(.max - 5), now: now)
         #expect(change(&counter, times: 10, now: now).value < 4096)
     }
 
@@ -80,8 +80,8 @@ struct SerialCounterTests {
     }
 
     @Test func anUncoordinatedNodeOvertakesAPeerThatAppliedAChangeLater() {
-        var early = SerialCounter(policy: .init(mark: 1, reissueDelay: 30_000), saved: nil, now: at(0))
-        var late = SerialCounter(policy: .init(mark: 2, reissueDelay: 30_000), saved: nil, now: at(0))
+        var early = SerialCounter(policy: .init(marker: 1, reissueDelay: 30_000), saved: nil, now: at(0))
+        var late = SerialCounter(policy: .init(marker: 2, reissueDelay: 30_000), saved: nil, now: at(0))
         let (first, other) = (early.serial(now: at(0)), late.serial(now: at(10_000)))
         #expect(other.isAfter(first) && early.serial(now: at(29_999)) == first)
         #expect(early.serial(now: at(30_000)).isAfter(other))

@@ -10,7 +10,7 @@ import Testing
 private struct Simulation {
     struct Node {
         var table: SerialTable
-        let mark: UInt8
+        let marker: UInt8
         var process = 0
         var clockOffset: Int64 = 0
         var disk: [OwnerName: Serial] = [:]
@@ -36,8 +36,8 @@ private struct Simulation {
         apex = try OwnerName("skydns.local")
         self.isGossiping = isGossiping
         random = SplitMix64(seed: seed)
-        for mark: UInt8 in [3, 77, 255] {
-            nodes.append(Node(table: SerialTable(topology: .standalone, refresh: 0, saved: [:]), mark: mark))
+        for marker: UInt8 in [3, 77, 255] {
+            nodes.append(Node(table: SerialTable(topology: .standalone, refresh: 0, saved: [:]), marker: marker))
             start(nodes.count - 1)
         }
         tick()
@@ -48,10 +48,10 @@ private struct Simulation {
     }
 
     mutating func start(_ index: Int) {
-        let (mark, now) = (nodes[index].mark, now(index))
+        let (marker, now) = (nodes[index].marker, now(index))
         nodes[index].process += 1
         nodes[index].table = SerialTable(
-            topology: isGossiping ? .gossip(mark: mark) : .uncoordinated(mark: mark), refresh: Self.refresh,
+            topology: isGossiping ? .gossip(marker: marker) : .uncoordinated(marker: marker), refresh: Self.refresh,
             saved: nodes[index].disk)
         nodes[index].table.add(apex, now: now)
         nodes[index].advertised = nodes[index].table.tag.text ?? ""
@@ -69,8 +69,8 @@ private struct Simulation {
         time += 1000
         for index in nodes.indices {
             var tags: [String: SerialTag] = [:]
-            for peer in nodes where isGossiping && peer.mark != nodes[index].mark {
-                tags["\(peer.mark) \(peer.process)"] = SerialTag(peer.advertised)
+            for peer in nodes where isGossiping && peer.marker != nodes[index].marker {
+                tags["\(peer.marker) \(peer.process)"] = SerialTag(peer.advertised)
             }
             let now = now(index)
             nodes[index].table.receive(tags, now: now)

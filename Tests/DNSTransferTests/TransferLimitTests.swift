@@ -69,7 +69,7 @@ struct TransferLimitTests {
     private func request(_ type: RRType) throws -> HandlerRequest {
         let query: [UInt8] = [0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0] + (try OwnerName("test").wire)
         return HandlerRequest(
-            bytes: query + [0, UInt8(type.rawValue), 0, 1], client: ClientAddress(octets: [127, 0, 0, 1]), isTCP: true)
+            bytes: query + [0, UInt8(type.rawValue), 0, 1], client: IPAddress(octets: [127, 0, 0, 1]), isTCP: true)
     }
 
     @Test("A transfer is aborted and counted after 15 minutes", arguments: [899_999, 900_000] as [Int64])
@@ -100,11 +100,21 @@ struct TransferLimitTests {
         for query in queries { await query.value }
     }
 
+    @Test("An SOA query gets the last published serial if the snapshots take too long")
+    func slowSnapshots() async throws {
+        let (query, gate) = (try request(.soa), DispatchSemaphore(value: 0))
+        defer { gate.signal() }
+        await handler.prepare(toResolve: query)
+        time.gate.withLock { $0 = gate }
+        await handler.prepare(toResolve: query)
+        #expect(handler.counters.values.unsynchronizedQueries == 1)
+    }
+
     @Test("Only the serials of the first 8 zones are gossiped, and the others are reissued as with an external store")
     func gossipedZones() throws {
         let zones = try (1...9).map { try OwnerName("zone\($0).example") }
-        var gossip = SerialTable(topology: .gossip(mark: 1), refresh: 60_000, saved: [:])
-        var external = SerialTable(topology: .uncoordinated(mark: 1), refresh: 60_000, saved: [:])
+        var gossip = SerialTable(topology: .gossip(marker: 1), refresh: 60_000, saved: [:])
+        var external = SerialTable(topology: .uncoordinated(marker: 1), refresh: 60_000, saved: [:])
         for zone in zones {
             gossip.add(zone, now: time.clock.now)
             external.add(zone, now: time.clock.now)

@@ -93,7 +93,7 @@ final class UpdateHarness: Sendable {
     }
 
     func send(_ message: [UInt8]) async throws -> RCODE {
-        let request = HandlerRequest(bytes: message, client: ClientAddress(octets: []), isTCP: false)
+        let request = HandlerRequest(bytes: message, client: IPAddress(octets: []), isTCP: false)
         guard request.parsed.disposition == .notImp else { return request.parsed.disposition.rcode }
         var responses = ResponseStream(maxMessageSize: 512, writer: nil)
         try await handler.respond(to: request, on: &responses)

@@ -46,6 +46,8 @@ struct UpdateTests {
         ("c IN A 60 10.0.0.1", "c", "CNAME 60 a.lan.test."), ("c IN CNAME 5 b.test.", "c", "CNAME 5 b.test."),
         ("b IN SRV 60 1 2 3 b.test.; b IN AAAA 60 ::1", "b", "AAAA 60 ::1; SRV 60 1 2 3 b.test."),
         ("web IN TXT 60 x", "web", #"TXT 60 "x""#), ("b ANY MX 0", "b", ""),
+        ("web IN MX 60 1 a.test.; web IN HTTPS 60 1 .", "web", "HTTPS 60 1 .; MX 60 1 a.test."),
+        ("* ANY ANY 0; * IN A 60 10.0.0.1", "*", "A 60 10.0.0.1"),
     ]
 
     @Test("Operations apply in order, and follow the CNAME rules", arguments: operations)
@@ -59,7 +61,8 @@ struct UpdateTests {
         ("web IN A 60 10.0.0.1", .refused), ("web IN AAAA 60 ::1", .refused), ("web IN CNAME 60 a.test.", .refused),
         ("web ANY A 0", .refused), ("web ANY ANY 0", .refused), ("web NONE A 0 10.0.0.9", .refused),
         ("other.test. IN A 60 10.0.0.1", .refused), ("xlan.test. ANY ANY 0", .refused),
-        ("b IN MX 60 1 a.test.", .refused), ("* IN A 60 10.0.0.1", .refused),
+        ("b IN NS 60 a.test.", .refused), ("b IN DNAME 60 a.test.", .refused),
+        ("lan.test. IN HTTPS 60 1 a.test.", .refused),
         ("any.web IN TXT 60 x", .refused), ("web.any IN TXT 60 x", .refused), ("any.b IN A 60 10.0.0.1", .refused),
         ("example. IN A 60 10.0.0.1", .notZone), ("x.team IN A 60 10.0.0.1", .notZone),
         ("b IN ANY 60", .formErr), ("b ANY A 1", .formErr), ("b ANY AXFR 0", .formErr), ("b NONE ANY 0", .formErr),

@@ -55,10 +55,10 @@ enum MessageGenerator {
     }
 
     /// Returns whether RDATA is valid for its type, by round-tripping it through a message.
-    static func isSound(_ type: RRType, _ rdata: [UInt8]) -> Bool {
+    static func isWellFormed(_ type: RRType, _ rdata: [UInt8]) -> Bool {
         var writer = ResponseWriter(limit: 65_535, id: 0)
-        let kept = writer.append(.answer, owner: DomainName.root, type: type, ttl: 0, rdata: rdata)
-        return kept && (try? Message(reading: writer.finish()))?.answers.first?.rdata.count == rdata.count
+        let didFit = writer.append(.answer, owner: DomainName.root, type: type, ttl: 0, rdata: rdata)
+        return didFit && (try? Message(reading: writer.finish()))?.answers.first?.rdata.count == rdata.count
     }
 
     static func edns(_ random: inout SeededRandom) -> EDNS {

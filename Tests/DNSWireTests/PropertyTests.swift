@@ -72,7 +72,7 @@ import Testing
             guard let again = try? RecordText.parse(type: type, text: text) else {
                 // Parsing may fail only for RDATA that is invalid for its type.
                 #expect(
-                    text.hasPrefix("\\# ") && !MessageGenerator.isSound(type, rdata),
+                    text.hasPrefix("\\# ") && !MessageGenerator.isWellFormed(type, rdata),
                     "seed \(random.seed): \(type) \(text)"
                 )
                 continue
@@ -120,7 +120,7 @@ import Testing
             let text = String(decoding: octets, as: UTF8.self)
             let type = Self.types.randomElement(using: &random) ?? .a
             if let rdata = try? RecordText.parse(type: type, text: text) {
-                #expect(MessageGenerator.isSound(type, rdata), "seed \(random.seed): \(type) \(text)")
+                #expect(MessageGenerator.isWellFormed(type, rdata), "seed \(random.seed): \(type) \(text)")
             }
             _ = try? OwnerName(text)
             _ = RRType(name: text)

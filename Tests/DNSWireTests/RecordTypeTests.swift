@@ -178,7 +178,7 @@ import Testing
         // The RDATA also round-trips through text and through a message.
         let again = RecordText.format(type: type, rdata: rdata)
         #expect(try RecordText.parse(type: type, text: again) == rdata, "\(again)")
-        #expect(MessageGenerator.isSound(type, rdata))
+        #expect(MessageGenerator.isWellFormed(type, rdata))
     }
 
     static let texts: [(type: String, text: String)] = [
@@ -244,7 +244,7 @@ import Testing
             }
             let text = items.joined(separator: " ")
             if let rdata = try? RecordText.parse(type: type, text: text) {
-                #expect(MessageGenerator.isSound(type, rdata), "seed \(random.seed): \(type) \(text)")
+                #expect(MessageGenerator.isWellFormed(type, rdata), "seed \(random.seed): \(type) \(text)")
             }
         }
     }

@@ -32,10 +32,10 @@ import Testing
         // The record is one octet too long. Its new owner name must not remain a compression target.
         let name = try OwnerName("new.test")
         let roomForData = remainingCapacity - 16
-        let kept = writer.append(
+        let didFit = writer.append(
             .answer, owner: name, type: RRType(rawValue: 65_280), ttl: 0,
             rdata: .init(repeating: 0, count: roomForData + 1))
-        #expect(!kept)
+        #expect(!didFit)
         #expect(writer.remainingCapacity == remainingCapacity && writer.flags.contains(.truncated))
         let keptNow = writer.append(
             .answer, owner: name, type: RRType(rawValue: 65_280), ttl: 0, rdata: .init(repeating: 0, count: roomForData)

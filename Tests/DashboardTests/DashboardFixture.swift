@@ -2,6 +2,7 @@ import APISupport
 import DNSWire
 import Dashboard
 import EurekaAPI
+import FeatureAPI
 import HTTPAdmin
 import HTTPServer
 import HealthChecks
@@ -19,7 +20,7 @@ struct DashboardFixture {
 
     /// - Parameter hasTenants: Whether tokens are required. A tenant's token is its name, and the operator's is
     ///   `operator`.
-    init(hasTenants: Bool = false, providers: OperationsAPI.Providers = .init()) throws {
+    init(hasTenants: Bool = false, providers: StatusProviders = .init(), maxIndexBytes: Int = .max) throws {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             clock: clock.registryClock)
@@ -27,7 +28,7 @@ struct DashboardFixture {
         // The service does not run, so no probes are sent.
         let health = HealthService(registry: registry, writer: registry, clock: clock.registryClock)
         var routes = RouteTable<Operation>()
-        Amalgam8API(
+        InstancesAPI(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters), health: health
         ).addRoutes(to: &routes)
@@ -40,7 +41,7 @@ struct DashboardFixture {
         DashboardAPI(
             registry: registry, api: InternalDispatcher(routes), statusEditors: [eureka],
             dialect: DashboardDialect(requiresTokens: hasTenants),
-            serviceNames: { name, _ in ["\(name).skydns.local"] }
+            serviceNames: { name, _ in ["\(name).skydns.local"] }, maxIndexBytes: maxIndexBytes
         ).addRoutes(to: &routes)
         router = Router(
             routes: routes, dialect: Amalgam8Dialect(clock: clock.registryClock),

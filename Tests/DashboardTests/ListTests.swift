@@ -69,6 +69,29 @@ struct ListTests {
         #expect(await fixture.load(list + "tag=t249").rows.count == 1)
     }
 
+    @Test("The service list is the same from its index as from a scan, which replaces an index that does not fit")
+    func index() async throws {
+        var pages: [[Substring]] = []
+        for maxIndexBytes in [Int.max, 0] {
+            let fixture = try DashboardFixture(maxIndexBytes: maxIndexBytes)
+            var lists: [Substring] = []
+            // The last 20 registrations change, move and add instances, and empty the service `s0`.
+            for step in 0..<100 {
+                let id: Int = step < 80 ? step : (step - 80) * 8
+                try await fixture.register(
+                    step < 80 ? "s\(step % 8)" : "S\(step % 3)", "10.0.0.1:\(step + 1)",
+                    #","instance_id":"\#(id)","replace":true,"tags":["t\#(step % 11)"]"#
+                        + (step % 7 == 0 ? Self.starting : ""))
+                guard step >= 79, step % 4 == 3 else { continue }
+                let text: String = await fixture.load("/ui/").text
+                lists.append(try #require(text.firstMatch(of: /(?s)class="tiles".*?<\/table>/)).output)
+            }
+            #expect(await fixture.load("/ui/").rows.count == 10)
+            pages.append(lists)
+        }
+        #expect(pages[0] == pages[1])
+    }
+
     @Test("An empty registry shows how to register a service")
     func emptyState() async throws {
         let text = try await DashboardFixture().load("/ui/").text

@@ -1,3 +1,4 @@
+import APISupport
 import Foundation
 import HTTPAdmin
 import HTTPServer
@@ -91,7 +92,7 @@ struct PagesTests {
 
     @Test("Server problems appear on every page")
     func problems() async throws {
-        var providers = OperationsAPI.Providers()
+        var providers = StatusProviders()
         providers.degradations = { [.init(what: "forwarding", why: "<no> forwarder answers")] }
         providers.notReady = { ["zones: loading"] }
         let fixture = try DashboardFixture(providers: providers)
@@ -138,7 +139,7 @@ struct PagesTests {
 
     @Test("Embedded files match the repository and are served under content-hashed names")
     func files() async throws {
-        let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/APIs/Dashboard/Web")
+        let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/Features/Dashboard/Web")
         let fixture = try DashboardFixture()
         let page = await fixture.load("/ui/").text
         for (asset, file) in [
@@ -146,7 +147,7 @@ struct PagesTests {
         ] {
             let answer = await fixture.load("/ui/assets/\(asset.name)")
             let text = try String(contentsOf: web.appending(path: file), encoding: .utf8)
-            #expect(answer.text == text, "run scripts/embed-dashboard.py")
+            #expect(answer.text == text)
             #expect(answer.headers[.cacheControl]?.contains("immutable") == true)
             #expect(page.contains("/ui/assets/\(asset.name)"))
         }

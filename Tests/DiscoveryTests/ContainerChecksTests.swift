@@ -1,12 +1,11 @@
-import Catalogs
 import HealthChecks
 import NIOCore
 import NIOPosix
-import Publishing
 import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import Discovery
 @testable import DockerSource
 
 @Suite("Container health checks", .timeLimit(.minutes(1)))
@@ -28,8 +27,8 @@ struct ContainerChecksTests {
         }
     }
 
-    private func item(_ words: String, endpoint: String = "127.0.0.1:80") -> CatalogItem {
-        CatalogItem(service: "web", id: Self.id, endpoint: endpoint, metadata: Array("{\(words)}".utf8))
+    private func item(_ words: String, endpoint: String = "127.0.0.1:80") -> SourceItem {
+        SourceItem(service: "web", id: Self.id, endpoint: endpoint, metadata: Array("{\(words)}".utf8))
     }
 
     private func result(_ checks: ContainerChecks, of container: String = "c1") -> CheckResult? {

@@ -3,7 +3,7 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import DockerSource
 @testable import RegistryStore
 
@@ -34,12 +34,12 @@ struct ContainerTests {
             let arguments = json.member("args")?.arrayValue?.compactMap(\.stringValue) ?? []
             self.arguments = arguments
             hostName = json.member("hostname")?.stringValue ?? "testhost"
-            let place = arguments.firstIndex(of: "-tags").map { $0 + 1 }
-            let tags = place.flatMap { try? TagTemplate(arguments[$0]) } ?? .none
-            containers = (json.member("containers")?.arrayValue ?? []).enumerated().compactMap { place, container in
+            let position = arguments.firstIndex(of: "-tags").map { $0 + 1 }
+            let tags = position.flatMap { try? TagTemplate(arguments[$0]) } ?? .none
+            containers = (json.member("containers")?.arrayValue ?? []).enumerated().compactMap { position, container in
                 guard case .object(let members) = container else { return nil }
                 // IDs are 111…, 222… and so on, which `container:` network modes refer to.
-                let id = String(repeating: "\(place + 1)", count: 64)
+                let id = String(repeating: "\(position + 1)", count: 64)
                 return Container(.object(members + [("Id", .string(id))]), tags: tags)
             }
             self.expected = expected.map { item in
@@ -111,7 +111,7 @@ struct ContainerTests {
         return try #require(Container(try JSONValue.parse(Array(text.utf8))))
     }
 
-    private func read(_ container: Container) -> CatalogReading {
+    private func read(_ container: Container) -> SourceReading {
         ContainerRules(hostName: "h").read(.init(container, hostAddress: "10.0.0.1", networkOwner: nil))
     }
 
@@ -186,7 +186,7 @@ struct ContainerTests {
             ("m:h:gone:80", "gone", false), ("h:gone:80", "gone", false),
         ])
     func leftovers(_ id: String, _ service: String, _ isOne: Bool) {
-        let listed = [CatalogItem(service: "web", id: "h:web:80", endpoint: "10.0.0.1:80")]
+        let listed = [SourceItem(service: "web", id: "h:web:80", endpoint: "10.0.0.1:80")]
         let isLeftover = ContainerRules(hostName: "h").leftovers(listed, node: "n")
         #expect(
             isLeftover(InstanceAttributes(service: service, id: id, endpointType: "tcp", endpoint: "x")) == isOne)

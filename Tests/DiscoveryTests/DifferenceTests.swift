@@ -1,7 +1,7 @@
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import RegistryStore
 
 /// Which writes a listing causes.
@@ -27,12 +27,12 @@ struct DifferenceTests {
 
     @Test(arguments: cases)
     func lists(_ lists: [String], _ content: [String]) throws {
-        let fixture = try CatalogFixture()
-        var cores: [String: CatalogCore] = [:]
+        let fixture = try SourceFixture()
+        var cores: [String: SourceCore] = [:]
         for list in lists {
             let parts = list.split(separator: " ").map(String.init)
             let node = String(parts[0].dropLast())
-            var core = cores[node] ?? CatalogCore(CatalogFixture.rules(node))
+            var core = cores[node] ?? SourceCore(SourceFixture.rules(node))
             core.list(Array(parts.dropFirst()), at: fixture.clock.registryClock.now)
             try fixture.settle(&core)
             cores[node] = core
@@ -46,7 +46,7 @@ struct DifferenceTests {
 
     @Test("A client's registration with the same ID takes precedence until it expires")
     func takenByClients() throws {
-        let fixture = try CatalogFixture()
+        let fixture = try SourceFixture()
         let key = fixture.registry.layout.primaryKey(service: "s", id: "1")
         let instance = InstanceAttributes(service: "s", id: "1", endpointType: "tcp", endpoint: "10.9.9.9:1")
         try fixture.registry.apply([
@@ -54,11 +54,11 @@ struct DifferenceTests {
                 namespace: .default, key: key, value: .registration(Registration(host: .none, instance: instance)),
                 lease: .own(milliseconds: 30_000))
         ])
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        var core = SourceCore(SourceFixture.rules("a"))
         core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
         #expect(fixture.content == ["default s/1  amalgam8", "default s/2  files@a"])
-        #expect(CatalogStatus(core, entries: 1, isSettled: true).warnings.count == 1)
+        #expect(SourceStatus(core, entries: 1, isSettled: true).warnings.count == 1)
         fixture.clock.advance(milliseconds: 60_000)
         fixture.registry.expireDue()
         try fixture.settle(&core)
@@ -67,15 +67,15 @@ struct DifferenceTests {
 
     @Test("Nothing is deleted before the first listing, and a restart rewrites nothing")
     func restart() throws {
-        let fixture = try CatalogFixture()
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        let fixture = try SourceFixture()
+        var core = SourceCore(SourceFixture.rules("a"))
         core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
         let versions = fixture.registry.instances(namespace: .default).map(\.version)
 
-        var next = CatalogCore(CatalogFixture.rules("a"))
+        var next = SourceCore(SourceFixture.rules("a"))
         var random = SeededRandom(seed: 1)
-        _ = next.lose(CatalogError("is away"), now: fixture.clock.registryClock.now, random: &random)
+        _ = next.lose(SourceError("is away"), now: fixture.clock.registryClock.now, random: &random)
         try fixture.settle(&next)
         next.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&next)
@@ -84,18 +84,18 @@ struct DifferenceTests {
 
     @Test("An entry stays while a node renews it, and expires one lease later")
     func renewals() throws {
-        let fixture = try CatalogFixture()
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        let fixture = try SourceFixture()
+        var core = SourceCore(SourceFixture.rules("a"))
         core.list(["s/1"], at: fixture.clock.registryClock.now)
         for _ in 0..<10 {
             try fixture.settle(&core)
-            fixture.clock.advance(milliseconds: CatalogFixture.lease / 3)
+            fixture.clock.advance(milliseconds: SourceFixture.lease / 3)
             fixture.registry.expireDue()
         }
         #expect(fixture.content.count == 1)
         // Clients cannot send heartbeats for discovered instances.
         #expect(throws: RegistryError.self) { try fixture.registry.renew(namespace: .default, id: "1") }
-        fixture.clock.advance(milliseconds: CatalogFixture.lease)
+        fixture.clock.advance(milliseconds: SourceFixture.lease)
         fixture.registry.expireDue()
         #expect(fixture.content.isEmpty)
     }
@@ -104,8 +104,8 @@ struct DifferenceTests {
     func capacity() throws {
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
-        let fixture = try CatalogFixture(limits: limits)
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        let fixture = try SourceFixture(limits: limits)
+        var core = SourceCore(SourceFixture.rules("a"))
         core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
         func register(_ id: String) throws {
@@ -127,7 +127,7 @@ struct DifferenceTests {
         let nodes = (1...9).map { "node\($0)" }
         var counts: [String: Int] = [:]
         for number in 0..<200 {
-            let scope = CatalogScope.shared("source\(number)")
+            let scope = SourceScope.shared("source\(number)")
             let writers = nodes.filter { scope.isWriter($0, among: nodes) }
             #expect(writers.count == 1)
             for writer in writers { counts[writer, default: 0] += 1 }
@@ -138,6 +138,6 @@ struct DifferenceTests {
             #expect(fewer.filter { scope.isWriter($0, among: fewer) } == writers)
         }
         #expect(counts.count == nodes.count)
-        #expect(CatalogScope.node.isWriter("a", among: ["a", "b"]))
+        #expect(SourceScope.node.isWriter("a", among: ["a", "b"]))
     }
 }

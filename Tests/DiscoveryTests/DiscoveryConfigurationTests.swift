@@ -1,11 +1,15 @@
-import Catalogs
+import DNSServer
+import Discovery
 import DockerSource
+import FeatureAPI
 import FileSource
-import KubernetesSource
-import RegistryMirrors
+import Kubernetes
 import SSDPSource
 import Settings
 import Testing
+
+@testable import ConsulSource
+@testable import EurekaAPI
 
 @Suite("Discovery configuration")
 struct DiscoveryConfigurationTests {
@@ -16,7 +20,7 @@ struct DiscoveryConfigurationTests {
     @Test("No source is enabled by default")
     func defaults() throws {
         let discovery = try configuration([:])
-        #expect(discovery.sources.isEmpty && discovery.warnings.isEmpty && discovery.lateWarnings.isEmpty)
+        #expect(discovery.enabledCount == 0 && discovery.warnings.isEmpty)
     }
 
     @Test("A setting of a disabled source causes a warning that names the enabling flag")
@@ -27,15 +31,15 @@ struct DiscoveryConfigurationTests {
         #expect(
             discovery.warnings == [
                 "--catalog-docker-ttl has no effect: --catalog-docker is not set",
+                "--catalog-kubernetes-tags has no effect: --catalog-kubernetes is not set",
                 "--catalog-eureka-interval has no effect: --catalog-eureka is not set",
             ])
-        #expect(discovery.lateWarnings == ["--catalog-kubernetes-tags has no effect: --catalog-kubernetes is not set"])
     }
 
     @Test("Files are read by the check, not by parsing")
     func missingDirectory() throws {
         let discovery = try configuration(["catalog-files": "/nowhere"])
-        #expect(discovery.sources.count == 1)
+        #expect(discovery.enabledCount == 1)
         #expect(throws: UserError.self) { try discovery.check() }
     }
 }
@@ -46,7 +50,7 @@ private enum AllSources: SettingSection {
         SSDPDiscovery.self,
     ]
     static let title = "Sources"
-    static let settings = kinds.flatMap { $0.settings }
+    static let settings = kinds.flatMap { $0.settings } + [DNSSettings.domain.spec] + DNSSettings.responses
 }
 
 extension SettingTable {
@@ -54,9 +58,27 @@ extension SettingTable {
     static let sources = SettingTable([AllSources.self])
 }
 
-extension DiscoveryConfiguration {
-    /// Parses the settings of all sources.
+/// The features of all sources.
+struct DiscoveryConfiguration {
+    private var features: [any Feature] = []
+    private let values: SettingValues
+    private var plan: ServerPlan
+    private(set) var enabledCount = 0
+
     init(_ values: SettingValues) throws(UserError) {
-        try self.init(AllSources.kinds, values, environment: SourceEnvironment(hostName: "h", reachableNamespaces: nil))
+        self.values = values
+        plan = try ServerPlan(values, hostName: "h")
+        plan.isOpen = false
+        for kind in AllSources.kinds { try add(kind) }
     }
+
+    private mutating func add<Source: DiscoverySource>(_ kind: Source.Type) throws(UserError) {
+        let feature = try SourceFeature<Source>(values, plan: &plan)
+        features.append(feature)
+        if feature.source != nil { enabledCount += 1 }
+    }
+
+    var warnings: [String] { features.flatMap { $0.warnings(values, plan: plan) } }
+
+    func check() throws -> [String] { try features.flatMap { try $0.checkFiles(values, plan: plan) } }
 }

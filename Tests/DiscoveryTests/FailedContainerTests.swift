@@ -3,7 +3,7 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import DockerSource
 @testable import RegistryStore
 
@@ -11,16 +11,16 @@ import Testing
 struct FailedContainerTests {
     @Test("A container that failed before startup retains its entries for as long as it is listed")
     func retainedIDs() throws {
-        let fixture = try CatalogFixture()
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        let fixture = try SourceFixture()
+        var core = SourceCore(SourceFixture.rules("a"))
         core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
-        var next = CatalogCore(CatalogFixture.rules("a"))
-        next.take(.all(["x": CatalogReading(retainedIDs: ["1", "3"])]), now: fixture.clock.registryClock.now)
+        var next = SourceCore(SourceFixture.rules("a"))
+        next.take(.all(["x": SourceReading(retainedIDs: ["1", "3"])]), now: fixture.clock.registryClock.now)
         try fixture.settle(&next)
         #expect(fixture.content == ["default s/1  files@a"])
         for _ in 0..<5 {
-            fixture.clock.advance(milliseconds: CatalogFixture.lease / 3)
+            fixture.clock.advance(milliseconds: SourceFixture.lease / 3)
             try fixture.settle(&next)
             fixture.registry.expireDue()
         }
@@ -75,9 +75,9 @@ struct FailedContainerTests {
             else {
                 continue
             }
-            let place = "\(item.member("IP")?.stringValue ?? ""):\(item.member("Port")?.int64Value ?? 0)"
+            let location = "\(item.member("IP")?.stringValue ?? ""):\(item.member("Port")?.int64Value ?? 0)"
             let texts = Dictionary(uniqueKeysWithValues: words.map { ($0.0, $0.1.stringValue ?? "") })
-            let own = ServiceCheck(words: texts, at: place)?.json
+            let own = ServiceCheck(words: texts, at: location)?.json
             guard !check.contains(where: { $0.0 == "ScriptArgs" }) else {
                 #expect(own == nil && ServiceCheck.program(texts) != nil)
                 continue

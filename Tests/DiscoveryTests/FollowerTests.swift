@@ -1,12 +1,13 @@
+import FeatureAPI
 import Logging
 import RegdnsTestKit
 import Synchronization
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import RegistryStore
 
-/// `CatalogFollower` with a scripted source and virtual time.
+/// `SourceFollower` with a scripted source and virtual time.
 struct FollowerTests {
     @Test("A source is listed again after a failure and periodically, and its entries stay meanwhile")
     func life() async throws {
@@ -21,7 +22,7 @@ struct FollowerTests {
             #expect(follower.status.isSettled)
             #expect(follower.status.state == "connected")
 
-            first.end(CatalogError("does not answer"))
+            first.end(SourceError("does not answer"))
             try await fixture.until { follower.status.state == "lost" }
             #expect(follower.status.problem == "does not answer")
             #expect(fixture.content == ["s/1", "s/2", "t/3"])
@@ -51,7 +52,7 @@ struct FollowerTests {
     @Test("When the writer of a shared source fails, another node takes over")
     func takeover() async throws {
         let fixture = try FollowerFixture()
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.scope = .shared("cluster")
         let members = Members(["a", "b"])
         let first = rules.scope.isWriter("a", among: ["a", "b"]) ? "a" : "b"
@@ -84,7 +85,7 @@ struct FollowerTests {
     @Test("A node stops advertising a source after five seconds without it")
     func partition() async throws {
         let fixture = try FollowerFixture()
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.scope = .shared("cluster")
         let members = Members(["a", "b"])
         let first = rules.scope.isWriter("a", among: ["a", "b"]) ? "a" : "b"
@@ -95,7 +96,7 @@ struct FollowerTests {
             let session = try #require(await sessions.next())
             session.emit(.all(["x": ["s/1"]]))
             try await fixture.has(["s/1"])
-            session.end(CatalogError("does not answer"))
+            session.end(SourceError("does not answer"))
             try await fixture.until { follower.status.state == "lost" }
             try await fixture.advance(milliseconds: 1_000)
             try await fixture.until { members.hasSource == true }
@@ -107,7 +108,7 @@ struct FollowerTests {
     @Test("A writer that finds another node's deletion lists the source again instead of undoing it")
     func returningWriter() async throws {
         let fixture = try FollowerFixture()
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.scope = .shared("cluster")
         rules.check = 1_000
         try await fixture.run(rules) { follower, sessions in
@@ -131,7 +132,7 @@ struct FollowerTests {
     @Test("A writer whose probes fail stops advertising the source although its connection looks open")
     func silentSource() async throws {
         let fixture = try FollowerFixture()
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.scope = .shared("cluster")
         let members = Members(["a"])
         try await fixture.run(rules, members, probed: true) { follower, sessions in
@@ -159,14 +160,14 @@ struct FollowerTests {
 
     @Test("With a shared store, a node that has lost the source does not restore what the others delete")
     func sharedStore() throws {
-        let fixture = try CatalogFixture()
-        var rules = CatalogFixture.rules("a")
+        let fixture = try SourceFixture()
+        var rules = SourceFixture.rules("a")
         rules.sharesStore = true
-        var core = CatalogCore(rules)
+        var core = SourceCore(rules)
         var random = SeededRandom(seed: 1)
         core.list(["s/1"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
-        _ = core.lose(CatalogError("timed out"), now: fixture.clock.registryClock.now, random: &random)
+        _ = core.lose(SourceError("timed out"), now: fixture.clock.registryClock.now, random: &random)
         let entry = try #require(fixture.registry.entry(namespace: .default, id: "1"))
         try fixture.registry.apply([.delete(namespace: .default, key: entry.key)])
         try fixture.settle(&core)
@@ -175,9 +176,9 @@ struct FollowerTests {
 
     @Test("A node gives up the source after five seconds of failed probes, and lists again after a stall")
     func probesAndStalls() {
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.scope = .shared("cluster")
-        var core = CatalogCore(rules)
+        var core = SourceCore(rules)
         func relist() {
             core.beginSession()
             core.list(["s/1"], at: VirtualClock().registryClock.now)
@@ -201,10 +202,10 @@ struct FollowerTests {
     @Test(
         "A source counts as loaded if a peer says so, or if its entries predate the start",
         arguments: [
-            (InitialLoad.PeerState.unread, [false, true], false), (.unread, [true], true), (.loaded, [false], true),
+            (SourceLoadState.unread, [false, true], false), (.unread, [true], true), (.loaded, [false], true),
             (.writing, [true, true], false),
         ])
-    func initialLoad(peers: InitialLoad.PeerState, hasEntries: [Bool], isDone: Bool) {
+    func initialLoad(peers: SourceLoadState, hasEntries: [Bool], isDone: Bool) {
         let load = InitialLoad(peers: { peers }, onDone: {})
         for value in hasEntries { load.check(trustsNewEntries: false) { value } }
         #expect(load.isDone == isDone)
@@ -231,10 +232,10 @@ struct FollowerTests {
 }
 
 /// A source that the test controls. Each call of `follow` is a session.
-private final class ScriptedSource: CatalogSource {
+private final class ScriptedSource: SourceFeed {
     struct Session: Sendable {
-        let emit: @Sendable (CatalogEvent<[String]>) -> Void
-        let end: @Sendable (CatalogError?) -> Void
+        let emit: @Sendable (SourceEvent<[String]>) -> Void
+        let end: @Sendable (SourceError?) -> Void
     }
 
     let sessions: AsyncStream<Session>
@@ -242,28 +243,28 @@ private final class ScriptedSource: CatalogSource {
 
     init() { (sessions, began) = AsyncStream.makeStream() }
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
-        let (ends, end) = AsyncStream<CatalogError?>.makeStream()
+    func follow(_ emit: @escaping @Sendable (SourceEvent<[String]>) -> Void) async throws(SourceError) {
+        let (ends, end) = AsyncStream<SourceError?>.makeStream()
         began.yield(Session(emit: emit, end: { end.yield($0) }))
         if let fault = await ends.first(where: { _ in true }) ?? nil { throw fault }
     }
 
-    func read(_ sourceObject: [String]) -> CatalogReading { CatalogReading(items: items(sourceObject)) }
+    func read(_ sourceObject: [String]) -> SourceReading { SourceReading(items: items(sourceObject)) }
 }
 
 /// A scripted source whose probes fail, and whose first list makes progress for a minute.
-private struct ProbedSource: SharedCatalogSource {
+private struct ProbedSource: SharedSourceFeed {
     static let listDuration: Int64 = 60_000
 
     let script: ScriptedSource
     let clock: VirtualClock
     let start: Int64
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (SourceEvent<[String]>) -> Void) async throws(SourceError) {
         try await script.follow(emit)
     }
 
-    func read(_ sourceObject: [String]) -> CatalogReading { script.read(sourceObject) }
+    func read(_ sourceObject: [String]) -> SourceReading { script.read(sourceObject) }
     func isReachable(within timeout: Duration) async -> Bool { false }
     var lastListProgress: Int64? { min(clock.now, start + Self.listDuration) }
 }
@@ -327,7 +328,7 @@ private final class Members: Sendable {
     /// What the follower last reported about its own source.
     var hasSource: Bool? { state.withLock { $0.hasSource } }
 
-    func ask(_ hasSource: Bool) -> [String] {
+    func sendRequest(_ hasSource: Bool) -> [String] {
         state.withLock { state in
             state.hasSource = hasSource
             return state.names
@@ -349,24 +350,25 @@ private struct FollowerFixture {
     }
 
     init() throws {
-        let fixture = try CatalogFixture()
+        let fixture = try SourceFixture()
         registry = fixture.registry
         time = VirtualTime(fixture.clock)
     }
 
     /// Runs a follower for the duration of `body`.
     func run(
-        _ rules: CatalogRules = CatalogFixture.rules("a"), node: String = "a",
+        _ rules: SourceRules = SourceFixture.rules("a"), node: String = "a",
         _ members: Members = Members(["a"]), probed: Bool = false,
-        _ body: (CatalogFollower, inout AsyncStream<ScriptedSource.Session>.Iterator) async throws -> Void
+        _ body: (SourceFollower, inout AsyncStream<ScriptedSource.Session>.Iterator) async throws -> Void
     ) async throws {
         let time = time
         var rules = rules
         rules.node = node
-        func follow(_ source: some CatalogSource) -> CatalogFollower {
-            CatalogFollower(
+        func follow(_ source: some SourceFeed) -> SourceFollower {
+            SourceFollower(
                 source, rules, registry: registry, writer: registry,
-                time: .init(clock: time.clock.registryClock) { await time.sleep($0) }, members: { members.ask($0) },
+                time: .init(clock: time.clock.registryClock) { await time.sleep($0) },
+                members: { members.sendRequest($0) },
                 logger: Logger(label: "test"))
         }
         let follower =

@@ -1,7 +1,7 @@
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import RegistryStore
 
 /// Random listings, events, failures, restarts and external deletes on three nodes that share a registry.
@@ -13,10 +13,10 @@ struct HistoryTests {
     }
 
     private func history(_ random: inout SeededRandom) throws {
-        let fixture = try CatalogFixture()
+        let fixture = try SourceFixture()
         let nodes = ["a", "b", "c"]
-        var cores = Dictionary(uniqueKeysWithValues: nodes.map { ($0, CatalogCore(CatalogFixture.rules($0))) })
-        var lists: [String: [String: CatalogReading]] = [:]
+        var cores = Dictionary(uniqueKeysWithValues: nodes.map { ($0, SourceCore(SourceFixture.rules($0))) })
+        var lists: [String: [String: SourceReading]] = [:]
         for _ in 0..<random.below(60) {
             let node = nodes[random.below(nodes.count)]
             var core = try #require(cores[node])
@@ -32,8 +32,8 @@ struct HistoryTests {
                 let sourceObject = random.oneIn(3) ? nil : some(&random)
                 lists[node]?[id] = sourceObject
                 core.take(.one(id, sourceObject), now: now)
-            case 4: _ = core.lose(CatalogError("is away"), now: now, random: &random)
-            case 5: core = CatalogCore(core.rules)
+            case 4: _ = core.lose(SourceError("is away"), now: now, random: &random)
+            case 5: core = SourceCore(core.rules)
             case 6:
                 // A client deletes an entry.
                 let entries = fixture.registry.instances(namespace: .default)
@@ -48,16 +48,16 @@ struct HistoryTests {
         try finish(fixture, nodes, &cores, lists, random.seed)
     }
 
-    private func some(_ random: inout SeededRandom) -> CatalogReading {
+    private func some(_ random: inout SeededRandom) -> SourceReading {
         let texts = (0..<random.below(4)).map { _ in
             "\(["s", "t"][random.below(2)])/\(random.below(8)):\(["x", "y"][random.below(2)])"
         }
-        return CatalogReading(items: items(texts))
+        return SourceReading(items: items(texts))
     }
 
     private func finish(
-        _ fixture: CatalogFixture, _ nodes: [String], _ cores: inout [String: CatalogCore],
-        _ lists: [String: [String: CatalogReading]], _ seed: UInt64
+        _ fixture: SourceFixture, _ nodes: [String], _ cores: inout [String: SourceCore],
+        _ lists: [String: [String: SourceReading]], _ seed: UInt64
     ) throws {
         // All nodes reconnect and get enough rounds to converge.
         for _ in 0..<3 {

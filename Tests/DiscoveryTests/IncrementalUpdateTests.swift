@@ -2,20 +2,20 @@ import Basics
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import RegistryStore
 
-/// `CatalogCore` applies most events without visiting the other objects of the source.
+/// `SourceCore` applies most events without visiting the other objects of the source.
 struct IncrementalUpdateTests {
     @Test(
         "An event has the same result as a full listing, also with ID collisions and at the limit", arguments: [6, 99])
     func eventsMatchListings(maxItems: Int) {
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.maxItems = maxItems
         let now = VirtualClock().registryClock.now
         var random = SplitMix64(seed: 1)
-        var objects: [String: CatalogReading] = [:]
-        var byEvents = CatalogCore(rules)
+        var objects: [String: SourceReading] = [:]
+        var byEvents = SourceCore(rules)
         byEvents.take(.all(objects), now: now)
         var byListings = byEvents
         for _ in 0..<500 {
@@ -24,7 +24,7 @@ struct IncrementalUpdateTests {
                 let suffix = ["", "", "-o1"][Int.random(in: 0..<3, using: &random)]
                 return "s/\(Int.random(in: 0..<8, using: &random))\(suffix):\(Bool.random(using: &random))"
             }
-            var object = CatalogReading(items: items(texts))
+            var object = SourceReading(items: items(texts))
             object.mark = id == "o2" ? nil : "-\(id)"
             objects[id] = texts.isEmpty ? nil : object
             byEvents.take(.one(id, objects[id]), now: now)

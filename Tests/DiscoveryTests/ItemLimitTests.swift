@@ -2,19 +2,19 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 
 struct ItemLimitTests {
     @Test("The instances of a source beyond its limit are skipped and reported")
     func skipped() {
-        var rules = CatalogFixture.rules("a")
+        var rules = SourceFixture.rules("a")
         rules.maxItems = 3
-        var core = CatalogCore(rules)
+        var core = SourceCore(rules)
         let now = VirtualClock().registryClock.now
-        core.take(.all(["first": CatalogReading(items: items(["s/1", "s/2", "s/3"]))]), now: now)
+        core.take(.all(["first": SourceReading(items: items(["s/1", "s/2", "s/3"]))]), now: now)
         let accepted = core.wanted
         #expect(accepted?.count == 3 && core.warnings.isEmpty)
-        core.take(.one("second", CatalogReading(items: items(["s/4", "s/5"]))), now: now)
+        core.take(.one("second", SourceReading(items: items(["s/4", "s/5"]))), now: now)
         #expect(core.wanted == accepted)
         #expect(core.warnings == ["skipped 2 instances over the limit of 3"])
     }

@@ -1,7 +1,7 @@
 import Testing
 
-@testable import Catalogs
-@testable import KubernetesSource
+@testable import Discovery
+@testable import Kubernetes
 
 struct KubeConfigTests {
     @Test(

@@ -4,9 +4,9 @@ import RegdnsTestKit
 import Settings
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import DockerSource
-@testable import KubernetesSource
+@testable import Kubernetes
 
 /// Tests the settings that select and authenticate to a Kubernetes cluster.
 struct KubernetesSettingsTests {

@@ -2,8 +2,8 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
-@testable import KubernetesSource
+@testable import Discovery
+@testable import Kubernetes
 @testable import RegistryStore
 
 struct KubernetesTests {
@@ -107,7 +107,7 @@ struct KubernetesTests {
     private func read(
         _ groups: [EndpointGroup], rules: KubernetesRules = KubernetesRules(), publishesNotReady: Bool = false,
         pods: [String: KubernetesRules.Pod] = [:]
-    ) -> CatalogReading {
+    ) -> SourceReading {
         rules.read(ObjectName(namespace: "shop", name: "web"), groups, publishesNotReady: publishesNotReady) {
             pods[$0]
         }
@@ -164,8 +164,8 @@ struct KubernetesTests {
 
     @Test("Services that select the same pods get separate registrations")
     func sharedPods() throws {
-        let fixture = try CatalogFixture()
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        let fixture = try SourceFixture()
+        var core = SourceCore(SourceFixture.rules("a"))
         let group = EndpointGroup(
             endpoints: [Endpoint(address: "10.0.0.1", targetID: "u", pod: "web-1")],
             ports: [EndpointPort(number: 80, transport: "TCP")])
@@ -242,13 +242,15 @@ struct KubernetesTests {
         // The quotes double in size when they are escaped.
         data.annotations = [("note", String(repeating: "\"", count: 40_000)), ("team", "green")]
         let pod = KubernetesRules(tags: .labels).pod(data)
-        #expect(pod.tags.count == 64 && pod.metadata == Array(#"{"team":"green"}"#.utf8))
+        #expect(pod.tags.count == 70 && pod.metadata == Array(#"{"team":"green"}"#.utf8))
         let group = EndpointGroup(endpoints: [Endpoint(address: "10.0.0.1", pod: "web-0")])
         let start = "shop/web: pod web-0 exceeds the registration limits; dropped "
+        #expect(read([group], pods: ["web-0": pod]).warnings == [start + "the annotation note"])
+        data.labels = (1_000..<2_000).map { ("l\($0)", String(repeating: "x", count: 42)) }
+        data.annotations = []
+        let crowded = KubernetesRules(tags: .labels).pod(data)
         #expect(
-            read([group], pods: ["web-0": pod]).warnings == [
-                start + "all but the first 64 of its 70 labels", start + "the annotation note",
-            ])
+            read([group], pods: ["web-0": crowded]).warnings == [start + "all but the first 992 of its 1000 labels"])
     }
 
     @Test(
@@ -332,8 +334,8 @@ struct KubernetesTests {
     }
 }
 
-extension [String: CatalogReading] {
-    /// Applies a change as `CatalogFollower` does.
+extension [String: SourceReading] {
+    /// Applies a change as `SourceFollower` does.
     fileprivate mutating func take(_ cache: inout KubernetesCache, _ object: KubernetesCache.Object, isGone: Bool) {
         for (id, reading) in cache.readChanges(cache.take(.endpoints, object, isGone: isGone)) { self[id] = reading }
     }

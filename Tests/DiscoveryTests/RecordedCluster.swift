@@ -3,8 +3,8 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
-@testable import KubernetesSource
+@testable import Discovery
+@testable import Kubernetes
 @testable import RegistryStore
 
 /// Recorded responses of a real Kubernetes API server (Tests/Conformance/kubernetes).
@@ -48,7 +48,7 @@ enum RecordedCluster {
 }
 
 /// Formats registrations as lines: ID, service, Kubernetes namespace, endpoint, type and tags.
-func lines(_ readings: some Sequence<CatalogReading>) -> [String] {
+func lines(_ readings: some Sequence<SourceReading>) -> [String] {
     readings.flatMap(\.items).compactMap { item in
         guard let instance = item.registration.instance, let extra = instance.extra else { return nil }
         let namespace = (try? JSONValue.parse(extra))?.member("kubernetes_namespace")?.stringValue ?? "?"

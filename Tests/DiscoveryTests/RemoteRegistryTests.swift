@@ -3,8 +3,8 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Catalogs
-@testable import RegistryMirrors
+@testable import ConsulSource
+@testable import Discovery
 
 /// Mirroring of other registries.
 struct RemoteRegistryTests {
@@ -29,8 +29,8 @@ struct RemoteRegistryTests {
 
     @Test("A missing instance keeps its entry, and never gets a new one")
     func missingIsNotRevived() throws {
-        let fixture = try CatalogFixture()
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        let fixture = try SourceFixture()
+        var core = SourceCore(SourceFixture.rules("a"))
         var list = RetainingList<String>()
         func apply(_ listed: [String: String]) throws {
             _ = list.take(listed, mayBeIncomplete: true, now: 0)

@@ -3,7 +3,7 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import RegistryStore
 @testable import SSDPSource
 

@@ -1,15 +1,15 @@
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import FileSource
 @testable import RegistryStore
 
-struct CatalogFileTests {
-    private func parse(_ text: String, _ format: CatalogFile.Format = .json) throws -> CatalogFile {
-        try CatalogFile(parsing: Array(text.utf8), namespace: .default, format: format)
+struct SourceFileTests {
+    private func parse(_ text: String, _ format: SourceFile.Format = .json) throws -> SourceFile {
+        try SourceFile(parsing: Array(text.utf8), namespace: .default, format: format)
     }
 
-    private func line(_ item: CatalogItem) -> String {
+    private func line(_ item: SourceItem) -> String {
         let instance = item.registration.instance
         let metadata = instance?.metadata.map { String(decoding: $0, as: UTF8.self) } ?? "-"
         return "\(item.id) \(item.service) \(instance?.endpointType ?? "")=\(instance?.endpoint ?? "") "
@@ -22,7 +22,7 @@ struct CatalogFileTests {
         for registration in [item.registration, item.marked("-2")?.registration] {
             #expect(registration?.priority == 5 && registration?.weight == 9000)
         }
-        let parseError = #expect(throws: CatalogFile.ParseError.self) { try parse(entry + "65536}", .yaml) }
+        let parseError = #expect(throws: SourceFile.ParseError.self) { try parse(entry + "65536}", .yaml) }
         #expect(parseError?.reason == "weight: expected an integer from 0 to 65535, got 65536")
     }
 
@@ -36,7 +36,7 @@ struct CatalogFileTests {
               {"SERVICE_NAME": "mq", "endpoint": {"type": "weird", "value": "10.9.0.3:5672"}, "ttl": 40,
                "status": "down"}
             ], "more": 1}
-            """#, CatalogFile.Format.json
+            """#, SourceFile.Format.json
         ),
         (
             """
@@ -53,7 +53,7 @@ struct CatalogFileTests {
             """, .yaml
         ),
     ])
-    func content(_ text: String, _ format: CatalogFile.Format) throws {
+    func content(_ text: String, _ format: SourceFile.Format) throws {
         let file = try parse(text, format)
         #expect(
             file.items.map(line) == [
@@ -99,11 +99,11 @@ struct CatalogFileTests {
 
     @Test("Invalid UTF-8 is accepted in a comment and rejected in a value")
     func invalidUTF8() throws {
-        func parse(_ before: String, _ after: String) throws -> CatalogFile {
-            try CatalogFile(parsing: Array(before.utf8) + [0xe9] + after.utf8, namespace: .default, format: .yaml)
+        func parse(_ before: String, _ after: String) throws -> SourceFile {
+            try SourceFile(parsing: Array(before.utf8) + [0xe9] + after.utf8, namespace: .default, format: .yaml)
         }
         #expect(try parse("# caf", "\ninstances: [{service_name: a, endpoint: {value: b}}]").items.count == 1)
-        #expect(throws: CatalogFile.ParseError(location: "1:13", reason: "the entry is not valid UTF-8")) {
+        #expect(throws: SourceFile.ParseError(location: "1:13", reason: "the entry is not valid UTF-8")) {
             try parse("instances: [{service_name: caf", ", endpoint: {value: b}}]")
         }
     }
@@ -117,7 +117,7 @@ struct CatalogFileTests {
     }
 
     @Test(arguments: [
-        ("", CatalogFile.Format.json, "1:1 expected an object"),
+        ("", SourceFile.Format.json, "1:1 expected an object"),
         ("{\"instances\": [\n {\"service_name\": \"a\",}]}", .json, "2:23 expected a field name"),
         ("{\"instances\": [{}, \n  {}", .json, "2:5 expected ',' or ']'"),
         ("{\"instances\": []} x", .json, "1:19 expected the end of the input"),
@@ -135,11 +135,11 @@ struct CatalogFileTests {
         ("instances: 5", .yaml, "1:12 instances: expected a list"),
         ("instances:\n- service_name: a\n  tags: b", .yaml, "2:3 tags: expected a list of strings, got \"b\""),
     ])
-    func brokenFiles(_ text: String, _ format: CatalogFile.Format, _ expected: String) {
+    func brokenFiles(_ text: String, _ format: SourceFile.Format, _ expected: String) {
         #expect {
             _ = try parse(text, format)
         } throws: { error in
-            guard let parseError = error as? CatalogFile.ParseError else { return false }
+            guard let parseError = error as? SourceFile.ParseError else { return false }
             #expect("\(parseError.location ?? "-") \(parseError.reason)" == expected)
             return true
         }
@@ -156,7 +156,7 @@ struct CatalogFileTests {
         let good = #"{"service_name": "b", "endpoint": {"type": "tcp", "value": "b:1"}}"#
         let file = try parse("{\"instances\": [\(good),\n\(entry)]}")
         #expect(file.items.map(\.service) == ["b"])
-        #expect(file.omissions == [CatalogFile.ParseError(location: "2:1", reason: reason)])
+        #expect(file.omissions == [SourceFile.ParseError(location: "2:1", reason: reason)])
     }
 
     @Test(arguments: [
@@ -165,6 +165,6 @@ struct CatalogFileTests {
         ("README.md", nil), ("..data", nil), ("4913", nil), ("default.json.bak", nil), ("a\u{7}.json", nil),
     ])
     func names(_ name: String, _ namespace: String?) {
-        #expect(CatalogFile.kind(ofName: name)?.namespace.tenant == namespace)
+        #expect(SourceFile.kind(ofName: name)?.namespace.tenant == namespace)
     }
 }

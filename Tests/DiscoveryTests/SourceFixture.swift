@@ -5,11 +5,11 @@ import RegdnsTestKit
 import Synchronization
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import RegistryStore
 
-/// A registry on a virtual clock, for driving `CatalogCore` synchronously.
-struct CatalogFixture {
+/// A registry on a virtual clock, for driving `SourceCore` synchronously.
+struct SourceFixture {
     let clock = VirtualClock()
     let registry: Registry
     static let lease: Int64 = 3_600_000
@@ -19,12 +19,12 @@ struct CatalogFixture {
         registry = Registry(layout: layout, node: "a", origin: 7, limits: limits, clock: clock.registryClock)
     }
 
-    static func rules(_ node: String) -> CatalogRules {
-        CatalogRules(source: "files", node: node, lease: lease)
+    static func rules(_ node: String) -> SourceRules {
+        SourceRules(source: "files", node: node, lease: lease)
     }
 
     /// Applies the core's changes one at a time until there are none left.
-    func settle(_ core: inout CatalogCore) throws {
+    func settle(_ core: inout SourceCore) throws {
         for _ in 0..<10 {
             let changes = registry.catalogChanges
             let difference = self.difference(core)
@@ -43,7 +43,7 @@ struct CatalogFixture {
         Issue.record("\(core.rules.node) never comes to rest")
     }
 
-    func difference(_ core: CatalogCore) -> CatalogDifference {
+    func difference(_ core: SourceCore) -> SourceDifference {
         return core.difference(
             registry.layout, owned: registry.entries(ownedBy: core.rules.witness, of: "files"), now: clock.now
         ) { registry.entry(namespace: $0.namespace, id: $0.id) }
@@ -63,20 +63,20 @@ struct CatalogFixture {
 }
 
 /// Registrations written as `service/id` or `service/id:tag`.
-func items(_ texts: [String], namespace: Namespace = .default) -> [CatalogItem] {
+func items(_ texts: [String], namespace: Namespace = .default) -> [SourceItem] {
     texts.map { text in
         let halves = text.split(separator: ":", maxSplits: 1)
         let names = halves[0].split(separator: "/")
-        return CatalogItem(
+        return SourceItem(
             namespace: namespace, service: String(names[0]), id: String(names[1]), endpoint: "10.0.0.1:80",
             tags: halves.dropFirst().map(String.init))
     }
 }
 
-func reading(_ texts: String...) -> CatalogReading { CatalogReading(items: items(texts)) }
+func reading(_ texts: String...) -> SourceReading { SourceReading(items: items(texts)) }
 
-extension CatalogCore {
+extension SourceCore {
     mutating func list(_ texts: [String], at now: Moment) {
-        take(.all(["thing": CatalogReading(items: items(texts))]), now: now)
+        take(.all(["thing": SourceReading(items: items(texts))]), now: now)
     }
 }

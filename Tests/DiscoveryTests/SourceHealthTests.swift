@@ -3,28 +3,28 @@ import HealthChecks
 import RegdnsTestKit
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import FileSource
 @testable import RegistryStore
 
 @Suite("Health of discovered instances")
 struct SourceHealthTests {
-    private let fixture: CatalogFixture
+    private let fixture: SourceFixture
     private let plain = items(["web/1"])[0]
     private let passing = CheckResult(id: "tcp", type: "tcp", state: .passing, output: "Success", since: 1)
     private let critical = CheckResult(id: "tcp", type: "tcp", state: .critical, output: "refused", since: 2)
 
-    init() throws { fixture = try CatalogFixture() }
+    init() throws { fixture = try SourceFixture() }
 
-    private var checked: CatalogItem { plain.withHealth(InstanceHealth(checks: [HealthCheck(id: "tcp", kind: .tcp)])) }
+    private var checked: SourceItem { plain.withHealth(InstanceHealth(checks: [HealthCheck(id: "tcp", kind: .tcp)])) }
 
     private func entry() throws -> Entry { try #require(fixture.registry.entry(namespace: .default, id: "1")) }
 
-    private func list(_ items: [CatalogItem], in core: inout CatalogCore) {
-        core.take(.all(["file": CatalogReading(items: items)]), now: fixture.clock.registryClock.now)
+    private func list(_ items: [SourceItem], in core: inout SourceCore) {
+        core.take(.all(["file": SourceReading(items: items)]), now: fixture.clock.registryClock.now)
     }
 
-    private func settle(_ items: [CatalogItem], in core: inout CatalogCore) throws {
+    private func settle(_ items: [SourceItem], in core: inout SourceCore) throws {
         list(items, in: &core)
         try fixture.settle(&core)
     }
@@ -40,16 +40,16 @@ struct SourceHealthTests {
         ])
     }
 
-    private func parse(_ entry: String, _ policy: TargetPolicy = TargetPolicy()) throws -> CatalogItem? {
+    private func parse(_ entry: String, _ policy: TargetPolicy = TargetPolicy()) throws -> SourceItem? {
         let text = "instances:\n- {service_name: db, \(entry)}"
-        let file = try CatalogFile(parsing: Array(text.utf8), namespace: .default, format: .yaml, targetPolicy: policy)
+        let file = try SourceFile(parsing: Array(text.utf8), namespace: .default, format: .yaml, targetPolicy: policy)
         #expect(file.ignoredFields.isEmpty)
         return file.items.first
     }
 
     @Test("The follower leaves the results and the node of defined checks alone")
     func ignoresResults() throws {
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        var core = SourceCore(SourceFixture.rules("a"))
         try settle([checked], in: &core)
         #expect(try entry().health?.results.first?.isPending == true)
         for result in [passing, critical] {
@@ -63,13 +63,13 @@ struct SourceHealthTests {
 
     @Test("Witnesses join and leave without changing health or the owner's status")
     func witnesses() throws {
-        var (first, second) = (CatalogCore(CatalogFixture.rules("a")), CatalogCore(CatalogFixture.rules("b")))
+        var (first, second) = (SourceCore(SourceFixture.rules("a")), SourceCore(SourceFixture.rules("b")))
         try settle([checked], in: &first)
         try amend(result: critical, node: "a")
         let health = try entry().health
         try settle([checked], in: &second)
         try settle([], in: &first)
-        #expect(try entry().catalogOrigin?.witnesses == ["b"])
+        #expect(try entry().sourceOrigin?.witnesses == ["b"])
         #expect(try entry().health == health && entry().status == "DOWN" && entry().instance?.ownerStatus == "UP")
     }
 
@@ -80,13 +80,13 @@ struct SourceHealthTests {
         try fixture.registry.apply([
             .put(namespace: records, key: drain.target.key, value: .bytes(drain.value), lease: .permanent)
         ])
-        var core = CatalogCore(CatalogFixture.rules("a"))
+        var core = SourceCore(SourceFixture.rules("a"))
         try settle([plain], in: &core)
         for results in [[passing], [critical], []] {
             list([plain.withHealth(InstanceHealth(results: results))], in: &core)
             #expect(fixture.difference(core).changes.map(\.isAmendment) == [true])
             // A renewal that is due at the same time must not prevent the follower from settling.
-            fixture.clock.advance(milliseconds: CatalogFixture.lease / 2)
+            fixture.clock.advance(milliseconds: SourceFixture.lease / 2)
             try fixture.settle(&core)
             #expect(try entry().health?.results == results && entry().health?.drain == drain.drain)
         }
@@ -96,7 +96,7 @@ struct SourceHealthTests {
     func admission(_ address: String, _ isLocal: Bool) throws {
         let service = HealthService(registry: fixture.registry, writer: fixture.registry)
         let item = try #require(try parse("endpoint: {value: '\(address):80'}, checks: [{type: http, interval: 2s}]"))
-        let reading = CatalogReading(items: [item]).admittingChecks { checks, given, namespace throws(RegistryError) in
+        let reading = SourceReading(items: [item]).admittingChecks { checks, given, namespace throws(RegistryError) in
             try service.admit(checks, for: given, in: namespace, isLocalClient: true)
         }
         let registration = try #require(reading.items.first?.registration)
@@ -113,7 +113,7 @@ struct SourceHealthTests {
             ("{type: tcp, host: 10.9.0.2}", #"target of check tcp is "10.9.0.2", expected the instance's own address"#),
         ])
     func invalid(_ check: String, _ reason: String) {
-        let error = #expect(throws: CatalogFile.ParseError.self) {
+        let error = #expect(throws: SourceFile.ParseError.self) {
             try parse("endpoint: {value: '10.9.0.1:80'}, checks: [\(check)]")
         }
         #expect(error?.location == "2:3")

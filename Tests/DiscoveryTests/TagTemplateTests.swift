@@ -1,7 +1,7 @@
 import JSON
 import Testing
 
-@testable import Catalogs
+@testable import Discovery
 @testable import DockerSource
 @testable import RegistryStore
 

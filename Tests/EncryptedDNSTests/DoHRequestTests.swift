@@ -10,8 +10,8 @@ import Testing
     /// The example of RFC 8484 §4.1.1.
     private static let example = "AAABAAABAAAAAAAAA3d3dwdleGFtcGxlA2NvbQAAAQAB"
 
-    private static func address(_ text: String) -> ClientAddress {
-        ClientAddress(octets: IPNetwork.parse(text)?.octets ?? [])
+    private static func address(_ text: String) -> IPAddress {
+        IPAddress(octets: IPNetwork.parse(text)?.octets ?? [])
     }
 
     @Test(
@@ -57,7 +57,7 @@ import Testing
         ])
     func forwardedClient(name: String, value: String, expected: String) {
         let proxies = [IPNetwork.parse("10.0.0.0/8")].compactMap(\.self)
-        func client(from peer: String) -> ClientAddress? {
+        func client(from peer: String) -> IPAddress? {
             ForwardedClient.address(peer: Self.address(peer), headers: [HeaderName(name): value], proxies: proxies)
         }
         #expect(client(from: "10.0.0.1") == Self.address(expected))

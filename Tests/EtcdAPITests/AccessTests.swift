@@ -161,7 +161,9 @@ struct AccessTests {
                     throw .leaseNotFound
                 })
         }
-        let routes = AuthorizedRoutes(authenticator: Gate(), context: nil, tenantHandlers: TenantHandlers()).guarding(
+        let routes = AuthorizedRoutes(
+            authenticator: Gate(), registry: handler.keyspace.registry, context: nil, tenantHandlers: TenantHandlers()
+        ).guarding(
             open)
         for (path, status, count) in [
             ("/v3electionpb.Election/Observe", GRPCStatus.permissionDenied, 0),
@@ -183,7 +185,9 @@ struct AccessTests {
         let tenants = EtcdTenants(handler)
         let tenantHandlers = TenantHandlers()
         tenantHandlers.tenants = tenants
-        let routes = AuthorizedRoutes(authenticator: Gate(), context: nil, tenantHandlers: tenantHandlers).guarding(
+        let routes = AuthorizedRoutes(
+            authenticator: Gate(), registry: handler.keyspace.registry, context: nil, tenantHandlers: tenantHandlers
+        ).guarding(
             open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Later"] else { throw Missing() }
         _ = try answer(ByteBuffer(), GRPCCall(path: "", metadata: [("token", "tenant")]))
@@ -199,7 +203,8 @@ struct AccessTests {
         open.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
         let others = KeyRange(prefix: Array("/t/".utf8))
         let routes = AuthorizedRoutes(
-            authenticator: Gate(), context: nil, tenantHandlers: TenantHandlers(), otherTenantsKeys: others
+            authenticator: Gate(), registry: handler.keyspace.registry, context: nil, tenantHandlers: TenantHandlers(),
+            otherTenantsKeys: others
         ).guarding(open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Range"] else { throw Missing() }
         for (key, end, isAllowed) in [
@@ -397,9 +402,9 @@ struct AccessTests {
         let registry = handler.keyspace.registry
         #expect(registry.range(namespace: Namespace("other"), lower: [], upper: nil).totalCount == 1)
         #expect(registry.range(namespace: .default, lower: [], upper: nil).totalCount == 0)
-        #expect(await ask("/v2/keys/k", [.authorization: "Bearer other"]) == 200)
+        #expect(await sendRequest("/v2/keys/k", [.authorization: "Bearer other"]) == 200)
         for token in ["tenant", "operator"] {
-            #expect(await ask("/v2/keys/k", [.authorization: "Bearer " + token]) == 404)
+            #expect(await sendRequest("/v2/keys/k", [.authorization: "Bearer " + token]) == 404)
         }
         // Operator methods are still denied to tenants.
         #expect(try await refusal("/etcdserverpb.Maintenance/Status", token: "other") == "permission denied")
@@ -426,27 +431,28 @@ struct AccessTests {
             "operator": ("b3BlcmF0b3I6Z29vZA==", "b3BlcmF0b3I6YmFk"),
         ]
         guard let user, let (good, bad) = words[user] else {
-            #expect(await ask(path, [:]) == status)
+            #expect(await sendRequest(path, [:]) == status)
             return
         }
-        #expect(await ask(path, [.authorization: "Basic " + good]) == status)
-        #expect(await ask(path, [.authorization: "Bearer " + user]) == status)
+        #expect(await sendRequest(path, [.authorization: "Basic " + good]) == status)
+        #expect(await sendRequest(path, [.authorization: "Bearer " + user]) == status)
         for field in ["Basic " + bad, "Basic x", "Bearer x", "Bearer", user] {
-            #expect(await ask(path, [.authorization: field]) == 401, "\(field)")
+            #expect(await sendRequest(path, [.authorization: field]) == 401, "\(field)")
         }
     }
 
     @Test("Statistics are open to an operator address, but not to requests proxied from it")
     func place() async {
         let peer = "10.0.0.1"
-        #expect(await ask("/v2/stats/store", [:], peer: peer) == 200)
-        #expect(await ask("/v2/stats/store", [HeaderName("Via"): "1.1 proxy"], peer: peer) == 401)
-        #expect(await ask("/v2/stats/store", [:], peer: "10.0.0.2") == 401)
+        #expect(await sendRequest("/v2/stats/store", [:], peer: peer) == 200)
+        #expect(await sendRequest("/v2/stats/store", [HeaderName("Via"): "1.1 proxy"], peer: peer) == 401)
+        #expect(await sendRequest("/v2/stats/store", [:], peer: "10.0.0.2") == 401)
     }
 
     @Test("The etcd port rejects the namespace header instead of ignoring it")
     func namespaceHeader() async throws {
-        #expect(await ask("/v2/keys/", [.authorization: "Bearer operator", NamespaceHeader.name: "other"]) == 403)
+        #expect(
+            await sendRequest("/v2/keys/", [.authorization: "Bearer operator", NamespaceHeader.name: "other"]) == 403)
         let call = GRPCCall(
             path: "/etcdserverpb.Lease/LeaseLeases",
             metadata: [("token", "operator"), ("x-regdns-namespace", "other")],
@@ -459,7 +465,7 @@ struct AccessTests {
         #expect(error?.message.contains("x-regdns-namespace is not supported") == true)
     }
 
-    private func ask(_ path: String, _ headers: HTTPFields, peer: String? = nil) async -> Int {
+    private func sendRequest(_ path: String, _ headers: HTTPFields, peer: String? = nil) async -> Int {
         await handler.respond(to: HTTPCall(method: .get, target: path, headers: headers, origin: .init(peer: peer)))
             .status.code
     }

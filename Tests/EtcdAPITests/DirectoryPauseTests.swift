@@ -1,3 +1,4 @@
+import Basics
 import RegdnsTestKit
 import RegistryStore
 import Testing
@@ -53,12 +54,12 @@ struct DirectoryPauseTests {
     @Test("The expiry queue is ordered by time, with parents first")
     func order() {
         var random = SeededRandom.fromEnvironment()
-        var queue = DirectoryExpiryQueue()
+        var queue = Heap<ExpiringDirectory>()
         var expected: [(end: Int64, length: Int)] = []
         for _ in 0..<500 {
             let path = [UInt8](repeating: 97, count: 1 + random.below(5))
             let end = Int64(random.below(50))
-            queue.add(path, end: end)
+            queue.update(ExpiringDirectory(path: path, end: end))
             expected.append((end, path.count))
         }
         var found: [(end: Int64, length: Int)] = []

@@ -1,3 +1,4 @@
+import APISupport
 import DNSWire
 import RegdnsTestKit
 import RegistryStore

@@ -7,7 +7,7 @@ import Testing
 /// Tests clients that arrive with revisions from another node.
 struct RevisionNumbersTests {
     /// Returns one fixture per node tag, as in one cluster.
-    private func fixtures(_ marks: UInt8...) throws -> [V3Fixture] { try marks.map { try V3Fixture(mark: $0) } }
+    private func fixtures(_ markers: UInt8...) throws -> [V3Fixture] { try markers.map { try V3Fixture(marker: $0) } }
 
     @Test func indicesAreTheRevisionsOfTheStore() async throws {
         let api = try EtcdFixture()
@@ -33,7 +33,7 @@ struct RevisionNumbersTests {
     }
 
     @Test func namesMadeInAClusterGrow() async throws {
-        let api = try V3Fixture(mark: 255)
+        let api = try V3Fixture(marker: 255)
         var last = ""
         for number in 0..<200 {
             if number % 50 == 0 { api.clock.advance(milliseconds: 1_000) }

@@ -19,7 +19,7 @@ struct TenantIsolationTests {
         let registry: Registry
         let base: Keyspace
 
-        init(mark: UInt8 = 0, historyBytes: Int = 64 << 20, capacity: Int = -1, origin: UInt64 = 7) throws {
+        init(marker: UInt8 = 0, historyBytes: Int = 64 << 20, capacity: Int = -1, origin: UInt64 = 7) throws {
             var limits = RegistryLimits()
             limits.hasTenants = true
             limits.namespaceCapacity = capacity
@@ -27,7 +27,7 @@ struct TenantIsolationTests {
                 layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n\(origin)",
                 origin: origin, limits: limits, clock: clock.registryClock)
             base = Keyspace(
-                registry: registry, numbers: RevisionNumbers(startUnixMilliseconds: 1).tagged(mark),
+                registry: registry, numbers: RevisionNumbers(startUnixMilliseconds: 1).tagged(marker),
                 shared: SharedLimits(limits, historyBytes: historyBytes), clock: clock.registryClock)
         }
 
@@ -94,13 +94,13 @@ struct TenantIsolationTests {
     // MARK: Revisions
 
     @Test("Watches from distant revisions leave other tenants' history readable", arguments: [0, 3] as [UInt8])
-    func distantWatches(mark: UInt8) throws {
-        let node = try Node(mark: mark)
+    func distantWatches(marker: UInt8) throws {
+        let node = try Node(marker: marker)
         let (a, b) = (node.v3("a"), node.v3("b"))
         let revision = try b.kv.put(.put("k", "1")).header.revision
         let client = WatchClient(a, on: EmbeddedEventLoop())
         for step in Int64(1)...70 {
-            let distant = mark == 0 ? step << 45 : revision + step << 32
+            let distant = marker == 0 ? step << 45 : revision + step << 32
             try client.create("x", start: distant)
             #expect(try client.responses().last?.canceled == true)
             #expect(throws: V2Error.self) { try watch(a.context.keyspace, since: distant) }
@@ -108,7 +108,7 @@ struct TenantIsolationTests {
         #expect(node.registry.revision == revision)
         // The default tenant does move the counter.
         for step in Int64(1)...70 {
-            let distant = mark == 0 ? step << 45 : revision + step << 32
+            let distant = marker == 0 ? step << 45 : revision + step << 32
             #expect(throws: V2Error.self) { try watch(node.base, since: distant) }
             #expect(node.registry.revision > distant)
         }
@@ -118,7 +118,7 @@ struct TenantIsolationTests {
 
     @Test("In a cluster, a tenant's client that comes from another node gets a greater revision")
     func movingClient() throws {
-        let (here, there) = (try Node(mark: 200), try Node(mark: 3))
+        let (here, there) = (try Node(marker: 200), try Node(marker: 3))
         let revision = try set("/k", in: there.keyspace("b"))
         let (source, target) = (here.keyspace("a"), there.keyspace("a"))
         for _ in 0..<70 {

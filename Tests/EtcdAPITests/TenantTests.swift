@@ -142,13 +142,15 @@ struct TenantTests {
                     keyspace: Keyspace(registry: api.registry, durability: notes, clock: api.clock.registryClock)))
         }
         let tenants = start()
-        func ask(_ tenants: EtcdTenants, _ method: String, _ form: String, _ tenant: Namespace) async throws -> String {
+        func sendRequest(_ tenants: EtcdTenants, _ method: String, _ form: String, _ tenant: Namespace) async throws
+            -> String
+        {
             try await text(of: tenants.respond(to: Self.call(method, "/v2/keys/k", form), of: tenant))
         }
         var created: [Namespace: Substring] = [:]
         for tenant in [Self.red, Self.blue, .default] {
-            _ = try await ask(tenants, "PUT", "value=1", tenant)
-            let answer = try await ask(tenants, "PUT", "value=2&prevExist=true", tenant)
+            _ = try await sendRequest(tenants, "PUT", "value=1", tenant)
+            let answer = try await sendRequest(tenants, "PUT", "value=2&prevExist=true", tenant)
             created[tenant] = answer.split(separator: #""createdIndex":"#).dropFirst().first?.prefix { $0.isNumber }
         }
         #expect(notes.persistedNotes.count == 3)
@@ -158,7 +160,7 @@ struct TenantTests {
         #expect(notes.persistedNotes.count == 2)
         for tenant in [Self.red, .default] {
             let index = try #require(created[tenant])
-            #expect(try await ask(later, "GET", "", tenant).contains(#""createdIndex":\#(index)}"#))
+            #expect(try await sendRequest(later, "GET", "", tenant).contains(#""createdIndex":\#(index)}"#))
         }
     }
 
@@ -169,8 +171,8 @@ struct TenantTests {
     }
 
     @Test("Opening a tenant does not advance the revision, even on a tagged node", arguments: [0, 3])
-    func revisions(mark: UInt8) async throws {
-        let api = try V3Fixture(mark: mark)
+    func revisions(marker: UInt8) async throws {
+        let api = try V3Fixture(marker: marker)
         try api.put("k")
         let revision = api.registry.revision
         let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3))

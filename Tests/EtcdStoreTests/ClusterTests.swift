@@ -26,10 +26,10 @@ struct ClusterTests {
     func releases(release: EtcdRelease) async throws {
         for program in [release.etcd, release.etcdctl] {
             let version = program == release.etcd ? "--version" : "version"
-            let ended = try await ChildProcess(
+            let result = try await ChildProcess(
                 program, [version], environment: ["PATH": "/usr/bin:/bin", "ETCDCTL_API": "3"]
             ).end()
-            #expect(ended.output.lowercased().contains("version: \(release.rawValue)."), "\(ended.errors)")
+            #expect(result.output.lowercased().contains("version: \(release.rawValue)."), "\(result.errors)")
         }
     }
 

@@ -16,22 +16,22 @@ struct CoreTests {
         var now: Int64 = 1_000
 
         @discardableResult
-        mutating func hand(_ input: FollowerCore.Input) -> [String] {
+        mutating func feed(_ input: FollowerCore.Input) -> [String] {
             core.handle(input, now: now, random: &random).map(Script.text)
         }
 
         mutating func wait(_ milliseconds: Int64) -> [String] {
             now += milliseconds
-            return hand(.tick)
+            return feed(.tick)
         }
 
         /// Connects, lists at a revision and starts watching.
         @discardableResult
         mutating func follow(from revision: Int64, _ kvs: [EtcdKeyValue] = []) -> [String] {
-            hand(.start)
-            hand(.connected(epoch: core.epoch))
-            let listed = hand(.page(Self.page(revision, kvs), isAudit: false, epoch: core.epoch))
-            return listed + hand(.watched(Self.created(revision), epoch: core.epoch))
+            feed(.start)
+            feed(.connected(epoch: core.epoch))
+            let listed = feed(.page(Self.page(revision, kvs), isAudit: false, epoch: core.epoch))
+            return listed + feed(.watched(Self.created(revision), epoch: core.epoch))
         }
 
         static func header(_ revision: Int64, cluster: UInt64 = 7, term: UInt64 = 2) -> EtcdResponseHeader {
@@ -129,20 +129,20 @@ struct CoreTests {
     @Test("The follower lists in pages at one revision, then watches from the next")
     func start() {
         var script = Script()
-        #expect(script.hand(.start) == ["connect 0"])
-        #expect(script.hand(.connected(epoch: 1)) == ["list /p/ of 1000 at 0"])
+        #expect(script.feed(.start) == ["connect 0"])
+        #expect(script.feed(.connected(epoch: 1)) == ["list /p/ of 1000 at 0"])
         #expect(
-            script.hand(.page(Script.page(40, [Script.kv("/p/a", 5)], more: true), isAudit: false, epoch: 1))
+            script.feed(.page(Script.page(40, [Script.kv("/p/a", 5)], more: true), isAudit: false, epoch: 1))
                 == ["list /p/a+ of 1000 at 40"])
         #expect(
-            script.hand(.page(Script.page(44, [Script.kv("/p/b", 6)]), isAudit: false, epoch: 1))
+            script.feed(.page(Script.page(44, [Script.kv("/p/b", 6)]), isAudit: false, epoch: 1))
                 == ["replace by 2 at 40 restarting", "watch from 41"])
         #expect(!script.core.isLive)
         #expect(script.core.isCurrent, "what was just listed is no older than what is watched")
-        #expect(script.hand(.watched(Script.created(44), epoch: 1)) == ["live"])
+        #expect(script.feed(.watched(Script.created(44), epoch: 1)) == ["live"])
         #expect(script.core.isLive)
         #expect(script.core.isCurrent)
-        _ = script.hand(.failed(Self.lost, epoch: 1))
+        _ = script.feed(.failed(Self.lost, epoch: 1))
         #expect(!script.core.isCurrent)
     }
 
@@ -150,22 +150,22 @@ struct CoreTests {
     func events() {
         var script = Script()
         script.follow(from: 40)
-        func hand(_ events: [(String, Int64, Bool)], fragment: Bool = false) -> [String] {
-            script.hand(
+        func feed(_ events: [(String, Int64, Bool)], fragment: Bool = false) -> [String] {
+            script.feed(
                 .watched(
                     Script.events(events.map { (key: $0.0, revision: $0.1, isDelete: $0.2) }, fragment: fragment),
                     epoch: script.core.epoch))
         }
-        #expect(hand([("a", 41, false), ("b", 41, true), ("c", 43, false)]) == ["41: +a -b; 43: +c"])
-        #expect(hand([("a", 41, false), ("c", 43, false)]) == [])
-        #expect(hand([("d", 44, false)], fragment: true) == [])
+        #expect(feed([("a", 41, false), ("b", 41, true), ("c", 43, false)]) == ["41: +a -b; 43: +c"])
+        #expect(feed([("a", 41, false), ("c", 43, false)]) == [])
+        #expect(feed([("d", 44, false)], fragment: true) == [])
         #expect(script.core.position == 43)
-        #expect(hand([("e", 44, false), ("f", 45, false)]) == ["44: +d +e; 45: +f"])
+        #expect(feed([("e", 44, false), ("f", 45, false)]) == ["44: +d +e; 45: +f"])
         // An incomplete fragmented response is discarded.
-        #expect(hand([("g", 46, false)], fragment: true) == [])
-        script.hand(.failed(Self.lost, epoch: script.core.epoch))
+        #expect(feed([("g", 46, false)], fragment: true) == [])
+        script.feed(.failed(Self.lost, epoch: script.core.epoch))
         _ = script.wait(6_000)
-        #expect(script.hand(.connected(epoch: script.core.epoch)) == ["watch from 46"])
+        #expect(script.feed(.connected(epoch: script.core.epoch)) == ["watch from 46"])
     }
 
     @Test("After a loss the follower resumes at the next endpoint, and ignores late input from the old connection")
@@ -174,18 +174,18 @@ struct CoreTests {
         script.follow(from: 40)
         let old = script.core.epoch
         #expect(
-            script.hand(.failed(Self.lost, epoch: old)) == ["lost: unavailable: gone", "disconnect", "wake"])
-        #expect(script.hand(.watched(Script.events([(key: "a", revision: 41, isDelete: false)]), epoch: old)) == [])
-        #expect(script.hand(.failed(Self.lost, epoch: old)) == [])
+            script.feed(.failed(Self.lost, epoch: old)) == ["lost: unavailable: gone", "disconnect", "wake"])
+        #expect(script.feed(.watched(Script.events([(key: "a", revision: 41, isDelete: false)]), epoch: old)) == [])
+        #expect(script.feed(.failed(Self.lost, epoch: old)) == [])
         #expect(script.wait(5_000) == ["connect 1"])
-        #expect(script.hand(.connected(epoch: script.core.epoch)) == ["watch from 41"])
-        #expect(script.hand(.watched(Script.created(60), epoch: script.core.epoch)) == ["live"])
+        #expect(script.feed(.connected(epoch: script.core.epoch)) == ["watch from 41"])
+        #expect(script.feed(.watched(Script.created(60), epoch: script.core.epoch)) == ["live"])
     }
 
     @Test("The backoff grows randomly up to its limit, and resets after a long-lived watch")
     func backoff() {
         var script = Script()
-        script.hand(.start)
+        script.feed(.start)
         var longest: Int64 = 0
         for round in 0..<200 {
             let effects = script.core.handle(
@@ -198,9 +198,9 @@ struct CoreTests {
             _ = script.wait(5_000)
         }
         #expect(longest > 4_000)
-        script.hand(.connected(epoch: script.core.epoch))
-        script.hand(.page(Script.page(4), isAudit: false, epoch: script.core.epoch))
-        script.hand(.watched(Script.created(4), epoch: script.core.epoch))
+        script.feed(.connected(epoch: script.core.epoch))
+        script.feed(.page(Script.page(4), isAudit: false, epoch: script.core.epoch))
+        script.feed(.watched(Script.created(4), epoch: script.core.epoch))
         script.now += 30_000
         let effects = script.core.handle(
             .failed(Self.lost, epoch: script.core.epoch), now: script.now, random: &script.random)
@@ -216,15 +216,15 @@ struct CoreTests {
         response.canceled = true
         response.compactRevision = 80
         #expect(
-            script.hand(.watched(response, epoch: script.core.epoch))
+            script.feed(.watched(response, epoch: script.core.epoch))
                 == ["compacted 80", "end watch", "list /p/ of 1000 at 0"])
         #expect(
-            script.hand(.page(Script.page(90), isAudit: false, epoch: script.core.epoch))
+            script.feed(.page(Script.page(90), isAudit: false, epoch: script.core.epoch))
                 == ["replace by 0 at 90", "watch from 91"])
         response.compactRevision = 0
         response.cancelReason = "etcdserver: permission denied"
         #expect(
-            script.hand(.watched(response, epoch: script.core.epoch)).first
+            script.feed(.watched(response, epoch: script.core.epoch)).first
                 == "lost: unavailable: the watch was cancelled: etcdserver: permission denied")
     }
 
@@ -241,55 +241,55 @@ struct CoreTests {
         ] {
             var script = Script()
             script.follow(from: 40)
-            script.hand(.failed(Self.lost, epoch: script.core.epoch))
+            script.feed(.failed(Self.lost, epoch: script.core.epoch))
             _ = script.wait(6_000)
-            script.hand(.connected(epoch: script.core.epoch))
-            let doubt = script.hand(.watched(created, epoch: script.core.epoch))
+            script.feed(.connected(epoch: script.core.epoch))
+            let doubt = script.feed(.watched(created, epoch: script.core.epoch))
             #expect(doubt.dropFirst() == ["end watch", "list /p/ of 1000 at 0"])
-            let effects = script.hand(.page(listed, isAudit: false, epoch: script.core.epoch))
+            let effects = script.feed(.page(listed, isAudit: false, epoch: script.core.epoch))
             #expect(effects.contains(expected), "\(effects)")
             #expect((doubt + effects).contains("history changed") == expected.hasSuffix("restarting"))
             // The member may still be behind, but it has just served the list, so it is not checked again.
-            #expect(script.hand(.watched(created, epoch: script.core.epoch)) == ["live"])
+            #expect(script.feed(.watched(created, epoch: script.core.epoch)) == ["live"])
         }
     }
 
     @Test("A cold start without a quorum accepts one member's state after ten seconds, with a warning")
     func cold() {
         var script = Script()
-        script.hand(.start)
-        script.hand(.connected(epoch: script.core.epoch))
-        script.hand(.listFailed(Self.lost, isAudit: false, epoch: script.core.epoch))
+        script.feed(.start)
+        script.feed(.connected(epoch: script.core.epoch))
+        script.feed(.listFailed(Self.lost, isAudit: false, epoch: script.core.epoch))
         script.now += 9_000
-        script.hand(.tick)
-        #expect(script.hand(.connected(epoch: script.core.epoch)) == ["list /p/ of 1000 at 0"])
-        script.hand(.listFailed(Self.lost, isAudit: false, epoch: script.core.epoch))
+        script.feed(.tick)
+        #expect(script.feed(.connected(epoch: script.core.epoch)) == ["list /p/ of 1000 at 0"])
+        script.feed(.listFailed(Self.lost, isAudit: false, epoch: script.core.epoch))
         _ = script.wait(2_000)
-        #expect(script.hand(.connected(epoch: script.core.epoch)) == ["list /p/ of 1000 at 0 serializable"])
+        #expect(script.feed(.connected(epoch: script.core.epoch)) == ["list /p/ of 1000 at 0 serializable"])
         #expect(
-            script.hand(.page(Script.page(9), isAudit: false, epoch: script.core.epoch))
+            script.feed(.page(Script.page(9), isAudit: false, epoch: script.core.epoch))
                 == ["stale list", "replace by 0 at 9 restarting", "watch from 10"])
         #expect(!script.core.isCurrent)
         // Once there is content, no serializable list is needed.
-        script.hand(.failed(Self.lost, epoch: script.core.epoch))
+        script.feed(.failed(Self.lost, epoch: script.core.epoch))
         _ = script.wait(60_000)
-        #expect(script.hand(.connected(epoch: script.core.epoch)) == ["watch from 10"])
+        #expect(script.feed(.connected(epoch: script.core.epoch)) == ["watch from 10"])
     }
 
     @Test("Oversized pages are halved, compacted lists restart, and rejected tokens are discarded")
     func listTrouble() {
         var script = Script()
-        script.hand(.start)
-        script.hand(.connected(epoch: 1))
+        script.feed(.start)
+        script.feed(.connected(epoch: 1))
         #expect(
-            script.hand(.listFailed(GRPCStatus(.resourceExhausted, "too long"), isAudit: false, epoch: 1))
+            script.feed(.listFailed(GRPCStatus(.resourceExhausted, "too long"), isAudit: false, epoch: 1))
                 == ["list /p/ of 500 at 0"])
-        script.hand(.page(Script.page(8, [Script.kv("/p/a", 1)], more: true), isAudit: false, epoch: 1))
+        script.feed(.page(Script.page(8, [Script.kv("/p/a", 1)], more: true), isAudit: false, epoch: 1))
         #expect(
-            script.hand(.listFailed(GRPCStatus(.outOfRange, "compacted"), isAudit: false, epoch: 1))
+            script.feed(.listFailed(GRPCStatus(.outOfRange, "compacted"), isAudit: false, epoch: 1))
                 == ["lists anew", "list /p/ of 500 at 0"])
         #expect(
-            script.hand(.listFailed(GRPCStatus(.unauthenticated, "invalid auth token"), isAudit: false, epoch: 1))
+            script.feed(.listFailed(GRPCStatus(.unauthenticated, "invalid auth token"), isAudit: false, epoch: 1))
                 .contains("forget token"))
     }
 
@@ -303,13 +303,13 @@ struct CoreTests {
         #expect(script.wait(15_000) == ["progress?"])
         var answer = EtcdWatchResponse()
         answer.header = Script.header(99)
-        script.hand(.watched(answer, epoch: script.core.epoch))
+        script.feed(.watched(answer, epoch: script.core.epoch))
         #expect(script.core.position == 40, "progress may overtake events in versions before 3.4.25")
         _ = script.wait(44_000)
         #expect(script.wait(2_000).first == "lost: unavailable: the watch stopped responding")
         // A watch that is never created.
         _ = script.wait(6_000)
-        script.hand(.connected(epoch: script.core.epoch))
+        script.feed(.connected(epoch: script.core.epoch))
         #expect(script.wait(5_500).first == "lost: unavailable: timed out creating the watch")
     }
 
@@ -322,15 +322,15 @@ struct CoreTests {
         while !effects.contains("audit /p/ of 1000 at 0") {
             effects = script.wait(10_000)
             waited += 10_000
-            script.hand(.watched(Script.events([]), epoch: script.core.epoch))
+            script.feed(.watched(Script.events([]), epoch: script.core.epoch))
             guard waited < 700_000 else { break }
         }
         #expect((530_000...670_000).contains(waited))
 
-        script.hand(
+        script.feed(
             .page(Script.page(50, [Script.kv("/p/a", 3)], more: true), isAudit: true, epoch: script.core.epoch))
-        script.hand(.watched(Script.events([(key: "/p/b", revision: 51, isDelete: true)]), epoch: script.core.epoch))
-        script.hand(.page(Script.page(52, [Script.kv("/p/b", 4)]), isAudit: true, epoch: script.core.epoch))
+        script.feed(.watched(Script.events([(key: "/p/b", revision: 51, isDelete: true)]), epoch: script.core.epoch))
+        script.feed(.page(Script.page(52, [Script.kv("/p/b", 4)]), isAudit: true, epoch: script.core.epoch))
         #expect(script.core.isLive)
         #expect(!script.wait(500).contains { $0.hasPrefix("repair") })
         #expect(script.wait(600).contains("repair by 2 at 50, 1 deleted since"))
@@ -342,16 +342,16 @@ struct CoreTests {
         var script = Script()
         script.follow(from: 40)
         #expect(script.wait(2_000) == [])
-        script.hand(.failed(Self.lost, epoch: script.core.epoch))
+        script.feed(.failed(Self.lost, epoch: script.core.epoch))
         _ = script.wait(5_000)
-        script.hand(.connected(epoch: script.core.epoch))
-        script.hand(.watched(Script.created(60), epoch: script.core.epoch))
+        script.feed(.connected(epoch: script.core.epoch))
+        script.feed(.watched(Script.created(60), epoch: script.core.epoch))
         #expect(script.wait(2_000) == ["audit /p/ of 1000 at 0"])
-        script.hand(.page(Script.page(60, [Script.kv("/p/a", 55)]), isAudit: true, epoch: script.core.epoch))
+        script.feed(.page(Script.page(60, [Script.kv("/p/a", 55)]), isAudit: true, epoch: script.core.epoch))
         #expect(script.wait(2_000) == [])
         if deliversBacklog {
             let events = Script.events([(key: "/p/a", revision: 55, isDelete: false)])
-            script.hand(.watched(events, epoch: script.core.epoch))
+            script.feed(.watched(events, epoch: script.core.epoch))
         }
         #expect(script.wait(deliversBacklog ? 250 : 8_000) == ["repair by 1 at 60, 0 deleted since"])
     }
@@ -360,7 +360,7 @@ struct CoreTests {
     func random(round: Int) {
         var dice = SeededRandom(seed: UInt64(round))
         var script = Script()
-        script.hand(.start)
+        script.feed(.start)
         var position: Int64 = 0
         for _ in 0..<400 {
             let epoch = script.core.epoch - (dice.oneIn(5) ? 1 : 0)

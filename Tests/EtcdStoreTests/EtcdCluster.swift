@@ -83,12 +83,12 @@ final class EtcdCluster: Sendable {
     /// Runs etcdctl against the first member; throws when it fails.
     @discardableResult
     func control(_ arguments: [String]) async throws -> String {
-        let ended = try await ChildProcess(
+        let result = try await ChildProcess(
             release.etcdctl, ["--endpoints", members[0].clientURL] + (tls?.controlFlags ?? []) + arguments,
             environment: ["PATH": "/usr/bin:/bin", "ETCDCTL_API": "3"]
         ).end()
-        try #require(ended.status == 0, "etcdctl \(arguments): \(ended.errors) \(ended.output)")
-        return ended.output
+        try #require(result.status == 0, "etcdctl \(arguments): \(result.errors) \(result.output)")
+        return result.output
     }
 }
 

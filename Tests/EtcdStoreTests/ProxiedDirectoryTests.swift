@@ -122,9 +122,9 @@ struct ProxiedDirectoryTests {
             let deep = try await one.http(.put, path("/t/deep"), "dir=true&ttl=60")
             try await catchUp(other, with: deep)
             let below = try await watch(other, path("/t/deep"))
-            let ended = try await line(below)
-            #expect(ended.hasPrefix(#"{"action":"expire","node":{"key":"\#(directory)/t","dir":true"#), "\(ended)")
-            #expect(ended.contains(#""prevNode":{"key":"\#(directory)/t","dir":true,"expiration":""#))
+            let result = try await line(below)
+            #expect(result.hasPrefix(#"{"action":"expire","node":{"key":"\#(directory)/t","dir":true"#), "\(result)")
+            #expect(result.contains(#""prevNode":{"key":"\#(directory)/t","dir":true,"expiration":""#))
             #expect(try await probe.range(directory).kvs.isEmpty)
             #expect(try await probe.range("/skydns/_regdns/directories/").kvs.isEmpty)
             for name in ["/t", "/t/a", "/t/deep"] {

@@ -3,6 +3,7 @@ import EtcdMessages
 import Foundation
 import GRPC
 import Logging
+import Metrics
 import RegdnsTestKit
 import RegistryStore
 import Synchronization
@@ -49,7 +50,10 @@ final class StoreFixture: Sendable {
     }
 
     /// Returns one of the store's counters.
-    func count(_ name: String) -> Int { store.counters.values.first { $0.name == name }?.value ?? -1 }
+    func count(_ name: String) -> Int {
+        let family = store.counters.families().first { $0.name == "regdns_store_\(name)_total" }
+        return Int(family?.samples.first?.value ?? -1)
+    }
 
     func key(_ path: String) -> [UInt8] { Array("\(Self.prefix)local/skydns/\(path)".utf8) }
     func entry(_ path: String) -> Entry? { registry.entry(namespace: .default, key: key(path)) }

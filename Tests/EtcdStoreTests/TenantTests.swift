@@ -150,15 +150,15 @@ struct ClusterTenantTests {
     func strays() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
-        let kept = "\(Self.place)keys/a"
-        for key in [kept, "/skydns/_regdns/tenants/stray", "/skydns/a"] { _ = try await probe.put(key, "1") }
+        let retained = "\(Self.place)keys/a"
+        for key in [retained, "/skydns/_regdns/tenants/stray", "/skydns/a"] { _ = try await probe.put(key, "1") }
         let fixture = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
         try await fixture.untilLive()
         let receipt = try await fixture.store.apply([
             .deleteRange(namespace: .default, lower: Array(StoreFixture.prefix.utf8), upper: nil)
         ])
         #expect(receipt.changes.count == 2)
-        #expect(try await probe.range("/").kvs.map { String(decoding: $0.key, as: UTF8.self) } == [kept])
+        #expect(try await probe.range("/").kvs.map { String(decoding: $0.key, as: UTF8.self) } == [retained])
         try await fixture.untilEqual(probe)
         await fixture.stop()
     }

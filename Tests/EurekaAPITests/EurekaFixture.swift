@@ -3,6 +3,7 @@ import HTTPAdmin
 import HealthChecks
 import JSON
 import Logging
+import Metrics
 import RegdnsTestKit
 import RegistryStore
 import Testing
@@ -16,11 +17,14 @@ struct EurekaFixture {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
+    private let api: EurekaAPI
+    /// A second API on the same store, without memory for caches or indexes.
+    private var uncached: (api: EurekaAPI, router: Router)?
 
     /// - Parameter writer: Creates the writer that the Eureka API uses; nil writes to the registry directly.
     init(
         limits: RegistryLimits = RegistryLimits(), authenticator: any Authenticator = OpenAuthenticator(),
-        writer: ((Registry) -> any RegistryWriter)? = nil
+        writer: ((Registry) -> any RegistryWriter)? = nil, hasUncachedAPI: Bool = false
     ) throws {
         let counters = HTTPCounters()
         let dialect = Amalgam8Dialect(clock: clock.registryClock)
@@ -30,27 +34,43 @@ struct EurekaFixture {
         // The service does not run, so no probes are sent.
         let health = HealthService(registry: registry, writer: registry, clock: clock.registryClock)
         var routes = RouteTable<APISupport.Operation>()
-        Amalgam8API(
+        InstancesAPI(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters), health: health
         ).addRoutes(to: &routes)
         HealthAPI(registry: registry, writer: registry, health: health).addRoutes(to: &routes)
-        EurekaAPI(
+        func makeRouter(_ api: EurekaAPI) -> Router {
+            var routes = routes
+            api.addRoutes(to: &routes)
+            return Router(
+                routes: routes, dialect: dialect, authenticator: authenticator, counters: counters,
+                warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        }
+        api = EurekaAPI(
             registry: registry, writer: writer?(registry) ?? registry, leases: LeasePolicy(), dialect: dialect,
-            clock: clock.registryClock
-        ).addRoutes(to: &routes)
-        router = Router(
-            routes: routes, dialect: dialect, authenticator: authenticator, counters: counters,
-            warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+            clock: clock.registryClock)
+        router = makeRouter(api)
+        guard hasUncachedAPI else { return }
+        let lists = EurekaLists(
+            registry: registry, clock: clock.registryClock, responses: ResponseCache(registry: registry, maxBytes: 0),
+            maxBytes: 0, maxDeltaBytes: DeltaLog.maxBytes)
+        let second = EurekaAPI(
+            InstanceChanges(registry: registry, writer: registry, leases: LeasePolicy()), lists, dialect: dialect)
+        uncached = (second, makeRouter(second))
+    }
+
+    func metric(_ name: String, isCached: Bool = true) -> Double {
+        (isCached ? api : uncached?.api)?.metrics().first { $0.name == name }?.samples.first?.value ?? .nan
     }
 
     func send(
-        _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:]
+        _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:],
+        isCached: Bool = true
     ) async -> HTTPResponse {
         var headers = headers
         if body != nil, headers[.contentType] == nil { headers[.contentType] = "application/json" }
         headers[.host] = "regdns:8080"
-        return await router.respond(
+        return await (isCached ? router : uncached?.router ?? router).respond(
             to: HTTPCall(method: method, target: target, headers: headers, body: Array((body ?? "").utf8)))
     }
 
@@ -86,6 +106,14 @@ struct EurekaFixture {
 
 extension HTTPResponse {
     var text: String { String(decoding: bytes, as: UTF8.self) }
+
+    var decompressed: [UInt8] {
+        guard headers[.contentEncoding] == "gzip" else { return bytes }
+        var (input, text): (ArraySlice<UInt8>, [UInt8]) = (bytes[...], [])
+        let stream = Gzip.Stream(compressing: false)
+        while let piece = stream.next(from: &input, isLast: true) { text += piece }
+        return text
+    }
 }
 
 extension JSONValue {

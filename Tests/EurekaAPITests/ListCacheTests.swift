@@ -28,10 +28,12 @@ struct ListCacheTests {
         _ cache: ListCache, _ namespace: Namespace = .default, size: Int = 1, during: () async -> Void = {}
     ) async throws -> HTTPResponse {
         let key = ListCache.Key(namespace: namespace, dialect: .netflix, isXML: false, isCompressed: false)
-        return try await cache.response(for: key) {
+        return try await cache.response(for: key) { _ in
             let number = UInt8(builds.value.add(1, ordering: .relaxed).newValue)
             await during()
-            return (HTTPResponse(status: .ok, body: .bytes([UInt8](repeating: number, count: size))), 1_000)
+            return (
+                HTTPResponse(status: .ok, body: .bytes([UInt8](repeating: number, count: size))), ListPieces(), 1_000
+            )
         }
     }
 
@@ -97,7 +99,7 @@ struct ListCacheTests {
             #expect(try await fixture.json("/eureka/apps").at("applications.application.0.name") == .string("WEB"))
             #expect(try await fixture.json("/api/eureka//v2/apps").at("applications.apps__hashcode") == nil)
             let compressed = await fixture.send(.get, "/eureka/apps", headers: [.acceptEncoding: "gzip"])
-            #expect(compressed.bytes == Gzip.compress(await fixture.send(.get, "/eureka/apps").bytes))
+            #expect(await compressed.decompressed == fixture.send(.get, "/eureka/apps").bytes)
             #expect(compressed.headers[.contentEncoding] == "gzip")
         }
     }

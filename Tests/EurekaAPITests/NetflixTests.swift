@@ -200,11 +200,13 @@ struct NetflixTests {
         #expect(all.at("applications.apps__hashcode")?.stringValue == "DOWN_2_UP_1_")
         let web = try await fixture.json("/eureka/apps/wEb")
         #expect(web.at("application.instance")?.arrayValue?.count == 2)
-        for (target, count) in [("vips/VIP2", 2), ("vips/vip1", 2), ("svips/s", 1)] {
+        for (target, count) in [
+            ("vips/VIP2", 2), ("vips/vip1", 2), ("svips/s", 1), ("vips/none", 0), ("svips/vip1", 0),
+        ] {
             let list = try await fixture.json("/eureka/" + target)
             #expect(list.at("applications.application")?.arrayValue?.count == count, "\(target)")
         }
-        for target in ["vips/none", "svips/vip1", "apps/none", "instances/none", "apps/db/i2"] {
+        for target in ["apps/none", "instances/none", "apps/db/i2"] {
             #expect(await fixture.send(.get, "/eureka/" + target).status == .notFound, "\(target)")
         }
         #expect(try await fixture.json("/eureka/instances/i2").at("instance.app")?.stringValue == "WEB")
@@ -217,8 +219,8 @@ struct NetflixTests {
         let fixture = try EurekaFixture()
         let odd = #"{"a":{"@x y<":"1","@k":"2","@k":"3","@":"4","@b:c":"5"},"@class":"d","@class":"e","leaseInfo":"6"}"#
         try await fixture.register("WEB", "i1", #","metadata":\#(odd)"#)
-        let place = #"{"instanceId":"i2","hostName":"h","ipAddr":"10.0.0.1","dataCenterInfo":{"metadata":\#(odd)}}"#
-        #expect(await fixture.send(.post, "/eureka/apps/WEB", #"{"instance":\#(place)}"#).status == .noContent)
+        let location = #"{"instanceId":"i2","hostName":"h","ipAddr":"10.0.0.1","dataCenterInfo":{"metadata":\#(odd)}}"#
+        #expect(await fixture.send(.post, "/eureka/apps/WEB", #"{"instance":\#(location)}"#).status == .noContent)
         let native =
             #"{"service_name":"web","instance_id":"n1","metadata":\#(odd),"endpoint":{"type":"tcp","value":"h:1"}}"#
         #expect(await fixture.send(.post, "/api/v1/instances", native).status == .created)

@@ -1,4 +1,5 @@
 import DNSWire
+import FeatureAPI
 import HealthChecks
 import JSON
 import Logging
@@ -20,7 +21,7 @@ struct APIFixture {
     init(
         limits: RegistryLimits = RegistryLimits(), leases: LeasePolicy = LeasePolicy(),
         feed: EventFeed.Settings = EventFeed.Settings(),
-        operations: OperationsAPI.Providers = OperationsAPI.Providers(),
+        operations: StatusProviders = StatusProviders(),
         writer: ((Registry) -> any RegistryWriter)? = nil,
         cluster: any ClusterControl = NoCluster(), names: DNSNames? = nil,
         authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules()
@@ -33,7 +34,7 @@ struct APIFixture {
         // The service does not run, so no probes are sent.
         let health = HealthService(registry: registry, writer: writer, clock: clock.registryClock)
         var routes = RouteTable<Operation>()
-        Amalgam8API(
+        InstancesAPI(
             registry: registry, writer: writer, leases: leases,
             feed: EventFeed(registry: registry, counters: counters, settings: feed, names: names), names: names,
             health: health
@@ -53,7 +54,7 @@ struct APIFixture {
     }
 
     /// Sends a request, with an optional JSON body.
-    func ask(
+    func sendRequest(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:],
         from origin: HTTPCall.Origin = HTTPCall.Origin()
     ) async -> HTTPResponse {
@@ -67,7 +68,7 @@ struct APIFixture {
 
     /// Registers an instance and returns its ID.
     func register(_ service: String, _ value: String, _ more: String = "") async throws -> String {
-        let answer = await ask(.post, "/api/v1/instances", Self.body(service, value, more))
+        let answer = await sendRequest(.post, "/api/v1/instances", Self.body(service, value, more))
         try #require(answer.status == .created, "\(answer.text)")
         return try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
     }
@@ -79,7 +80,7 @@ struct APIFixture {
 
     /// Lists the instances and returns their sorted IDs.
     func ids(_ query: String = "") async throws -> [String] {
-        let answer = await ask(.get, "/api/v1/instances" + query)
+        let answer = await sendRequest(.get, "/api/v1/instances" + query)
         try #require(answer.status == .ok, "\(answer.text)")
         let list = try JSONValue.parse(answer.bytes).member("instances")?.arrayValue ?? []
         return list.compactMap { $0.member("id")?.stringValue }.sorted()
@@ -87,7 +88,7 @@ struct APIFixture {
 
     /// Returns the value at a dot-separated path in the response to a GET request, as JSON text.
     func field(_ path: String, of target: String, headers: HTTPFields = [:]) async throws -> String? {
-        let document: JSONValue? = try JSONValue.parse(await ask(.get, target, headers: headers).bytes)
+        let document: JSONValue? = try JSONValue.parse(await sendRequest(.get, target, headers: headers).bytes)
         let value = path.split(separator: ".").reduce(document) { $0?.member(String($1)) }
         return value.map { $0.stringValue ?? String(decoding: $0.serialized(), as: UTF8.self) }
     }

@@ -56,7 +56,8 @@ struct AccessTests {
                     value: .bytes(Array(#"{"host":"10.0.0.1","service":"\#(name)","id":"1"}"#.utf8)), lease: .permanent)
             ])
         }
-        let answer = await fixture.ask(.get, "/api/v1/services", headers: field.map { [.authorization: $0] } ?? [:])
+        let answer = await fixture.sendRequest(
+            .get, "/api/v1/services", headers: field.map { [.authorization: $0] } ?? [:])
         if answer.status == .ok {
             #expect(answer.text.hasPrefix(#"{"services":["\#(expected)"]"#), "\(answer.text)")
         } else {
@@ -82,24 +83,28 @@ struct AccessTests {
             // Without gossip, the cluster routes return 409.
             func isAnswered(_ answer: HTTPResponse) -> Bool { answer.status == .ok || answer.status == .conflict }
             #expect(
-                isAnswered(await withToken.ask(method, path, headers: [.authorization: "Bearer secret"])), "\(path)")
-            #expect(await withToken.ask(method, path, from: here).status == .unauthorized)
-            #expect(await withToken.ask(method, path, headers: [.authorization: "Bearer x"]).status == .forbidden)
-            #expect(isAnswered(await without.ask(method, path, from: here)), "\(path)")
+                isAnswered(await withToken.sendRequest(method, path, headers: [.authorization: "Bearer secret"])),
+                "\(path)")
+            #expect(await withToken.sendRequest(method, path, from: here).status == .unauthorized)
+            #expect(
+                await withToken.sendRequest(method, path, headers: [.authorization: "Bearer x"]).status == .forbidden)
+            #expect(isAnswered(await without.sendRequest(method, path, from: here)), "\(path)")
             for peer in ["10.0.0.1", "::2", "1127.0.0.1"] {
-                #expect(await without.ask(method, path, from: .init(peer: peer)).status == .forbidden)
+                #expect(await without.sendRequest(method, path, from: .init(peer: peer)).status == .forbidden)
             }
-            #expect(await without.ask(method, path).status == .forbidden)
+            #expect(await without.sendRequest(method, path).status == .forbidden)
             for field in ["X-Forwarded-For", "Via", "Forwarded", "X-Forwarded-Proto"] {
-                let answer = await without.ask(method, path, headers: [HeaderName(field): "x"], from: here)
+                let answer = await without.sendRequest(method, path, headers: [HeaderName(field): "x"], from: here)
                 #expect(answer.status == .forbidden)
             }
         }
-        for path in ["/", "/uptime", "/healthz", "/readyz"] { #expect(await withToken.ask(.get, path).status == .ok) }
+        for path in ["/", "/uptime", "/healthz", "/readyz"] {
+            #expect(await withToken.sendRequest(.get, path).status == .ok)
+        }
         // On a single-tenant server everyone is an operator, whatever token a scraper sends.
         let alone = try APIFixture()
-        #expect(await alone.ask(.get, "/metrics", headers: [.authorization: "Bearer x"]).status == .ok)
-        #expect(await alone.ask(.get, "/api/v1/status").status == .ok)
+        #expect(await alone.sendRequest(.get, "/metrics", headers: [.authorization: "Bearer x"]).status == .ok)
+        #expect(await alone.sendRequest(.get, "/api/v1/status").status == .ok)
     }
 
     // MARK: HTTPS
@@ -124,11 +129,11 @@ struct AccessTests {
         var headers: HTTPFields = [.authorization: "Bearer foreign"]
         if status == 200 { headers = [:] }
         for (name, value) in fields { headers.append(HeaderName(name), value) }
-        let answer = await fixture.ask(.get, path, headers: headers, from: .init(peer: peer))
+        let answer = await fixture.sendRequest(.get, path, headers: headers, from: .init(peer: peer))
         #expect(answer.status.code == status)
         #expect(answer.headers[.location] == (status == 301 ? "https://regdns:8080" + path : nil))
         if status == 301 { #expect(answer.bytes.isEmpty) }
-        let secure = await fixture.ask(.get, path, from: .init(peer: "10.0.0.1", isTLS: true))
+        let secure = await fixture.sendRequest(.get, path, from: .init(peer: "10.0.0.1", isTLS: true))
         #expect(secure.status == (status == 404 ? .notFound : .ok))
     }
 
@@ -143,7 +148,8 @@ struct AccessTests {
         func statuses(_ name: String, _ count: Int) async -> [Int] {
             var codes: [Int] = []
             for _ in 0..<count {
-                let answer = await fixture.ask(.get, "/api/v1/services", headers: [.authorization: "Bearer \(name)"])
+                let answer = await fixture.sendRequest(
+                    .get, "/api/v1/services", headers: [.authorization: "Bearer \(name)"])
                 codes.append(answer.status.code)
                 #expect(answer.headers[.retryAfter] == (answer.status == .tooManyRequests ? "1" : nil))
             }
@@ -156,7 +162,7 @@ struct AccessTests {
         clock.advance(milliseconds: 60_000)
         #expect(await statuses("a", 4) == [200, 200, 200, 429])
         #expect(rules.quota?.counts.refused == 4)
-        #expect(await fixture.ask(.get, "/healthz").status == .ok)
+        #expect(await fixture.sendRequest(.get, "/healthz").status == .ok)
     }
 
     @Test("A full quota table evicts idle tenants, and otherwise uses a shared overflow bucket")

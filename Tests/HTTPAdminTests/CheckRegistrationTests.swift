@@ -15,7 +15,7 @@ struct CheckRegistrationTests {
     func pending() async throws {
         let fixture = try APIFixture()
         let body = APIFixture.body("web", "10.0.0.1:80", Self.tcpCheck)
-        let response = await fixture.ask(.post, "/api/v1/instances", body).text
+        let response = await fixture.sendRequest(.post, "/api/v1/instances", body).text
         #expect(response.contains(#""dns":false,"dns_reason":"check tcp has not passed yet""#), "\(response)")
         #expect(try await fixture.field("status", of: path) == "DOWN")
         #expect(try await fixture.field("owner_status", of: path) == "UP")
@@ -48,7 +48,7 @@ struct CheckRegistrationTests {
     func invalid(checks: String, detail: String) async throws {
         let fixture = try APIFixture()
         let body = APIFixture.body("web", "10.0.0.1:80", #","checks":"# + checks)
-        let response = await fixture.ask(.post, "/api/v1/instances", body)
+        let response = await fixture.sendRequest(.post, "/api/v1/instances", body)
         #expect(response.status == .badRequest && response.text.contains(detail), "\(response.text)")
     }
 
@@ -63,7 +63,7 @@ struct CheckRegistrationTests {
     func loopback(peer: String, headers: HTTPFields, status: HTTPStatus) async throws {
         let body = APIFixture.body("web", "127.0.0.1:80", Self.tcpCheck)
         let response = try await APIFixture()
-            .ask(.post, "/api/v1/instances", body, headers: headers, from: HTTPCall.Origin(peer: peer))
+            .sendRequest(.post, "/api/v1/instances", body, headers: headers, from: HTTPCall.Origin(peer: peer))
         #expect(response.status == status, "\(response.text)")
     }
 
@@ -71,14 +71,14 @@ struct CheckRegistrationTests {
     func remoteUpdate() async throws {
         let fixture = try APIFixture()
         let body = APIFixture.body("web", "127.0.0.1:80", Self.tcpCheck)
-        _ = await fixture.ask(.post, "/api/v1/instances", body, from: Self.local)
+        _ = await fixture.sendRequest(.post, "/api/v1/instances", body, from: Self.local)
         let before = try #require(fixture.registry.entry(namespace: .default, id: "i1"))
         let tagged = APIFixture.body("web", "127.0.0.1:80", Self.tcpCheck + #","tags":["a"]"#)
-        #expect(await fixture.ask(.put, path, tagged).status == .ok)
+        #expect(await fixture.sendRequest(.put, path, tagged).status == .ok)
         let after = fixture.registry.entry(namespace: .default, id: "i1")
         #expect(after?.health == before.health && after?.registration?.ttl == before.registration?.ttl)
         for changed in [body.replacing(":80", with: ":81"), body.replacing(#""interval":"2s""#, with: #""port":81"#)] {
-            #expect(await fixture.ask(.put, path, changed).status == .badRequest)
+            #expect(await fixture.sendRequest(.put, path, changed).status == .badRequest)
         }
     }
 
@@ -86,16 +86,17 @@ struct CheckRegistrationTests {
     func reports() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "10.0.0.1:80", Self.ttlCheck)
-        #expect(await fixture.ask(.put, path + "/checks/ttl").status == .ok)
+        #expect(await fixture.sendRequest(.put, path + "/checks/ttl").status == .ok)
         _ = try await fixture.register("web", "10.0.0.1:80", Self.ttlCheck)
         #expect(try await fixture.ids() == ["i1"])
         #expect(try await fixture.field("owner_status", of: path) == nil)
-        _ = await fixture.ask(.put, path + "/checks/ttl", #"{"state":"warning","output":"slow"}"#)
+        _ = await fixture.sendRequest(.put, path + "/checks/ttl", #"{"state":"warning","output":"slow"}"#)
         #expect(try await fixture.field("status", of: path) == "UP")
         #expect(try await fixture.field("health.reason", of: path) == "check ttl is warning: slow")
-        #expect(await fixture.ask(.put, path + "/checks/ttl", #"{"state":"maintenance"}"#).status == .badRequest)
-        #expect(await fixture.ask(.put, path + "/checks/other").status == .notFound)
-        #expect(await fixture.ask(.put, "/api/v1/instances/other/checks/ttl").status == .gone)
+        #expect(
+            await fixture.sendRequest(.put, path + "/checks/ttl", #"{"state":"maintenance"}"#).status == .badRequest)
+        #expect(await fixture.sendRequest(.put, path + "/checks/other").status == .notFound)
+        #expect(await fixture.sendRequest(.put, "/api/v1/instances/other/checks/ttl").status == .gone)
         _ = try await fixture.register("web", "10.0.0.1:80", #","instance_id":"i1""#)
         #expect(try await fixture.field("checks", of: path) == nil)
     }
@@ -106,8 +107,8 @@ struct CheckRegistrationTests {
         _ = try await fixture.register("web", "10.0.0.1:80", #","instance_id":"i1""#)
         let health = #"{"state":"passing","reason":"","checks":[]}"#
         #expect(try await fixture.field("health", of: path) == health)
-        #expect(await !fixture.ask(.get, "/api/v1/services/web").text.contains("health"))
-        let list = await fixture.ask(.get, "/api/v1/instances?fields=health,owner_status,checks").text
+        #expect(await !fixture.sendRequest(.get, "/api/v1/services/web").text.contains("health"))
+        let list = await fixture.sendRequest(.get, "/api/v1/instances?fields=health,owner_status,checks").text
         #expect(list.hasSuffix(#""owner_status":"UP","health":\#(health)}]}"#), "\(list)")
     }
 
@@ -124,7 +125,7 @@ struct CheckRegistrationTests {
         try await fixture.registry.apply([
             .put(namespace: .default, key: key, value: .registration(registration), lease: .permanent)
         ])
-        let text = await fixture.ask(.get, path).text
+        let text = await fixture.sendRequest(.get, path).text
         #expect(text.contains(#""Authorization":"\#(origin == "amalgam8" ? "secret" : "REDACTED")""#), "\(text)")
     }
 }

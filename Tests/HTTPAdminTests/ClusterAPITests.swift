@@ -1,3 +1,4 @@
+import FeatureAPI
 import RegdnsTestKit
 import RegistryStore
 import Synchronization
@@ -52,6 +53,7 @@ private final class RecordingCluster: ClusterControl {
             isMember: !addresses.contains("silent:2"))
     }
 
+    func declareComplete() async throws(ClusterError) { try note("complete") }
     func leave() async throws(ClusterError) { try note("leave") }
     func forceLeave(_ name: String) async throws(ClusterError) { try note("force-leave \(name)") }
 
@@ -121,11 +123,11 @@ private final class RecordingCluster: ClusterControl {
 struct ClusterAPITests {
     private static let key = "HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s="
 
-    private func ask(
+    private func sendRequest(
         _ cluster: some ClusterControl, _ method: RequestMethod, _ path: String, _ body: String? = nil,
         headers: HTTPFields = [:]
     ) async throws -> HTTPResponse {
-        await (try APIFixture(cluster: cluster)).ask(method, "/api/v1/cluster/" + path, body, headers: headers)
+        await (try APIFixture(cluster: cluster)).sendRequest(method, "/api/v1/cluster/" + path, body, headers: headers)
     }
 
     @Test(arguments: [
@@ -153,13 +155,13 @@ struct ClusterAPITests {
         ("preserve", #"{"on":false}"#),
     ])
     func whatIsShown(path: String, expected: String) async throws {
-        let answer = try await ask(RecordingCluster(), .get, path)
+        let answer = try await sendRequest(RecordingCluster(), .get, path)
         #expect(answer.status == .ok)
         #expect(answer.text == expected)
     }
 
     @Test func verificationSaysWhoDiffers() async throws {
-        let answer = try await ask(RecordingCluster(), .post, "verify")
+        let answer = try await sendRequest(RecordingCluster(), .post, "verify")
         let expected =
             #"{"equal":false,"context_hash":"0000000000000001","entries_hash":"0000000000000002","members":"#
             + #"[{"name":"n2","verdict":"equal","context_hash":"0000000000000001","#
@@ -176,21 +178,21 @@ struct ClusterAPITests {
         ] as [(String, String?, String)])
     func requestsReachTheCluster(path: String, body: String?, wish: String) async throws {
         let cluster = RecordingCluster()
-        #expect(try await ask(cluster, .post, path, body).status == .ok)
+        #expect(try await sendRequest(cluster, .post, path, body).status == .ok)
         #expect(cluster.asked.first == wish)
     }
 
     @Test func joinWithoutAResponseFails() async throws {
-        let answer = try await ask(RecordingCluster(), .post, "join", #"{"addresses":["silent:1"]}"#)
+        let answer = try await sendRequest(RecordingCluster(), .post, "join", #"{"addresses":["silent:1"]}"#)
         #expect(answer.status == .badGateway)
         #expect(answer.text.contains(#""Error":"No node responded at these addresses","dialled":1,"joined":[]"#))
-        let out = try await ask(RecordingCluster(), .post, "join", #"{"addresses":["silent:2"]}"#)
+        let out = try await sendRequest(RecordingCluster(), .post, "join", #"{"addresses":["silent:2"]}"#)
         #expect(out.text.contains("these addresses; this node has not rejoined the cluster"))
     }
 
     @Test func preservationIsSwitched() async throws {
         let cluster = RecordingCluster()
-        let answer = try await ask(cluster, .put, "preserve", #"{"on":true}"#)
+        let answer = try await sendRequest(cluster, .put, "preserve", #"{"on":true}"#)
         #expect(answer.text == #"{"on":true}"#)
         #expect(cluster.asked == ["preserve true", "preserves"])
     }
@@ -213,7 +215,7 @@ struct ClusterAPITests {
         ] as [(RequestMethod, String, String, String)])
     func brokenBodies(method: RequestMethod, path: String, body: String, detail: String) async throws {
         let cluster = RecordingCluster()
-        let answer = try await ask(cluster, method, path, body)
+        let answer = try await sendRequest(cluster, method, path, body)
         #expect(answer.status == .badRequest || answer.status == .contentTooLarge)
         let shown = answer.headers[.errorDetail] ?? ""
         #expect(shown.hasPrefix(detail), "\(shown)")
@@ -229,7 +231,7 @@ struct ClusterAPITests {
             (.invalid(field: "f", value: nil, expected: "e"), 400, "f: expected e"),
         ] as [(ClusterError, Int, String)])
     func refusals(error: ClusterError, status: Int, detail: String) async throws {
-        let answer = try await ask(RecordingCluster(error), .get, "members")
+        let answer = try await sendRequest(RecordingCluster(error), .get, "members")
         #expect(answer.status.code == status)
         #expect(answer.headers[.errorDetail] == detail)
         #expect(answer.text.hasPrefix(#"{"Error":""#))
@@ -244,16 +246,18 @@ struct ClusterAPITests {
             (.put, "preserve", #"{"on":true}"#), (.post, "verify", nil), (.get, "events", nil),
         ] as [(RequestMethod, String, String?)])
     func off(method: RequestMethod, path: String, body: String?) async throws {
-        let answer = try await ask(NoCluster(), method, path, body)
+        let answer = try await sendRequest(NoCluster(), method, path, body)
         #expect(answer.status == .conflict)
         #expect(answer.error == "This node is not in a cluster: start it with --gossip IP:PORT")
     }
 
     @Test func foreignTokensAndMethodsAreRefused() async throws {
         let cluster = RecordingCluster()
-        #expect(try await ask(cluster, .get, "members", headers: [.authorization: "Bearer x"]).status == .unauthorized)
-        #expect(try await ask(cluster, .delete, "members").status == .methodNotAllowed)
-        #expect(try await ask(cluster, .get, "nothing").status == .notFound)
+        #expect(
+            try await sendRequest(cluster, .get, "members", headers: [.authorization: "Bearer x"]).status
+                == .unauthorized)
+        #expect(try await sendRequest(cluster, .delete, "members").status == .methodNotAllowed)
+        #expect(try await sendRequest(cluster, .get, "nothing").status == .notFound)
         #expect(cluster.asked.isEmpty)
     }
 
@@ -262,9 +266,9 @@ struct ClusterAPITests {
         feed.streams = 1
         feed.heartbeat = .milliseconds(20)
         let fixture = try APIFixture(feed: feed, cluster: RecordingCluster())
-        let answer = await fixture.ask(.get, "/api/v1/cluster/events")
+        let answer = await fixture.sendRequest(.get, "/api/v1/cluster/events")
         #expect(answer.headers[.contentType] == "text/event-stream; charset=utf-8")
-        let refused = await fixture.ask(.get, "/api/v1/cluster/events")
+        let refused = await fixture.sendRequest(.get, "/api/v1/cluster/events")
         #expect(refused.status == .serviceUnavailable)
         guard case .stream(let produce) = answer.body else {
             Issue.record("no stream")

@@ -33,7 +33,7 @@ struct DNSNamesTests {
         ])
     func registration(service: String, endpoint: String, words: String) async throws {
         let fixture = try fixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body(service, endpoint))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body(service, endpoint))
         #expect(answer.status == .created)
         #expect(answer.text.contains(words), "\(answer.text)")
         #expect(answer.text.hasSuffix(#""dns_names":[]}"#) == words.contains("false"))
@@ -42,12 +42,12 @@ struct DNSNamesTests {
     @Test("An instance that resolves under its service name is shown without DNS fields, as in Amalgam8")
     func expected() async throws {
         let fixture = try fixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("Web", "10.0.0.8:80"))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("Web", "10.0.0.8:80"))
         #expect(answer.status == .created && !answer.text.contains(#""dns"#), "\(answer.text)")
         for path in ["instances", "services", "services/Web"] {
-            #expect(await !fixture.ask(.get, "/api/v1/" + path).text.contains("dns"), "\(path)")
+            #expect(await !fixture.sendRequest(.get, "/api/v1/" + path).text.contains("dns"), "\(path)")
         }
-        #expect(await fixture.ask(.get, "/api/v1/instances?fields=dns_names").text.contains(#""dns_names":["#))
+        #expect(await fixture.sendRequest(.get, "/api/v1/instances?fields=dns_names").text.contains(#""dns_names":["#))
     }
 
     @Test("Unexpected DNS names appear in every instance and service response")
@@ -56,12 +56,13 @@ struct DNSNamesTests {
         let id = try await fixture.register("web.api", "10.0.0.8:80")
         let names = #""dns_names":["web-api.example","one.web-api.example"]"#
         for path in ["instances", "instances/\(id)", "services/web.api", "instances?fields=dns_names"] {
-            #expect(await fixture.ask(.get, "/api/v1/" + path).text.contains(names), "\(path)")
+            #expect(await fixture.sendRequest(.get, "/api/v1/" + path).text.contains(names), "\(path)")
         }
-        #expect(await !fixture.ask(.get, "/api/v1/instances?fields=ttl").text.contains("dns"))
-        let services = await fixture.ask(.get, "/api/v1/services").text
+        #expect(await !fixture.sendRequest(.get, "/api/v1/instances?fields=ttl").text.contains("dns"))
+        let services = await fixture.sendRequest(.get, "/api/v1/services").text
         #expect(services == #"{"services":["web.api"],"dns_names":{"web.api":["web-api.example"]}}"#)
-        let update = await fixture.ask(.put, "/api/v1/instances/\(id)", APIFixture.body("web", "nowhere at all"))
+        let update = await fixture.sendRequest(
+            .put, "/api/v1/instances/\(id)", APIFixture.body("web", "nowhere at all"))
         #expect(update.text.contains(#""dns":false"#))
     }
 }

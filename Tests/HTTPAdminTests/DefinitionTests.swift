@@ -26,11 +26,12 @@ struct DefinitionTests {
             (.get, "/web", nil, .notFound), (.put, "/web", "{}", .created),
         ]
         for (index, step) in steps.enumerated() {
-            let answer = await fixture.ask(step.method, "/api/v1/definitions" + step.path, step.body)
+            let answer = await fixture.sendRequest(step.method, "/api/v1/definitions" + step.path, step.body)
             #expect(answer.status == step.status, "\(index): \(step.method) \(step.path): \(answer.text)")
             if answer.status.code >= 400 { #expect(answer.text.contains(#""detail":""#), "\(answer.text)") }
         }
-        let typed = await fixture.ask(.put, "/api/v1/definitions/web", "{}", headers: [.contentType: "text/plain"])
+        let typed = await fixture.sendRequest(
+            .put, "/api/v1/definitions/web", "{}", headers: [.contentType: "text/plain"])
         #expect(typed.status == .unsupportedMediaType)
     }
 
@@ -53,22 +54,22 @@ struct DefinitionTests {
         ])
     func refusals(body: String, detail: String) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.put, "/api/v1/definitions/web", body)
+        let answer = await fixture.sendRequest(.put, "/api/v1/definitions/web", body)
         #expect(answer.status == .badRequest)
         let said = try JSONValue.parse(answer.bytes).member("detail")?.stringValue ?? ""
         #expect(said.hasPrefix(detail), "\(said)")
-        #expect(await fixture.ask(.get, "/api/v1/definitions/web").status == .notFound)
+        #expect(await fixture.sendRequest(.get, "/api/v1/definitions/web").status == .notFound)
     }
 
     @Test("A definition is returned byte for byte and appears unchanged in the list")
     func octets() async throws {
         let fixture = try APIFixture()
         for (service, text) in [("odd", Self.odd), ("marked", "\u{feff}" + Self.odd), ("null", #"{"cpu":null}"#)] {
-            #expect(await fixture.ask(.put, "/api/v1/definitions/\(service)", text).status == .created)
-            let answer = await fixture.ask(.get, "/api/v1/definitions/\(service)")
+            #expect(await fixture.sendRequest(.put, "/api/v1/definitions/\(service)", text).status == .created)
+            let answer = await fixture.sendRequest(.get, "/api/v1/definitions/\(service)")
             #expect(answer.bytes == Array(text.utf8) && answer.headers[.contentType] == HTTPResponse.jsonType)
         }
-        let list = await fixture.ask(.get, "/api/v1/definitions")
+        let list = await fixture.sendRequest(.get, "/api/v1/definitions")
         let definitions = try JSONValue.parse(list.bytes).member("definitions")
         let odd = try JSONValue.parse(Array(Self.odd.utf8))
         #expect(definitions == .object([("marked", odd), ("null", .object([("cpu", .null)])), ("odd", odd)]))
@@ -80,13 +81,13 @@ struct DefinitionTests {
         let long = #"{"x":""# + String(repeating: "y", count: 1 << 20) + #""}"#
         for number in 0..<1_005 {
             let text = number < 6 ? long : "{}"
-            _ = await fixture.ask(.put, "/api/v1/definitions/s%20\(10_000 + number)", text)
+            _ = await fixture.sendRequest(.put, "/api/v1/definitions/s%20\(10_000 + number)", text)
         }
         var names: [String] = []
         var parts: [Int] = []
         var query = ""
         repeat {
-            let answer = await fixture.ask(.get, "/api/v1/definitions" + query)
+            let answer = await fixture.sendRequest(.get, "/api/v1/definitions" + query)
             let list = try JSONValue.parse(answer.bytes)
             guard case .object(let definitions)? = list.member("definitions") else { break }
             names += definitions.map(\.0)
@@ -103,11 +104,11 @@ struct DefinitionTests {
         limits.namespaceCapacity = 1
         let fixture = try APIFixture(limits: limits)
         let text = #"{"host":"10.0.0.1","port":80,"text":"t"}"#
-        #expect(await fixture.ask(.put, "/api/v1/definitions/web", text).status == .created)
-        #expect(await fixture.ask(.put, "/api/v1/definitions/web", "{}").status == .ok)
-        #expect(await fixture.ask(.put, "/api/v1/definitions/db", text).status == .forbidden)
+        #expect(await fixture.sendRequest(.put, "/api/v1/definitions/web", text).status == .created)
+        #expect(await fixture.sendRequest(.put, "/api/v1/definitions/web", "{}").status == .ok)
+        #expect(await fixture.sendRequest(.put, "/api/v1/definitions/db", text).status == .forbidden)
         for path in ["instances", "services", "skipped"] {
-            let answer = await fixture.ask(.get, "/api/v1/" + path)
+            let answer = await fixture.sendRequest(.get, "/api/v1/" + path)
             #expect(answer.text.contains("[]"), "\(answer.text)")
         }
         #expect(fixture.registry.range(namespace: .default, lower: [], upper: nil).entries.isEmpty)

@@ -46,8 +46,8 @@ struct EncodingTests {
                 let (answer, offset) = await send(fixture, method, path, body, octets)
                 #expect(answer.status == .badRequest)
                 #expect(answer.error == "Failed to register instance")
-                let place = octets == [0x4d, 0xfc, 0x6c] ? offset + 1 : offset
-                let reason = "\(field): invalid UTF-8 byte \(first) at offset \(place)"
+                let position = octets == [0x4d, 0xfc, 0x6c] ? offset + 1 : offset
+                let reason = "\(field): invalid UTF-8 byte \(first) at offset \(position)"
                 #expect(answer.detail?.hasPrefix(reason) == true, "\(answer.text)")
             }
         }
@@ -58,7 +58,7 @@ struct EncodingTests {
     func accepted() async throws {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "a:1", #","metadata":"Müller 你 😀""#)
-        #expect(await fixture.ask(.get, "/api/v1/instances/\(id)").text.contains(#""metadata":"Müller 你 😀""#))
+        #expect(await fixture.sendRequest(.get, "/api/v1/instances/\(id)").text.contains(#""metadata":"Müller 你 😀""#))
     }
 
     @Test("Invalid UTF-8 written through etcd never reaches a JSON response or event")
@@ -75,13 +75,15 @@ struct EncodingTests {
             ])
         }
         for path in ["/api/v1/instances", "/api/v1/services/web", "/api/v1/instances/0", "/api/v1/skipped"] {
-            let answer = await fixture.ask(.get, path)
+            let answer = await fixture.sendRequest(.get, path)
             #expect(answer.status == .ok)
             #expect(String(validating: answer.bytes, as: UTF8.self) != nil, "\(path)")
         }
-        #expect(await fixture.ask(.get, "/api/v1/instances/0").text.contains(#""metadata":{"owner":"M\#u{fffd}l"}"#))
+        #expect(
+            await fixture.sendRequest(.get, "/api/v1/instances/0").text.contains(#""metadata":{"owner":"M\#u{fffd}l"}"#)
+        )
 
-        let feed = await fixture.ask(.get, "/api/v1/events", headers: [.lastEventID: "0"])
+        let feed = await fixture.sendRequest(.get, "/api/v1/events", headers: [.lastEventID: "0"])
         guard case .stream(let produce) = feed.body else {
             Issue.record("no stream: \(feed.status)")
             return

@@ -26,16 +26,16 @@ struct EventFeedTests {
     }
 
     private func resume(_ fixture: APIFixture, from revision: Int64, _ query: String = "") async -> HTTPResponse {
-        await fixture.ask(.get, "/api/v1/events" + query, headers: [.lastEventID: "\(revision)"])
+        await fixture.sendRequest(.get, "/api/v1/events" + query, headers: [.lastEventID: "\(revision)"])
     }
 
     @Test func everyKindOfChange() async throws {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "a", #","ttl":10"#)
         _ = try await fixture.register("web", "a", #","ttl":10,"tags":["t"]"#)
-        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat")
+        _ = await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat")
         let other = try await fixture.register("api", "b")
-        _ = await fixture.ask(.delete, "/api/v1/instances/\(other)")
+        _ = await fixture.sendRequest(.delete, "/api/v1/instances/\(other)")
         fixture.clock.advance(milliseconds: 11_000)
         _ = fixture.registry.expireDue()
         let answer = await resume(fixture, from: 0)
@@ -55,9 +55,10 @@ struct EventFeedTests {
     func healthTransitions() async throws {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "10.0.0.1:80", #","checks":[{"type":"ttl","ttl":"9s"}]"#)
-        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/checks/ttl")
-        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/checks/ttl", #"{"state":"critical","output":"full"}"#)
-        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/drain", #"{"reason":"upgrade"}"#)
+        _ = await fixture.sendRequest(.put, "/api/v1/instances/\(id)/checks/ttl")
+        _ = await fixture.sendRequest(
+            .put, "/api/v1/instances/\(id)/checks/ttl", #"{"state":"critical","output":"full"}"#)
+        _ = await fixture.sendRequest(.put, "/api/v1/instances/\(id)/drain", #"{"reason":"upgrade"}"#)
         let events = await events(resume(fixture, from: 0), count: 4)
         try #require(events.count == 4)
         #expect(events[0].contains(#""pending":true"#) && !events[0].contains("transition"))
@@ -90,7 +91,7 @@ struct EventFeedTests {
     @Test func newStreamsStartNow() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "a")
-        let answer = await fixture.ask(.get, "/api/v1/events")
+        let answer = await fixture.sendRequest(.get, "/api/v1/events")
         _ = try await fixture.register("web", "b")
         let events = await events(answer, count: 2)
         #expect(events[0] == "event: ready\nid: 1\ndata: {\"revision\":1}")
@@ -99,7 +100,7 @@ struct EventFeedTests {
 
     @Test func waitingStreamsAreWoken() async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.get, "/api/v1/events")
+        let answer = await fixture.sendRequest(.get, "/api/v1/events")
         guard case .stream(let produce) = answer.body else { return }
         let (pieces, continuation) = AsyncStream<[UInt8]>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -118,7 +119,7 @@ struct EventFeedTests {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "a")
         guard case .stream(let produce) = await resume(fixture, from: fixture.registry.revision).body else { return }
-        fixture.registry.beginRevisions(at: 1, mark: 9)
+        fixture.registry.beginRevisions(at: 1, marker: 9)
         await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await produce { _ in } }
             while fixture.registry.counts().waiters == 0 { await Task.yield() }
@@ -180,19 +181,19 @@ struct EventFeedTests {
         var settings = EventFeed.Settings()
         settings.streams = 1
         let fixture = try APIFixture(feed: settings)
-        var first: HTTPResponse? = await fixture.ask(.get, "/api/v1/events")
+        var first: HTTPResponse? = await fixture.sendRequest(.get, "/api/v1/events")
         #expect(first?.status == .ok)
-        let second = await fixture.ask(.get, "/api/v1/events")
+        let second = await fixture.sendRequest(.get, "/api/v1/events")
         #expect(second.status == .serviceUnavailable)
         #expect(fixture.counters.total(.streamRefused) == 1)
         // A stream that never started also releases its slot.
         first = nil
-        #expect(await fixture.ask(.get, "/api/v1/events").status == .ok)
+        #expect(await fixture.sendRequest(.get, "/api/v1/events").status == .ok)
     }
 
     @Test(arguments: ["x", "-1", "1.5", "99999999999999999999"])
     func malformedResume(last: String) async throws {
-        let answer = await (try APIFixture()).ask(.get, "/api/v1/events", headers: [.lastEventID: last])
+        let answer = await (try APIFixture()).sendRequest(.get, "/api/v1/events", headers: [.lastEventID: last])
         #expect(answer.status == .badRequest)
     }
 }

@@ -10,32 +10,33 @@ struct LifecycleTests {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "a")
         fixture.clock.advance(milliseconds: 29_000)
-        #expect(await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
-        let beat = await fixture.ask(.get, "/api/v1/services/web").text
+        #expect(await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
+        let beat = await fixture.sendRequest(.get, "/api/v1/services/web").text
         #expect(beat.contains(#""last_heartbeat":"2023-11-14T22:30:29Z""#))
         fixture.clock.advance(milliseconds: 29_000)
         _ = fixture.registry.expireDue()
-        #expect(await fixture.ask(.get, "/api/v1/instances/\(id)").status == .ok)
+        #expect(await fixture.sendRequest(.get, "/api/v1/instances/\(id)").status == .ok)
         fixture.clock.advance(milliseconds: 2_000)
         _ = fixture.registry.expireDue()
-        #expect(await fixture.ask(.get, "/api/v1/services/web").status == .notFound)
-        let gone = await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat")
+        #expect(await fixture.sendRequest(.get, "/api/v1/services/web").status == .notFound)
+        let gone = await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat")
         #expect(gone.status == .gone)
         #expect(gone.error == "Failed to renew instance registration")
-        #expect(await fixture.ask(.delete, "/api/v1/instances/\(id)").status == .gone)
+        #expect(await fixture.sendRequest(.delete, "/api/v1/instances/\(id)").status == .gone)
     }
 
     @Test func manyHeartbeatsInOneRequest() async throws {
         let fixture = try APIFixture()
-        let kept = try await [fixture.register("web", "a"), fixture.register("web", "b")]
+        let retained = try await [fixture.register("web", "a"), fixture.register("web", "b")]
         fixture.clock.advance(milliseconds: 29_000)
         let renewals = fixture.registry.counts().renewals
-        let answer = await fixture.ask(.post, "/api/v1/heartbeats", #"{"ids":["x","\#(kept[0])","\#(kept[1])","y"]}"#)
+        let answer = await fixture.sendRequest(
+            .post, "/api/v1/heartbeats", #"{"ids":["x","\#(retained[0])","\#(retained[1])","y"]}"#)
         #expect(answer.status == .ok && answer.text == #"{"renewed":2,"gone":["x","y"]}"#)
         #expect(fixture.registry.counts().renewals == renewals + 2)
         fixture.clock.advance(milliseconds: 29_000)
         _ = fixture.registry.expireDue()
-        #expect(try await fixture.ids() == kept.sorted())
+        #expect(try await fixture.ids() == retained.sorted())
 
         let tooMany = "{\"ids\":[" + Array(repeating: "\"a\"", count: 1001).joined(separator: ",") + "]}"
         for (body, status, why) in [
@@ -43,7 +44,7 @@ struct LifecycleTests {
             (#"{"ids":"a"}"#, .badRequest, "expected an array of strings"),
             (tooMany, .badRequest, "expected at most 1000, got 1001"),
         ] {
-            let answer = await fixture.ask(.post, "/api/v1/heartbeats", body)
+            let answer = await fixture.sendRequest(.post, "/api/v1/heartbeats", body)
             #expect(answer.status == status && answer.text.contains(why), "\(answer.text)")
         }
     }
@@ -53,12 +54,12 @@ struct LifecycleTests {
         let fixture = try APIFixture { WaitingWriter(registry: $0) }
         var ids: [String] = []
         for number in 0..<100 { ids.append(try await fixture.register("web", "h\(number)")) }
-        func ask(_ ids: [String]) async -> HTTPResponse {
+        func sendRequest(_ ids: [String]) async -> HTTPResponse {
             let list = ids.map { "\"\($0)\"" }.joined(separator: ",")
-            return await fixture.ask(.post, "/api/v1/heartbeats", "{\"ids\":[\(list)]}")
+            return await fixture.sendRequest(.post, "/api/v1/heartbeats", "{\"ids\":[\(list)]}")
         }
-        #expect(await ask(ids + ["none"]).text == #"{"renewed":100,"gone":["none"]}"#)
-        let away = await ask(ids + ["away"])
+        #expect(await sendRequest(ids + ["none"]).text == #"{"renewed":100,"gone":["none"]}"#)
+        let away = await sendRequest(ids + ["away"])
         #expect(away.status == .serviceUnavailable && away.headers[.retryAfter] == "7")
     }
 
@@ -95,7 +96,7 @@ struct LifecycleTests {
         fixture.clock.advance(milliseconds: 3_600_000)
         _ = fixture.registry.expireDue()
         #expect(try await fixture.ids("?service_name=web") == [id])
-        #expect(await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
+        #expect(await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
         fixture.clock.advance(milliseconds: 3_600_000)
         _ = fixture.registry.expireDue()
         #expect(try await fixture.ids("?service_name=web") == [id])
@@ -109,9 +110,9 @@ struct LifecycleTests {
     @Test func deleteOnceOnly() async throws {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "a")
-        let first = await fixture.ask(.delete, "/api/v1/instances/\(id)")
+        let first = await fixture.sendRequest(.delete, "/api/v1/instances/\(id)")
         #expect(first.status == .ok && first.bytes.isEmpty)
-        let second = await fixture.ask(.delete, "/api/v1/instances/\(id)")
+        let second = await fixture.sendRequest(.delete, "/api/v1/instances/\(id)")
         #expect(second.status == .gone)
         #expect(second.error == "Failed to deregister instance")
     }
@@ -119,10 +120,10 @@ struct LifecycleTests {
     @Test func getOne() async throws {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "10.0.0.1:80")
-        let answer = await fixture.ask(.get, "/api/v1/instances/\(id)?fields=dns,ttl")
+        let answer = await fixture.sendRequest(.get, "/api/v1/instances/\(id)?fields=dns,ttl")
         #expect(
             answer.text == #"{"id":"\#(id)","endpoint":{"type":"tcp","value":"10.0.0.1:80"},"ttl":30,"dns":true}"#)
-        let unknown = await fixture.ask(.get, "/api/v1/instances/none")
+        let unknown = await fixture.sendRequest(.get, "/api/v1/instances/none")
         #expect(unknown.status == .notFound)
         #expect(unknown.error == "Instance not found")
     }
@@ -131,14 +132,15 @@ struct LifecycleTests {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "a", #","tags":["t"]"#)
         let revision = fixture.registry.revision
-        let answer = await fixture.ask(.put, "/api/v1/instances/\(id)", APIFixture.body("api", "b:1", #","ttl":60"#))
+        let answer = await fixture.sendRequest(
+            .put, "/api/v1/instances/\(id)", APIFixture.body("api", "b:1", #","ttl":60"#))
         #expect(answer.status == .ok)
         #expect(answer.text.hasPrefix(#"{"id":"\#(id)","ttl":60,"links":"#))
         #expect(fixture.registry.revision == revision + 1)
-        #expect(await fixture.ask(.get, "/api/v1/services/web").status == .notFound)
-        let text = await fixture.ask(.get, "/api/v1/services/api").text
+        #expect(await fixture.sendRequest(.get, "/api/v1/services/web").status == .notFound)
+        let text = await fixture.sendRequest(.get, "/api/v1/services/api").text
         #expect(text.contains(#""value":"b:1""#) && !text.contains("tags"))
-        let same = await fixture.ask(
+        let same = await fixture.sendRequest(
             .put, "/api/v1/instances/\(id)", APIFixture.body("api", "c", #","instance_id":"\#(id)""#))
         #expect(same.status == .ok)
         #expect(try await fixture.ids() == [id])
@@ -151,7 +153,7 @@ struct LifecycleTests {
     func updateRefusals(id: String, body: String, status: Int) async throws {
         let fixture = try APIFixture()
         let real = try await fixture.register("web", "a")
-        let answer = await fixture.ask(.put, "/api/v1/instances/\(id == "ID" ? real : id)", body)
+        let answer = await fixture.sendRequest(.put, "/api/v1/instances/\(id == "ID" ? real : id)", body)
         #expect(answer.status.code == status)
     }
 
@@ -168,10 +170,10 @@ struct LifecycleTests {
             + #""endpoint":{"type":"tcp","value":"10.0.0.1:8080"},"status":"UP","#
             + #""last_heartbeat":"0001-01-01T00:00:00Z","tags":["east"],"#
             + #""key":"/skydns/local/skydns/east/rails/1"}]}"#
-        let shown = await fixture.ask(.get, "/api/v1/services/rails").text
+        let shown = await fixture.sendRequest(.get, "/api/v1/services/rails").text
         #expect(shown == expected)
-        #expect(await fixture.ask(.get, "/api/v1/services").text == #"{"services":["rails"]}"#)
-        #expect(await fixture.ask(.get, "/api/v1/instances/\(id)").status == .ok)
+        #expect(await fixture.sendRequest(.get, "/api/v1/services").text == #"{"services":["rails"]}"#)
+        #expect(await fixture.sendRequest(.get, "/api/v1/instances/\(id)").status == .ok)
     }
 
     @Test func foreignEntriesCanBeDeletedAndRenewedButNotUpdated() async throws {
@@ -180,15 +182,15 @@ struct LifecycleTests {
         try fixture.put(key, #"{"host":"10.0.0.1"}"#)
         let id = SHA256.hex(Array(key.utf8), digits: 16)
         // A heartbeat for an entry without a lease succeeds and has no effect.
-        #expect(await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
-        let update = await fixture.ask(.put, "/api/v1/instances/\(id)", APIFixture.body("rails", "b"))
+        #expect(await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
+        let update = await fixture.sendRequest(.put, "/api/v1/instances/\(id)", APIFixture.body("rails", "b"))
         #expect(update.status == .conflict)
-        #expect(await fixture.ask(.delete, "/api/v1/instances/\(id)").status == .ok)
+        #expect(await fixture.sendRequest(.delete, "/api/v1/instances/\(id)").status == .ok)
         #expect(fixture.registry.entry(namespace: .default, key: Array(key.utf8)) == nil)
 
         try fixture.put(key, #"{"host":"10.0.0.1"}"#, lease: .own(milliseconds: 10_000))
         fixture.clock.advance(milliseconds: 9_000)
-        #expect(await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
+        #expect(await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
         fixture.clock.advance(milliseconds: 9_000)
         _ = fixture.registry.expireDue()
         #expect(try await fixture.ids() == [id])
@@ -197,7 +199,7 @@ struct LifecycleTests {
     @Test func skippedValuesAreListed() async throws {
         let fixture = try APIFixture()
         try fixture.put("/skydns/local/skydns/web/1", "not json")
-        let text = await fixture.ask(.get, "/api/v1/skipped").text
+        let text = await fixture.sendRequest(.get, "/api/v1/skipped").text
         #expect(text.hasPrefix(#"{"skipped":[{"key":"/skydns/local/skydns/web/1","reason":""#))
     }
 }

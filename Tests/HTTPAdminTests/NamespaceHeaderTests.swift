@@ -28,7 +28,7 @@ struct NamespaceHeaderTests {
     }
 
     private func register(_ fixture: APIFixture, token: String?, namespaces: [String]) async -> HTTPResponse {
-        await fixture.ask(
+        await fixture.sendRequest(
             .post, "/api/v1/instances", APIFixture.body("web", "a:1"),
             headers: Self.headers(token: token, namespaces: namespaces))
     }

@@ -1,6 +1,8 @@
+import APISupport
 import JSON
 import Metrics
 import RegdnsTestKit
+import RegistryService
 import RegistryStore
 import ServerRuntime
 import Testing
@@ -11,20 +13,20 @@ import Testing
 struct OperationsTests {
     @Test func rootIsEmpty() async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.get, "/")
+        let answer = await fixture.sendRequest(.get, "/")
         #expect(answer.status == .ok && answer.bytes.isEmpty)
-        #expect(await fixture.ask(.head, "/").status == .methodNotAllowed)
+        #expect(await fixture.sendRequest(.head, "/").status == .methodNotAllowed)
     }
 
     @Test func uptime() async throws {
-        var providers = OperationsAPI.Providers()
+        var providers = StatusProviders()
         providers.loadAverages = { [0.5, 1, 2.25] }
         let fixture = try APIFixture(operations: providers)
         fixture.clock.advance(milliseconds: 61_500)
         let expected =
             #"{"UPTIME":{"healthy":true,"properties":{"uptime":"1m1.5s","load_1m":0.5,"load_5m":1,"load_15m":2.25,"#
             + #""build_version":"1.2.3","build_revision":"abc","build_date":"","build_goversion":""}}}"#
-        #expect(await fixture.ask(.get, "/uptime").text == expected)
+        #expect(await fixture.sendRequest(.get, "/uptime").text == expected)
     }
 
     @Test func loadAverageOfTheKernel() {
@@ -33,30 +35,30 @@ struct OperationsTests {
     }
 
     @Test func aliveAndReady() async throws {
-        var providers = OperationsAPI.Providers()
+        var providers = StatusProviders()
         providers.statusFields = { [("store", "memory"), ("sync", "interval")] }
         providers.notReady = { ["zones: loading"] }
         let fixture = try APIFixture(operations: providers)
         #expect(
-            await fixture.ask(.get, "/healthz").text
+            await fixture.sendRequest(.get, "/healthz").text
                 == #"{"status":"alive","node":"n1","store":"memory","sync":"interval"}"#)
-        let waiting = await fixture.ask(.get, "/readyz")
+        let waiting = await fixture.sendRequest(.get, "/readyz")
         #expect(waiting.status == .serviceUnavailable)
         #expect(waiting.text == #"{"ready":false,"reasons":["zones: loading"]}"#)
-        let ready = await (try APIFixture()).ask(.head, "/readyz")
+        let ready = await (try APIFixture()).sendRequest(.head, "/readyz")
         #expect(ready.status == .ok)
     }
 
     @Test func hungComponentsAreReported() async throws {
-        var providers = OperationsAPI.Providers()
+        var providers = StatusProviders()
         providers.livenessFailures = { ["thread 1: no sign of life"] }
         let fixture = try APIFixture(operations: providers)
-        let answer = await fixture.ask(.get, "/healthz")
+        let answer = await fixture.sendRequest(.get, "/healthz")
         #expect(answer.status == .serviceUnavailable)
         #expect(
             answer.text == #"{"status":"hanging","node":"n1","reasons":["thread 1: no sign of life"],"#
                 + #""Error":"thread 1: no sign of life","detail":"thread 1: no sign of life"}"#)
-        #expect(await fixture.ask(.get, "/uptime").text.contains(#""healthy":false"#))
+        #expect(await fixture.sendRequest(.get, "/uptime").text.contains(#""healthy":false"#))
     }
 
     @Test func metricsOfTheStore() async throws {
@@ -68,20 +70,20 @@ struct OperationsTests {
     }
 
     @Test func metricsAreText() async throws {
-        var providers = OperationsAPI.Providers()
-        providers.metrics = [{ [MetricFamily("a_total", .counter, help: "A.", value: 1)] }]
-        let answer = await (try APIFixture(operations: providers)).ask(.get, "/metrics")
+        var providers = StatusProviders()
+        providers.metrics = [{ [.counter("a_total", "A.", 1)] }]
+        let answer = await (try APIFixture(operations: providers)).sendRequest(.get, "/metrics")
         #expect(answer.headers[.contentType] == "text/plain; version=0.0.4; charset=utf-8")
         #expect(answer.text == "# HELP a_total A.\n# TYPE a_total counter\na_total 1\n")
     }
 
     @Test func statusIsOneScreen() async throws {
-        var providers = OperationsAPI.Providers()
+        var providers = StatusProviders()
         providers.degradations = { [Degradation(what: "forwarding", why: "no forwarder answers")] }
         providers.statistics = { [("queries_per_second", 12.5)] }
         let fixture = try APIFixture(operations: providers)
         _ = try await fixture.register("web", "a")
-        let status = try JSONValue.parse(await fixture.ask(.get, "/api/v1/status").bytes)
+        let status = try JSONValue.parse(await fixture.sendRequest(.get, "/api/v1/status").bytes)
         #expect(status.member("node")?.stringValue == "n1")
         #expect(status.member("ready")?.boolValue == true)
         #expect(status.member("counts")?.member("instances")?.int64Value == 1)
@@ -91,7 +93,7 @@ struct OperationsTests {
 
     @Test(arguments: ["/", "/uptime", "/healthz", "/readyz", "/metrics"])
     func openToEveryone(path: String) async throws {
-        let answer = await (try APIFixture()).ask(.get, path, headers: [.authorization: "Basic x"])
+        let answer = await (try APIFixture()).sendRequest(.get, path, headers: [.authorization: "Basic x"])
         #expect(answer.status == .ok)
     }
 
@@ -100,7 +102,7 @@ struct OperationsTests {
         "/dns-query", "/ui/", "/openapi.json", "/v2/keys", "/api/v1/services/", "/api", "/nosuch",
     ])
     func unregisteredRoutesReturn404(path: String) async throws {
-        let answer = await (try APIFixture()).ask(.get, path)
+        let answer = await (try APIFixture()).sendRequest(.get, path)
         #expect(answer.status == .notFound)
         #expect(answer.error == "Resource not found")
     }

@@ -11,7 +11,7 @@ struct PermanentLeaseTests {
     @Test("An instance with lease never does not expire and is shown without a ttl", arguments: ["", #","ttl":30"#])
     func never(more: String) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(
+        let answer = await fixture.sendRequest(
             .post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":"never""# + more))
         #expect(answer.status == .created)
         #expect(!answer.text.contains("ttl"))
@@ -19,7 +19,7 @@ struct PermanentLeaseTests {
         fixture.clock.advance(milliseconds: 86_400_000)
         _ = fixture.registry.expireDue()
         #expect(try await fixture.ids() == [id])
-        #expect(await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
+        #expect(await fixture.sendRequest(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
         // Registering again without `never` restores the lease.
         _ = try await fixture.register("web", "a:1")
         fixture.clock.advance(milliseconds: 31_000)
@@ -37,7 +37,7 @@ struct PermanentLeaseTests {
         ] as [(String, Int64)])
     func numeric(fields: String, seconds: Int64) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "a:1", "," + fields))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("web", "a:1", "," + fields))
         #expect(try JSONValue.parse(answer.bytes).member("ttl")?.int64Value == seconds, "\(answer.text)")
         fixture.clock.advance(milliseconds: seconds * 1_000 - 1_000)
         _ = fixture.registry.expireDue()
@@ -52,7 +52,7 @@ struct PermanentLeaseTests {
         arguments: [#""1500ms""#, #""Never""#, "-1", "1.5", "4294967296"])
     func invalid(lease: String) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(
+        let answer = await fixture.sendRequest(
             .post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":\#(lease)"#))
         #expect(answer.status == .badRequest && answer.text.contains(#""detail":"lease: "#), "\(answer.text)")
         #expect(try await fixture.ids() == [])

@@ -11,13 +11,13 @@ struct PolicyTests {
         let fixture = try APIFixture()
         let policy = #"{"service":"a/b","fail_open":50,"weighted":true}"#
         let body = #"{"weighted":true,"failover":false,"fail_open":50}"#
-        #expect(await fixture.ask(.put, "/api/v1/policies/A%2Fb", body).text == policy)
-        #expect(await fixture.ask(.get, "/api/v1/policies/a%2FB").text == policy)
-        #expect(await fixture.ask(.put, "/api/v1/policies/a%2Fb", policy).text == policy)
-        #expect(await fixture.ask(.get, "/api/v1/policies").text == #"{"policies":[\#(policy)]}"#)
-        #expect(await fixture.ask(.delete, "/api/v1/policies/a%2Fb").status == .ok)
-        #expect(await fixture.ask(.delete, "/api/v1/policies/a%2Fb").status == .notFound)
-        #expect(await fixture.ask(.get, "/api/v1/policies/a%2Fb").status == .notFound)
+        #expect(await fixture.sendRequest(.put, "/api/v1/policies/A%2Fb", body).text == policy)
+        #expect(await fixture.sendRequest(.get, "/api/v1/policies/a%2FB").text == policy)
+        #expect(await fixture.sendRequest(.put, "/api/v1/policies/a%2Fb", policy).text == policy)
+        #expect(await fixture.sendRequest(.get, "/api/v1/policies").text == #"{"policies":[\#(policy)]}"#)
+        #expect(await fixture.sendRequest(.delete, "/api/v1/policies/a%2Fb").status == .ok)
+        #expect(await fixture.sendRequest(.delete, "/api/v1/policies/a%2Fb").status == .notFound)
+        #expect(await fixture.sendRequest(.get, "/api/v1/policies/a%2Fb").status == .notFound)
     }
 
     @Test(
@@ -27,7 +27,7 @@ struct PolicyTests {
             (#"{"fail_open":101}"#, "fail_open"), (#"{"service":"db"}"#, "does not match"),
         ])
     func invalid(body: String, detail: String) async throws {
-        let response = try await APIFixture().ask(.put, "/api/v1/policies/web", body)
+        let response = try await APIFixture().sendRequest(.put, "/api/v1/policies/web", body)
         #expect(response.status == .badRequest && response.text.contains(detail), "\(response.text)")
     }
 
@@ -37,9 +37,9 @@ struct PolicyTests {
         limits.namespaceCapacity = capacity
         let fixture = try APIFixture(limits: limits)
         for index in 0...count {
-            let status = await fixture.ask(.put, "/api/v1/policies/s\(index)", #"{"weighted":true}"#).status
+            let status = await fixture.sendRequest(.put, "/api/v1/policies/s\(index)", #"{"weighted":true}"#).status
             #expect(status == (index < count ? .ok : .forbidden))
         }
-        #expect(await fixture.ask(.put, "/api/v1/policies/s0", #"{"failover":true}"#).status == .ok)
+        #expect(await fixture.sendRequest(.put, "/api/v1/policies/s0", #"{"failover":true}"#).status == .ok)
     }
 }

@@ -33,14 +33,14 @@ struct QueryTests {
         "?last_heartbeat=1", "?dns=true",
     ])
     func wrongFilters(query: String) async throws {
-        let answer = await (try APIFixture()).ask(.get, "/api/v1/instances" + query)
+        let answer = await (try APIFixture()).sendRequest(.get, "/api/v1/instances" + query)
         #expect(answer.status == .badRequest)
         #expect(answer.error == "Malformed or invalid instance selection criteria")
     }
 
     @Test(arguments: ["bogus", "ttl,%20tags", "TTL", "ttl,", ",", "ServiceName", "%20"])
     func wrongFields(fields: String) async throws {
-        let answer = await (try APIFixture()).ask(.get, "/api/v1/instances?fields=" + fields)
+        let answer = await (try APIFixture()).sendRequest(.get, "/api/v1/instances?fields=" + fields)
         #expect(answer.status == .badRequest)
         #expect(answer.error == "Undefined or malformed instance fields in filter")
     }
@@ -54,7 +54,7 @@ struct QueryTests {
     func fields(names: String, expected: String) async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "h:80", #","instance_id":"i","metadata":{"k":1},"tags":["t"]"#)
-        let text = await fixture.ask(.get, "/api/v1/instances?fields=" + names).text
+        let text = await fixture.sendRequest(.get, "/api/v1/instances?fields=" + names).text
         // Fields have a fixed order, regardless of the requested order.
         let object = #""id":"i""# + (names == "service_name" ? expected : "")
         let rest = names == "service_name" ? "" : expected
@@ -72,16 +72,16 @@ struct QueryTests {
     func unresolvableInstancesHaveAReason(value: String, status: String, reason: String) async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", value, #","status":"\#(status)""#)
-        let text = await fixture.ask(.get, "/api/v1/instances?service_name=web&fields=dns").text
+        let text = await fixture.sendRequest(.get, "/api/v1/instances?service_name=web&fields=dns").text
         #expect(text.contains(#""dns":false,"dns_reason":"\#(reason)"}"#))
     }
 
     @Test func servicesIgnoreTheQueryAndListEveryStatus() async throws {
         let fixture = try await filled()
-        #expect(await fixture.ask(.get, "/api/v1/services?x=%zz").text == #"{"services":["api","web"]}"#)
-        let web = await fixture.ask(.get, "/api/v1/services/web?status=UP").text
+        #expect(await fixture.sendRequest(.get, "/api/v1/services?x=%zz").text == #"{"services":["api","web"]}"#)
+        let web = await fixture.sendRequest(.get, "/api/v1/services/web?status=UP").text
         #expect(web.ranges(of: #""id":"#).count == 4)
-        let none = await fixture.ask(.get, "/api/v1/services/none")
+        let none = await fixture.sendRequest(.get, "/api/v1/services/none")
         #expect(none.status == .notFound)
         #expect(none.error == "Failed to enumerate service names")
     }
@@ -89,7 +89,7 @@ struct QueryTests {
     @Test func namesInPathsAreDecoded() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("a/b é%", "x")
-        #expect(await fixture.ask(.get, "/api/v1/services/a%2Fb%20%C3%A9%25").status == .ok)
+        #expect(await fixture.sendRequest(.get, "/api/v1/services/a%2Fb%20%C3%A9%25").status == .ok)
     }
 
     @Test func stringsAreComparedByBytes() async throws {

@@ -41,7 +41,7 @@ struct ReasonTests {
             (.get, "/api/v1/cluster/members", nil, 409, "gossip is disabled"),
         ] as [(RequestMethod, String, String?, Int, String)])
     func reasons(method: RequestMethod, target: String, body: String?, status: Int, reason: String) async throws {
-        let answer = await (try APIFixture()).ask(method, target, body)
+        let answer = await (try APIFixture()).sendRequest(method, target, body)
         #expect(answer.status.code == status)
         #expect(answer.error?.isEmpty == false)
         #expect(answer.detail?.hasPrefix(reason) == true, "\(answer.text)")
@@ -57,7 +57,8 @@ struct ReasonTests {
             [.authorization: "Bearer secret"], [.authorization: "secret"], [.contentType: "secret/x"],
         ]
         for headers in fields {
-            let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("x", "a"), headers: headers)
+            let answer = await fixture.sendRequest(
+                .post, "/api/v1/instances", APIFixture.body("x", "a"), headers: headers)
             #expect(answer.detail?.isEmpty == false && !answer.text.contains("secret"), "\(answer.text)")
         }
     }

@@ -9,7 +9,7 @@ import Testing
 struct RegistrationTests {
     @Test func createdAnswer() async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "10.0.0.1:80"))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("web", "10.0.0.1:80"))
         let id = "0a4d9d9e2ac0ec54"
         let expected =
             #"{"id":"\#(SHA256.hex(Array("web/tcp/10.0.0.1:80".utf8), digits: 16))","ttl":30,"#
@@ -26,7 +26,7 @@ struct RegistrationTests {
         ("X-Forwarded-Proto", "https", "https"), ("X-Forwarded-Proto", "HTTPS", "http"), ("$WSSC", "https", "https"),
     ])
     func linksFollowTheProxy(field: String, value: String, scheme: String) async throws {
-        let answer = await (try APIFixture()).ask(
+        let answer = await (try APIFixture()).sendRequest(
             .post, "/api/v1/instances", APIFixture.body("web", "a"), headers: [HeaderName(field): value])
         #expect(answer.headers[.location]?.hasPrefix("\(scheme)://") == true)
     }
@@ -76,7 +76,8 @@ struct RegistrationTests {
     ])
     func refusals(body: String, message: String) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", body, headers: [.contentType: "application/json"])
+        let answer = await fixture.sendRequest(
+            .post, "/api/v1/instances", body, headers: [.contentType: "application/json"])
         #expect(answer.status == .badRequest)
         #expect(answer.error == message)
         #expect(fixture.registry.counts().entries == 0)
@@ -89,7 +90,7 @@ struct RegistrationTests {
         (#"{"tags":[true]}"#, "tags: expected strings only, got true"),
     ])
     func detailsSayWhatWasWrong(body: String, detail: String) async throws {
-        let answer = await (try APIFixture()).ask(.post, "/api/v1/instances", body)
+        let answer = await (try APIFixture()).sendRequest(.post, "/api/v1/instances", body)
         #expect(answer.headers[.errorDetail] == detail)
     }
 
@@ -100,9 +101,9 @@ struct RegistrationTests {
     ])
     func leaseIsClamped(asked: String, granted: Int) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "a", asked))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("web", "a", asked))
         #expect(answer.text.contains(#""ttl":\#(granted),"#))
-        let list = await fixture.ask(.get, "/api/v1/services/web")
+        let list = await fixture.sendRequest(.get, "/api/v1/services/web")
         #expect(list.text.contains(#""ttl":\#(granted),"#))
     }
 
@@ -125,7 +126,7 @@ struct RegistrationTests {
             + #""metadata":{"a":[1,2.50,null,"\u003c\u0041\u003e"]},"#
             + #""last_heartbeat":"2023-11-14T22:30:00Z","tags":["v1","x y"],"#
             + #""priority":7,"weight":9,"text":"hello","ttl_answer":5}]}"#
-        #expect(await fixture.ask(.get, "/api/v1/services/web").text == expected.replacing("ID", with: id))
+        #expect(await fixture.sendRequest(.get, "/api/v1/services/web").text == expected.replacing("ID", with: id))
         let entry = try #require(fixture.registry.entry(namespace: .default, id: id))
         let registration = try #require(entry.registration)
         #expect(registration.host == .ipv4(0x0a00_0001))
@@ -138,7 +139,7 @@ struct RegistrationTests {
         let fixture = try APIFixture()
         let body =
             #"{"Service_Name":"web","ENDPOINT":{"Type":"tcp","VALUE":"1:1"},"id":"mine","foo":[{}],"ttl":1,"TTL":20}"#
-        let answer = await fixture.ask(.post, "/api/v1/instances", body)
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", body)
         #expect(answer.status == .created)
         #expect(!answer.text.contains("mine"))
         #expect(answer.text.contains(#""ttl":20"#))
@@ -147,7 +148,7 @@ struct RegistrationTests {
     @Test func nullMetadataIsKept() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "a", #","metadata":null"#)
-        #expect(await fixture.ask(.get, "/api/v1/services/web").text.contains(#""metadata":null"#))
+        #expect(await fixture.sendRequest(.get, "/api/v1/services/web").text.contains(#""metadata":null"#))
     }
 
     @Test func registeringAgainReplacesWholly() async throws {
@@ -156,7 +157,7 @@ struct RegistrationTests {
         fixture.clock.advance(milliseconds: 20_000)
         let second = try await fixture.register("web", "a")
         #expect(first == second)
-        let text = await fixture.ask(.get, "/api/v1/services/web").text
+        let text = await fixture.sendRequest(.get, "/api/v1/services/web").text
         #expect(!text.contains("tags") && !text.contains("metadata") && text.contains(#""status":"UP""#))
         fixture.clock.advance(milliseconds: 20_000)
         _ = fixture.registry.expireDue()
@@ -167,14 +168,14 @@ struct RegistrationTests {
         let fixture = try APIFixture()
         #expect(try await fixture.register("web", "a", #","instance_id":"i/1 é""#) == "i/1 é")
         _ = try await fixture.register("api", "b", #","instance_id":"i/1 é""#)
-        #expect(await fixture.ask(.get, "/api/v1/services/web").status == .notFound)
+        #expect(await fixture.sendRequest(.get, "/api/v1/services/web").status == .notFound)
         #expect(try await fixture.ids("?service_name=api") == ["i/1 é"])
-        let link = await fixture.ask(
+        let link = await fixture.sendRequest(
             .post, "/api/v1/instances", APIFixture.body("api", "b", #","instance_id":"i/1 é""#)
         )
         .headers[.location]
         #expect(link == "http://regdns:8080/api/v1/instances/i%2F1%20%C3%A9")
-        #expect(await fixture.ask(.delete, try #require(link)).status == .ok)
+        #expect(await fixture.sendRequest(.delete, try #require(link)).status == .ok)
     }
 
     @Test func fullNamespaceReturns403() async throws {
@@ -183,7 +184,7 @@ struct RegistrationTests {
         let fixture = try APIFixture(limits: limits)
         _ = try await fixture.register("web", "a")
         _ = try await fixture.register("web", "a")
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "b"))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("web", "b"))
         #expect(answer.status == .forbidden)
         #expect(answer.error == "Failed to register instance")
     }
@@ -216,7 +217,7 @@ struct RegistrationTests {
             (RequestMethod.post, "/api/v1/instances", APIFixture.body("web", "a")),
             (.put, "/api/v1/instances/x/heartbeat", nil as String?),
         ] {
-            let answer = await fixture.ask(method, path, body)
+            let answer = await fixture.sendRequest(method, path, body)
             #expect(answer.status == .serviceUnavailable)
             #expect(answer.headers[.retryAfter] == "2")
             #expect(answer.headers[.errorDetail] == "no quorum")
@@ -228,8 +229,8 @@ struct RegistrationTests {
     func unreadStore() async throws {
         let fixture = try APIFixture(writer: { FakeExternalStore($0, hasContent: false) })
         for path in ["/api/v1/instances", "/api/v1/services", "/api/v1/services/web", "/api/v1/instances/a"] {
-            #expect(await fixture.ask(.get, path, nil).status == .serviceUnavailable)
+            #expect(await fixture.sendRequest(.get, path, nil).status == .serviceUnavailable)
         }
-        #expect(await fixture.ask(.delete, "/api/v1/instances/a", nil).status == .serviceUnavailable)
+        #expect(await fixture.sendRequest(.delete, "/api/v1/instances/a", nil).status == .serviceUnavailable)
     }
 }

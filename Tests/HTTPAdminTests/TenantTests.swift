@@ -1,4 +1,5 @@
 import Metrics
+import RegistryService
 import RegistryStore
 import Testing
 
@@ -32,7 +33,7 @@ struct TenantTests {
     }
 
     private func get(_ path: String, _ tenant: String, of fixture: APIFixture) async -> HTTPResponse {
-        await fixture.ask(.get, "/api/v1/" + path, headers: [.authorization: "Bearer " + tenant])
+        await fixture.sendRequest(.get, "/api/v1/" + path, headers: [.authorization: "Bearer " + tenant])
     }
 
     @Test("Each tenant sees only its own skipped values, services and DNS names")
@@ -42,7 +43,7 @@ struct TenantTests {
         let fixture = try APIFixture(names: names, authenticator: ByName())
         for tenant in ["red", "blue"] {
             try fixture.put("/skydns/\(tenant)", "not json", in: Namespace(tenant))
-            let answer = await fixture.ask(
+            let answer = await fixture.sendRequest(
                 .post, "/api/v1/instances", APIFixture.body("of-" + tenant, "10.0.0.1:80"),
                 headers: [.authorization: "Bearer " + tenant])
             #expect(answer.status == .created, "\(answer.text)")

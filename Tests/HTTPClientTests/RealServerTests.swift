@@ -40,7 +40,7 @@ struct RealServerTests {
         let nginx = try await ChildProcess(
             "/usr/sbin/nginx", ["-e", "stderr", "-p", folder, "-c", "\(folder)conf"], environment: [:])
         defer { nginx.signal(SIGKILL) }
-        _ = try await nginx.errors.line(containing: "epoll", within: nginx.patience)
+        _ = try await nginx.errors.line(containing: "epoll", within: nginx.timeLimit)
         try await body(
             HTTPOrigin(host: "127.0.0.1", port: ports[0]),
             HTTPOrigin(host: "127.0.0.1", port: ports[1], isSecure: true), HTTPOrigin(socket: "\(folder)socket"),

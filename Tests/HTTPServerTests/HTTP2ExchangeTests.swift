@@ -212,12 +212,14 @@ struct HTTP2ExchangeTests {
     func stop(cancelsOnShutdown: Bool) throws {
         let fixture = try ExchangeFixture()
         fixture.begin(isWhole: true)
-        let ended = Mutex(0)
-        try fixture.job().sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown) { ended.withLock { $0 += 1 } }
+        let finished = Mutex(0)
+        try fixture.job().sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown) {
+            finished.withLock { $0 += 1 }
+        }
         fixture.request.serverWillStop()
-        #expect(ended.withLock { $0 } == (cancelsOnShutdown ? 1 : 0))
+        #expect(finished.withLock { $0 } == (cancelsOnShutdown ? 1 : 0))
         fixture.request.closed(isUnread: false)
-        #expect(ended.withLock { $0 } >= 1)
+        #expect(finished.withLock { $0 } >= 1)
     }
 
     @Test("A client disconnect cancels the pending work, and a late response is dropped")
@@ -225,15 +227,15 @@ struct HTTP2ExchangeTests {
         let fixture = try ExchangeFixture()
         fixture.begin(isWhole: true)
         let job = try fixture.job()
-        let ended = Mutex(0)
-        job.sink.value.onDisconnect(cancelsOnShutdown: true) { ended.withLock { $0 += 1 } }
+        let finished = Mutex(0)
+        job.sink.value.onDisconnect(cancelsOnShutdown: true) { finished.withLock { $0 += 1 } }
         fixture.request.closed(isUnread: true)
-        #expect(ended.withLock { $0 } == 1)
+        #expect(finished.withLock { $0 } == 1)
         #expect(fixture.counters.total(.writeTimeout) == 1)
         job.reply(HTTPResponse(status: .ok))
         #expect(fixture.stream.sent.isEmpty)
-        job.sink.value.onDisconnect(cancelsOnShutdown: true) { ended.withLock { $0 += 1 } }
-        #expect(ended.withLock { $0 } == 2)
+        job.sink.value.onDisconnect(cancelsOnShutdown: true) { finished.withLock { $0 += 1 } }
+        #expect(finished.withLock { $0 } == 2)
     }
 
     @Test func piecesFollowTheClient() throws {

@@ -132,10 +132,10 @@ struct ListenerTests {
         try await withServer { server in
             let closed = try await RawClient.exchange(port: server.port, ["GET /open HTTP/1.0\r\n\r\n"])
             #expect(closed.hasPrefix("HTTP/1.0 200"))
-            let kept = try await RawClient.exchange(
+            let retained = try await RawClient.exchange(
                 port: server.port,
                 ["GET /open HTTP/1.0\r\nConnection: keep-alive\r\n\r\nGET /open HTTP/1.0\r\n\r\n"])
-            #expect(Self.count(kept, "HTTP/1.0 200") == 2)
+            #expect(Self.count(retained, "HTTP/1.0 200") == 2)
         }
     }
 

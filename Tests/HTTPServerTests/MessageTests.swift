@@ -140,9 +140,41 @@ struct TextTests {
 }
 
 struct MetricTextTests {
+    private struct Pool: MetricSet {
+        static let metricPrefix: String = "pool_"
+        private static let closed: MetricDescriptor = .counter("closed", "Closed.", by: "reason")
+
+        @Metric(closed["idle"]) var idle = 0
+        @Metric(.gauge("open", "Open.")) var open = 0
+        @Metric(closed["error"]) var failed = 0
+        var undeclared = 9
+        let retries = AtomicCounter("retries", "Retries.")
+    }
+
+    @Test("A set exports its declared fields, and fields that share a descriptor form one family")
+    func declarations() {
+        let pool = Pool(idle: 1, open: 2, failed: 3)
+        pool.retries.count(4)
+        let text = String(decoding: MetricText.render(pool.families(labels: [("to", "a")])), as: UTF8.self)
+        #expect(
+            text == """
+                # HELP pool_closed_total Closed.
+                # TYPE pool_closed_total counter
+                pool_closed_total{to="a",reason="idle"} 1
+                pool_closed_total{to="a",reason="error"} 3
+                # HELP pool_open Open.
+                # TYPE pool_open gauge
+                pool_open{to="a"} 2
+                # HELP pool_retries_total Retries.
+                # TYPE pool_retries_total counter
+                pool_retries_total{to="a"} 4
+
+                """)
+    }
+
     @Test func rendering() {
-        let families = [
-            MetricFamily("a_total", .counter, help: "An \\ and\na line.", value: 3),
+        let families: [MetricFamily] = [
+            .counter("a_total", "An \\ and\na line.", 3),
             MetricFamily(
                 "b", .gauge, help: "B.",
                 samples: [

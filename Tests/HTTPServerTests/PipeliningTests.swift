@@ -143,6 +143,21 @@ struct PipeliningTests {
         #expect(paths(try connection.output()) == Array(0..<4))
     }
 
+    @Test("The connection resumes after a response that arrived while an earlier one was being written")
+    func responseBehindBlockedWrite() throws {
+        let late = ConnectionTests.JobList()
+        let connection = try Connection(submit: { late.add($0) })
+        let valve = Valve()
+        try connection.channel.pipeline.syncOperations.addHandler(valve, position: .first)
+        valve.shut()
+        try connection.send(requests(0..<3))
+        for number in 0..<2 { connection.reply(try #require(late.take().first), "</\(number)>") }
+        try valve.open(connection.channel)
+        connection.reply(try #require(late.take().first), "</2>")
+        #expect(paths(try connection.output()) == [0, 1, 2])
+        #expect(connection.budget.count == 0)
+    }
+
     @Test("A client that half-closes after several requests gets every response, the last with Connection: close")
     func halfClosed() throws {
         let late = ConnectionTests.JobList()

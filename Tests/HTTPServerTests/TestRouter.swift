@@ -45,7 +45,7 @@ struct TestDialect: APIDialect {
         case .malformed, .hosts, .malformedPath: .badRequest
         case .expectation: .expectationFailed
         case .headTooLong: .requestHeaderFieldsTooLarge
-        case .bodyTooLong: .contentTooLarge
+        case .bodyTooLong, .tooManyValues: .contentTooLarge
         case .bodyTooSlow: .requestTimeout
         case .tooManyConnections, .noMemory, .issuerUnavailable, .notReady: .serviceUnavailable
         case .noRoute: .notFound

@@ -1,10 +1,9 @@
 import DNSServer
 import DNSWire
 import JSON
-import KubernetesSource
 import RegistryStore
 
-@testable import KubernetesDNS
+@testable import Kubernetes
 
 /// Builds API objects in the namespace `shop`, and describes the records of `cluster.local` as text.
 enum ClusterFixture {
@@ -51,6 +50,6 @@ extension ClusterRecords {
     }
 
     func pointerNames(_ address: String) -> [String]? {
-        ClusterAddress(text: address).flatMap { pointers(to: $0.host) }?.targets.map(ClusterFixture.short)
+        IPAddress(text: address).flatMap { pointers(to: $0.host) }?.targets.map(ClusterFixture.short)
     }
 }

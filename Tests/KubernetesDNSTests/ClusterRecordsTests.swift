@@ -1,9 +1,8 @@
 import DNSServer
 import DNSWire
-import KubernetesSource
 import Testing
 
-@testable import KubernetesDNS
+@testable import Kubernetes
 
 /// The records of each kind of service, and the scopes that changes invalidate.
 struct ClusterRecordsTests {
@@ -74,7 +73,7 @@ struct ClusterRecordsTests {
     func pointers() throws {
         let records = try records()
         let found = ["10.96.0.1", "fd00::1", "10.1.0.1", "10.1.0.3", "10.1.0.5", "10.1.0.6"].map(records.pointerNames)
-        #expect(found == [["web"], ["web"], ["db-0.db", "10-1-0-1.web"], nil, ["10-1-0-5.early"], nil])
+        #expect(found == [["web"], ["web"], ["db-0.db"], nil, ["10-1-0-5.early"], nil])
     }
 
     @Test("Random changes invalidate every response that they alter, and leave nothing behind")
@@ -88,7 +87,7 @@ struct ClusterRecordsTests {
         func snapshot() -> [(text: String, scope: ChangeScope?)] {
             names.map { (records.text($0), records.find($0.split(separator: ".").map(String.init), type: .a).scope) }
                 + addresses.map {
-                    ("\(records.pointerNames($0) ?? [])", ClusterAddress(text: $0).map(ChangeScope.init))
+                    ("\(records.pointerNames($0) ?? [])", IPAddress(text: $0).map(ChangeScope.init))
                 }
         }
         let specs = [#""clusterIP":"None""#, #""clusterIP":"10.0.0.1""#, #""type":"ExternalName","externalName":"x""#]

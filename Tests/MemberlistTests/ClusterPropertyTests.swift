@@ -9,12 +9,12 @@ import Testing
         var random = SeededRandom(test: #function)
         for round in 0..<4 * SeededRandom.effort {
             let seed = random.next()
-            let place: Comment = "seed \(random.seed), round \(round), network \(seed)"
+            let position: Comment = "seed \(random.seed), round \(round), network \(seed)"
             let network = Self.storm(seed)
             let count = network.nodes.count
-            #expect(Cluster.isHealthy(network, 0..<count), place)
-            #expect(network.nodes.allSatisfy { $0.unreadable == 0 && $0.unsendable == 0 }, place)
-            #expect(network.nodes.allSatisfy { $0.largestPacket <= 1_400 }, place)
+            #expect(Cluster.isHealthy(network, 0..<count), position)
+            #expect(network.nodes.allSatisfy { $0.unreadable == 0 && $0.unsendable == 0 }, position)
+            #expect(network.nodes.allSatisfy { $0.largestPacket <= 1_400 }, position)
         }
     }
 

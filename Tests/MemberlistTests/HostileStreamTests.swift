@@ -46,7 +46,7 @@ import Testing
         Case("own type, huge", [208, 0xff, 0xff, 0xff, 0xff], .limitExceeded(.userBytes, limit: 20_971_520)),
         Case("compression in compression", Compression.encode(Compression.encode([0, 0x80])), .unknownType(9)),
         Case("compression of nothing", Compression.encode([]), .empty),
-        Case("compression of half a message", Compression.encode([6, 0x81]), .cutShort),
+        Case("compression of half a message", Compression.encode([6, 0x81]), .truncatedContent),
         Case("label nobody expects", [0xf4, 1, 0x61], .wrongLabel),
         Case("broken LZW", [9, 0x81, 0xa3] + Array("Buf".utf8) + [0xa1, 0], .badLZW(offset: 1)),
         Case("thousand arrays", [0, 0x81, 0xa1, 0x78] + [UInt8](repeating: 0x91, count: 1_000), .tooDeep(limit: 32)),
@@ -118,7 +118,7 @@ import Testing
             [HostileInputTests.clearPing], checksum: false, random: &random)
         #expect(try PacketCodec(security: security(Self.keys)).decode(sealed).messages.count == 1)
         let others = Self.keys.filter { $0 != Self.keys[index] }
-        #expect(throws: GossipWireError.noKeyOpens) { try PacketCodec(security: security(others)).decode(sealed) }
+        #expect(throws: GossipWireError.decryptionFailed) { try PacketCodec(security: security(others)).decode(sealed) }
     }
 
     @Test("Encryption can be rolled out in three compatible steps")
@@ -156,7 +156,7 @@ import Testing
             try codec.decode([2] + [UInt8](repeating: 0, count: 40))
         }
         #expect(throws: GossipWireError.sealTooShort) { try codec.decode([1] + [UInt8](repeating: 0, count: 27)) }
-        #expect(throws: GossipWireError.noKeyOpens) { try codec.decode([1] + [UInt8](repeating: 0, count: 28)) }
+        #expect(throws: GossipWireError.decryptionFailed) { try codec.decode([1] + [UInt8](repeating: 0, count: 28)) }
         var decoder = StreamDecoder(side: .dialler, security: codec.security)
         #expect(throws: GossipWireError.limitExceeded(.sealedBytes, limit: StreamLimits.sealedBytes)) {
             try decoder.append([10, 0x01, 0x40, 0x00, 0x01])

@@ -242,6 +242,17 @@ import Testing
         #expect(Self.users(fixture.run(for: 2_000)).contains(Self.intent(1, time: 51, node: "me")))
     }
 
+    @Test("Force-leave stops dialing a peer that failed so long ago that it is no longer a member")
+    func forceLeaveOfForgottenPeer() {
+        var fixture = CoreFixture()
+        fixture.know("a")
+        fixture.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
+        _ = fixture.run(for: 60_000)
+        #expect(fixture.core.member("a") == nil && fixture.core.isForgottenCandidate("a"))
+        _ = fixture.give(.forceLeave("a"))
+        #expect(fixture.core.candidateAddresses.isEmpty && !fixture.core.isForgottenCandidate("a"))
+    }
+
     @Test("Force-leave marks a dead member as left", arguments: [Dialect.plain, .serf])
     func forceLeave(dialect: Dialect) throws {
         var fixture = dialect == .serf ? Self.serfFixture() : CoreFixture()
@@ -313,9 +324,9 @@ import Testing
         fixture.give(.leave)
         let users = Self.users(fixture.run(for: 900))
         // The captured agent's LTime.
-        let place = try #require(
+        let position = try #require(
             view.userState.firstRange(of: Array("\u{a5}LTime".unicodeScalars.map { UInt8($0.value) })))
-        let time = view.userState[place.upperBound]
+        let time = view.userState[position.upperBound]
         #expect(users.contains(Self.intent(0, time: time + 1, node: "me")))
     }
 }

@@ -159,14 +159,15 @@ import Testing
     static func mutate(_ bytes: [UInt8], _ random: inout SeededRandom) -> [UInt8] {
         var bytes = bytes
         for _ in 0..<1 + random.below(4) where !bytes.isEmpty {
-            let place = random.below(bytes.count)
+            let position = random.below(bytes.count)
             switch random.below(5) {
-            case 0: bytes[place] ^= 1 << UInt8(random.below(8))
+            case 0: bytes[position] ^= 1 << UInt8(random.below(8))
             case 1:
-                bytes[place] = [0, 0x7f, 0x80, 0xc0, 0xc1, 0xdb, 0xdd, 0xdf, 0xff].randomElement(using: &random) ?? 0
-            case 2: bytes.removeSubrange(place..<min(bytes.count, place + 1 + random.below(8)))
-            case 3: bytes.insert(contentsOf: random.octets(upTo: 8), at: place)
-            default: bytes.insert(contentsOf: bytes[place..<min(bytes.count, place + 16)], at: place)
+                bytes[position] =
+                    [0, 0x7f, 0x80, 0xc0, 0xc1, 0xdb, 0xdd, 0xdf, 0xff].randomElement(using: &random) ?? 0
+            case 2: bytes.removeSubrange(position..<min(bytes.count, position + 1 + random.below(8)))
+            case 3: bytes.insert(contentsOf: random.octets(upTo: 8), at: position)
+            default: bytes.insert(contentsOf: bytes[position..<min(bytes.count, position + 16)], at: position)
             }
         }
         return bytes

@@ -23,40 +23,40 @@ struct BusyLogTests {
     @Test("After a failed sync, writes are refused until the WAL can be reset", .timeLimit(.minutes(1)))
     func afterFailedSync() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        for name in ["a", "b"] { try await kept.writer.apply([put(name)]) }
+        let persisted = try PersistedRegistry(directory)
+        for name in ["a", "b"] { try await persisted.writer.apply([put(name)]) }
         let reader = try reader(of: directory)
         // Syncing /dev/null fails.
-        kept.persister.disk.withLock { $0.log = OpenFile("/dev/null", creating: false) }
-        kept.persister.syncLog()
-        await #expect(throws: RegistryError.self) { try await kept.persister.settle() }
-        #expect(kept.persister.failure?.contains("another program") == true)
-        #expect(kept.persister.disk.withLock { $0.needsFullRewrite })
-        #expect(throws: RegistryError.self) { try kept.registry.apply([put("c")]) }
+        persisted.persister.disk.withLock { $0.log = OpenFile("/dev/null", creating: false) }
+        persisted.persister.syncLog()
+        await #expect(throws: RegistryError.self) { try await persisted.persister.settle() }
+        #expect(persisted.persister.failure?.contains("another program") == true)
+        #expect(persisted.persister.disk.withLock { $0.needsFullRewrite })
+        #expect(throws: RegistryError.self) { try persisted.registry.apply([put("c")]) }
 
         try reader.execute("COMMIT")
-        try await kept.persister.settle()
-        #expect(kept.persister.failure == nil)
-        #expect(kept.persister.disk.withLock { !$0.needsFullRewrite })
-        try await kept.writer.apply([put("c")])
-        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
+        try await persisted.persister.settle()
+        #expect(persisted.persister.failure == nil)
+        #expect(persisted.persister.disk.withLock { !$0.needsFullRewrite })
+        try await persisted.writer.apply([put("c")])
+        #expect(try PersistedRegistry(try directory.copy()).content == persisted.content)
     }
 
     @Test("Truncating a WAL that is being read fails, and closing loses no data")
     func atTheEnd() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        try await kept.writer.apply([put("a")])
+        let persisted = try PersistedRegistry(directory)
+        try await persisted.writer.apply([put("a")])
         let reader = try reader(of: directory)
-        try kept.persister.disk.withLock { disk in
+        try persisted.persister.disk.withLock { disk in
             let file = try #require(disk.file)
             try file.database.execute("PRAGMA busy_timeout = 10")
             #expect(throws: SQLiteError.self) { try file.database.checkpoint(truncating: true) }
             // A passive checkpoint succeeds despite the reader.
             #expect(try file.database.checkpoint(truncating: false) > 0)
         }
-        kept.persister.close()
+        persisted.persister.close()
         try reader.execute("COMMIT")
-        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == persisted.content)
     }
 }

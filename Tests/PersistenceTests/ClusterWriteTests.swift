@@ -18,49 +18,51 @@ struct ClusterWriteTests {
         arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)], [1, 3])
     func equalWrite(lease: LeaseRequest, writes: Int) async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        kept.registry.startReplicating()
+        let persisted = try PersistedRegistry(directory)
+        persisted.registry.startReplicating()
         for _ in 0...writes {
-            kept.clock.advance(milliseconds: 1000)
-            try await kept.writer.apply([.put(namespace: .default, key: key("a"), value: .bytes([1]), lease: lease)])
+            persisted.clock.advance(milliseconds: 1000)
+            try await persisted.writer.apply([
+                .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: lease)
+            ])
         }
         // Only the periodic writes of a leased entry are acknowledged before they are on disk.
-        if lease != .permanent, writes > 1 { try await kept.persister.settle() }
-        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
+        if lease != .permanent, writes > 1 { try await persisted.persister.settle() }
+        let again = try PersistedRegistry(try directory.copy(), clock: persisted.clock)
         again.registry.startReplicating()
-        again.registry.merge([Self.operation("a", .delete, at: kept.clock.registryClock.now.unix - 500)])
+        again.registry.merge([Self.operation("a", .delete, at: persisted.clock.registryClock.now.unix - 500)])
         #expect(again.registry.entry(namespace: .default, key: key("a")) != nil)
     }
 
     @Test("A delete of an unseen key or range still beats an earlier write after a restart", arguments: [false, true])
     func unseenDelete(isRange: Bool) async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        kept.registry.startReplicating()
-        try await kept.writer.apply([
+        let persisted = try PersistedRegistry(directory)
+        persisted.registry.startReplicating()
+        try await persisted.writer.apply([
             isRange
                 ? .deleteRange(namespace: .default, lower: key(""), upper: nil)
                 : .delete(namespace: .default, key: key("a"))
         ])
-        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: persisted.clock)
         again.registry.startReplicating()
-        again.registry.merge([Self.operation("a", .write, at: kept.clock.registryClock.now.unix - 500)])
+        again.registry.merge([Self.operation("a", .write, at: persisted.clock.registryClock.now.unix - 500)])
         #expect(again.registry.entry(namespace: .default, key: key("a")) == nil)
     }
 
     @Test("A copy of discarded entries opens as a data directory")
     func discarded() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
+        let persisted = try PersistedRegistry(directory)
         let tenant = Namespace("tenant")
-        try await kept.writer.apply([
+        try await persisted.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([0xff]), lease: .permanent),
             .put(
                 namespace: tenant, key: key("b"), value: .registration(registration("s", "b")),
                 lease: .own(milliseconds: 9_000)),
         ])
-        let entries = kept.content.entries
-        let paths = try (0..<2).map { _ in try kept.persister.directory.saveDiscarded(entries) }
+        let entries = persisted.content.entries
+        let paths = try (0..<2).map { _ in try persisted.persister.directory.saveDiscarded(entries) }
         #expect(paths[0] != paths[1])
         let copy = try DataDirectory(path: paths[0]).open()
         #expect(copy.damage == nil)

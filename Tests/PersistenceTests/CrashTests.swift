@@ -94,24 +94,24 @@ struct CrashTests {
         var history = History(random: SeededRandom(test: "crash round \(round)"))
         let seed = history.random.seed
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory, sync: round % 2 == 0 ? .interval : .always) {
+        let persisted = try PersistedRegistry(directory, sync: round % 2 == 0 ? .interval : .always) {
             $0.checkpointThreshold = 100_000
         }
         for _ in 0..<60 {
-            for _ in 0..<Int.random(in: 1..<6, using: &history.random) { try await history.run(kept) }
+            for _ in 0..<Int.random(in: 1..<6, using: &history.random) { try await history.run(persisted) }
             let acknowledged = history.acknowledged
-            let crashed = try kept.persister.disk.withLock { _ in try directory.copy() }
+            let crashed = try persisted.persister.disk.withLock { _ in try directory.copy() }
             let found = try read(crashed)
-            let place = history.states.lastIndex(of: found)
-            #expect(place != nil, "seed \(seed): a state that never was")
+            let position = history.states.lastIndex(of: found)
+            #expect(position != nil, "seed \(seed): a state that never was")
             // States may repeat, so the last match counts.
-            #expect((place ?? 0) >= acknowledged, "seed \(seed): acknowledged writes are lost")
+            #expect((position ?? 0) >= acknowledged, "seed \(seed): acknowledged writes are lost")
         }
-        try await kept.persister.settle()
-        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
-        #expect(again.content == kept.content, "seed \(seed)")
+        try await persisted.persister.settle()
+        let again = try PersistedRegistry(try directory.copy(), clock: persisted.clock)
+        #expect(again.content == persisted.content, "seed \(seed)")
         #expect(again.registry.inconsistency == nil, "seed \(seed)")
-        #expect(shownIDs(again.registry) == shownIDs(kept.registry), "seed \(seed)")
+        #expect(shownIDs(again.registry) == shownIDs(persisted.registry), "seed \(seed)")
     }
 
     private func shownIDs(_ registry: Registry) -> [String] {
@@ -127,10 +127,10 @@ struct CrashTests {
         var history = History(random: SeededRandom(test: "cut log round \(round)"))
         let seed = history.random.seed
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        for _ in 0..<80 { try await history.run(kept) }
-        try await kept.persister.settle()
-        let crashed = try kept.persister.disk.withLock { _ in try directory.copy() }
+        let persisted = try PersistedRegistry(directory)
+        for _ in 0..<80 { try await history.run(persisted) }
+        try await persisted.persister.settle()
+        let crashed = try persisted.persister.disk.withLock { _ in try directory.copy() }
         let log = try Data(contentsOf: URL(fileURLWithPath: crashed.file + "-wal"))
         for _ in 0..<60 {
             let cut = try crashed.copy()
@@ -143,8 +143,8 @@ struct CrashTests {
     @Test("Every acknowledged concurrent write is in the file", .timeLimit(.minutes(1)))
     func concurrentWriters() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        let writer = kept.writer
+        let persisted = try PersistedRegistry(directory)
+        let writer = persisted.writer
         let answered = AcknowledgedKeys()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for task in 0..<8 {
@@ -156,7 +156,7 @@ struct CrashTests {
                         ])
                         // Between groups, the file must contain every write acknowledged so far.
                         if count % 5 == 0 {
-                            let (crashed, known) = try kept.persister.disk.withLock { _ in
+                            let (crashed, known) = try persisted.persister.disk.withLock { _ in
                                 (try directory.copy(), answered.keys.withLock { $0 }.union([name]))
                             }
                             let found = try DataDirectory(path: crashed.path).open().reading.content

@@ -13,15 +13,15 @@ struct DamageTests {
     /// Returns a cleanly closed directory with `count` registrations and no WAL.
     private func filled(_ count: Int = count) async throws -> TemporaryDirectory {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
+        let persisted = try PersistedRegistry(directory)
         for number in 0..<count {
-            _ = try kept.registry.apply([
+            _ = try persisted.registry.apply([
                 .put(
                     namespace: .default, key: key("web/\(1000 + number)"),
                     value: .registration(registration("web", "\(number)")), lease: .permanent)
             ])
         }
-        kept.persister.close()
+        persisted.persister.close()
         #expect(try directory.names("-wal").isEmpty)
         return directory
     }
@@ -53,17 +53,17 @@ struct DamageTests {
 
     /// Opens a damaged directory, checks the salvage and returns the startup summary.
     private func salvaged(_ directory: TemporaryDirectory) throws -> RegistryPersister.Start {
-        let kept = try PersistedRegistry(directory)
-        let damage = try #require(kept.start.damage)
+        let persisted = try PersistedRegistry(directory)
+        let damage = try #require(persisted.start.damage)
         #expect(FileManager.default.fileExists(atPath: damage.movedTo))
-        #expect(!damage.problems.isEmpty && damage.entriesRecovered == kept.start.entries)
+        #expect(!damage.problems.isEmpty && damage.entriesRecovered == persisted.start.entries)
         #expect("\(damage)".contains(damage.movedTo))
-        #expect(kept.registry.counts().entries == kept.start.entries)
-        #expect(kept.registry.inconsistency == nil)
+        #expect(persisted.registry.counts().entries == persisted.start.entries)
+        #expect(persisted.registry.inconsistency == nil)
         // The next start finds an intact file with the same content.
         let again = try PersistedRegistry(try directory.copy())
-        #expect(again.start.damage == nil && again.start.entries == kept.start.entries)
-        return kept.start
+        #expect(again.start.damage == nil && again.start.entries == persisted.start.entries)
+        return persisted.start
     }
 
     @Test("Overwriting a page loses only the registrations on it", arguments: [0, 0xff, 0x5a] as [UInt8])
@@ -92,11 +92,11 @@ struct DamageTests {
     }
 
     private func removeHalf(of count: Int, _ directory: TemporaryDirectory) throws {
-        let kept = try PersistedRegistry(directory)
+        let persisted = try PersistedRegistry(directory)
         for number in count / 2..<count {
-            _ = try kept.registry.apply([.delete(namespace: .default, key: key("web/\(1000 + number)"))])
+            _ = try persisted.registry.apply([.delete(namespace: .default, key: key("web/\(1000 + number)"))])
         }
-        kept.persister.close()
+        persisted.persister.close()
     }
 
     @Test(
@@ -116,8 +116,8 @@ struct DamageTests {
     func bit(bit: Int) async throws {
         let directory = try await filled()
         try change(directory) { data in
-            let place = try #require(data.firstRange(of: Data("10.0.0.1:80".utf8))).lowerBound
-            data[place + 1] ^= UInt8(1 << bit)
+            let position = try #require(data.firstRange(of: Data("10.0.0.1:80".utf8))).lowerBound
+            data[position + 1] ^= UInt8(1 << bit)
         }
         let start = try salvaged(directory)
         #expect(start.entries == Self.count - 1)
@@ -143,13 +143,15 @@ struct DamageTests {
         var random = SeededRandom(test: "turned byte round \(round)")
         let directory = try await filled()
         let before = try PersistedRegistry(try directory.copy()).content.entries
-        let place = Int.random(
+        let position = Int.random(
             in: 100..<(try Data(contentsOf: URL(fileURLWithPath: directory.file)).count), using: &random)
-        try change(directory) { $0[place] ^= 1 << UInt8.random(in: 0..<8, using: &random) }
-        let kept = try PersistedRegistry(directory)
-        let found = kept.content.entries
-        #expect(Set(found).isSubset(of: before), "seed \(random.seed), byte \(place)")
-        if found.count < before.count { #expect(kept.start.damage != nil, "seed \(random.seed), byte \(place)") }
+        try change(directory) { $0[position] ^= 1 << UInt8.random(in: 0..<8, using: &random) }
+        let persisted = try PersistedRegistry(directory)
+        let found = persisted.content.entries
+        #expect(Set(found).isSubset(of: before), "seed \(random.seed), byte \(position)")
+        if found.count < before.count {
+            #expect(persisted.start.damage != nil, "seed \(random.seed), byte \(position)")
+        }
     }
 
     @Test("A truncated file is salvaged", arguments: [2, 3, 10])
@@ -171,8 +173,8 @@ struct DamageTests {
     @Test("A missing database with a leftover WAL is reported as damage")
     func missing() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        try await kept.writer.apply([
+        let persisted = try PersistedRegistry(directory)
+        try await persisted.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
         ])
         let crashed = try directory.copy()
@@ -185,8 +187,8 @@ struct DamageTests {
         let directory = try await filled()
         try FileManager.default.moveItem(atPath: directory.file, toPath: directory.file + ".salvaged")
         try Data("half".utf8).write(to: URL(fileURLWithPath: directory.file + ".new"))
-        let kept = try PersistedRegistry(directory)
-        #expect(kept.start.entries == Self.count && kept.start.damage == nil)
+        let persisted = try PersistedRegistry(directory)
+        #expect(persisted.start.entries == Self.count && persisted.start.damage == nil)
         #expect(try directory.names(".new").isEmpty && directory.names(".salvaged").isEmpty)
     }
 
@@ -194,8 +196,8 @@ struct DamageTests {
     func interruptedBeforeLog() async throws {
         let directory = try await filled()
         let other = try TemporaryDirectory()
-        let kept = try PersistedRegistry(other)
-        try await kept.writer.apply([
+        let persisted = try PersistedRegistry(other)
+        try await persisted.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
         ])
         try FileManager.default.moveItem(atPath: directory.file, toPath: directory.file + ".salvaged")
@@ -203,7 +205,7 @@ struct DamageTests {
         let again = try PersistedRegistry(directory)
         #expect(again.start.entries == Self.count && again.start.damage == nil)
         #expect(try directory.names("damaged").count == 1)
-        withExtendedLifetime(kept) {}
+        withExtendedLifetime(persisted) {}
     }
 
     // MARK: Rejected directories

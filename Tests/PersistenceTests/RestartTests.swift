@@ -13,8 +13,8 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let before: DurableContent
         do {
-            let kept = try PersistedRegistry(directory)
-            let writer = kept.writer
+            let persisted = try PersistedRegistry(directory)
+            let writer = persisted.writer
             let other = Namespace("tenant/é")
             try await writer.apply([
                 .put(
@@ -39,7 +39,7 @@ struct RestartTests {
                 ])
             }
             try await writer.apply([.delete(namespace: .default, key: key("x"))])
-            before = kept.content
+            before = persisted.content
         }
         #expect(before.entries.count == 6 && before.tombstones.count == 1 && before.leases.count == 2)
         let again = try PersistedRegistry(try directory.copy())
@@ -54,10 +54,10 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let before: DurableContent
         do {
-            let kept = try PersistedRegistry(directory)
+            let persisted = try PersistedRegistry(directory)
             let all = 0..<(Int(SQLiteDatabase.minEntriesForParallelRead) + 501)
             for start in stride(from: 0, to: all.count, by: 1000) {
-                _ = try kept.registry.apply(
+                _ = try persisted.registry.apply(
                     all[start...].prefix(1000).map { number in
                         let isText = number.isMultiple(of: 3)
                         let text = #"{"host":"10.0.0.\#(number % 250)"}"#
@@ -69,9 +69,9 @@ struct RestartTests {
                             lease: isText ? .permanent : .own(milliseconds: 60_000))
                     })
             }
-            _ = try kept.registry.apply((0..<5).map { .delete(namespace: .default, key: key("s\($0)/i\($0)")) })
-            kept.persister.close()
-            before = kept.content
+            _ = try persisted.registry.apply((0..<5).map { .delete(namespace: .default, key: key("s\($0)/i\($0)")) })
+            persisted.persister.close()
+            before = persisted.content
         }
         if turned > 0 {
             let url = URL(fileURLWithPath: directory.file)
@@ -91,13 +91,13 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let team = Namespace("team")
         do {
-            let kept = try PersistedRegistry(directory)
+            let persisted = try PersistedRegistry(directory)
             for (id, namespace) in [(5, team), (6, .default), (7, team), (8, team)] as [(Int64, Namespace)] {
-                _ = try await kept.writer.grantLease(id: LeaseID(id), milliseconds: 60_000, in: namespace)
+                _ = try await persisted.writer.grantLease(id: LeaseID(id), milliseconds: 60_000, in: namespace)
             }
-            try await kept.writer.revokeLease(LeaseID(8), in: team)
-            _ = try await kept.writer.grantLease(id: LeaseID(8), milliseconds: 60_000)
-            try await kept.writer.apply([
+            try await persisted.writer.revokeLease(LeaseID(8), in: team)
+            _ = try await persisted.writer.grantLease(id: LeaseID(8), milliseconds: 60_000)
+            try await persisted.writer.apply([
                 .put(namespace: team, key: [1], value: .bytes([1]), lease: .shared(LeaseID(7)))
             ])
         }
@@ -127,8 +127,8 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
         do {
-            let kept = try PersistedRegistry(directory, origin: 5, clock: clock)
-            try await kept.writer.apply([
+            let persisted = try PersistedRegistry(directory, origin: 5, clock: clock)
+            try await persisted.writer.apply([
                 .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
             ])
         }
@@ -152,8 +152,8 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
         do {
-            let kept = try PersistedRegistry(directory, clock: clock)
-            try await kept.writer.apply([
+            let persisted = try PersistedRegistry(directory, clock: clock)
+            try await persisted.writer.apply([
                 .put(
                     namespace: .default, key: key("web/1"), value: .registration(registration("web", "1")),
                     lease: .own(milliseconds: 30_000))
@@ -177,18 +177,18 @@ struct RestartTests {
     @Test("Unchanged-value puts use up revisions, and more are reserved")
     func equalPuts() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory) {
+        let persisted = try PersistedRegistry(directory) {
             $0.reservedAhead = 10
             $0.reservedLeft = 5
         }
         for _ in 0..<100 {
-            _ = try kept.registry.apply([
+            _ = try persisted.registry.apply([
                 .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
             ])
         }
-        try await kept.persister.settle()
+        try await persisted.persister.settle()
         let again = try PersistedRegistry(try directory.copy())
-        #expect(again.start.metadata.reserved > kept.registry.revision)
+        #expect(again.start.metadata.reserved > persisted.registry.revision)
         #expect(again.start.metadata.node == "a" && again.start.metadata.layout == PersistedRegistry.layout)
     }
 
@@ -197,12 +197,12 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let old: Version
         do {
-            let kept = try PersistedRegistry(directory, node: "a")
-            try await kept.writer.apply([
+            let persisted = try PersistedRegistry(directory, node: "a")
+            try await persisted.writer.apply([
                 .put(namespace: .default, key: key("l"), value: .bytes([1]), lease: .own(milliseconds: 10_000)),
                 .put(namespace: .default, key: key("p"), value: .bytes([1]), lease: .permanent),
             ])
-            old = try #require(kept.registry.entry(namespace: .default, key: key("l"))).version
+            old = try #require(persisted.registry.entry(namespace: .default, key: key("l"))).version
         }
         let second = try directory.copy()
         let again = try PersistedRegistry(second, node: "b")
@@ -217,12 +217,12 @@ struct RestartTests {
     func merged() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
-        let kept = try PersistedRegistry(directory, clock: clock)
+        let persisted = try PersistedRegistry(directory, clock: clock)
         let hlc = UInt64(clock.registryClock.now.unix) << 16
         func version(_ sequence: UInt64, _ kind: OperationKind = .write) -> Version {
             Version(hlc: hlc + sequence, kind: kind, origin: 9, sequence: sequence)
         }
-        kept.registry.merge([
+        persisted.registry.merge([
             RemoteOperation(
                 namespace: .default, key: key("r1"), version: version(1), value: .bytes([1]),
                 lease: .init(id: LeaseID(500), milliseconds: 9_000, isShared: false, isSuspended: false, ownerNode: "z")
@@ -233,10 +233,10 @@ struct RestartTests {
                     id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, ownerNode: "z")),
             RemoteOperation(namespace: .default, key: key("gone"), version: version(6, .delete), value: nil),
         ])
-        try await kept.persister.settle()
+        try await persisted.persister.settle()
         let again = try PersistedRegistry(try directory.copy(), clock: clock)
-        #expect(again.content == kept.content)
-        #expect(again.registry.context().origins[9] == kept.registry.context().origins[9])
+        #expect(again.content == persisted.content)
+        #expect(again.registry.context().origins[9] == persisted.registry.context().origins[9])
         #expect(again.registry.lease(LeaseID(500))?.ownerNode == "z")
         #expect(again.registry.lease(LeaseID(501))?.ownerNode == "z")
         #expect(again.content.tombstones.map(\.key) == [key("gone")])
@@ -248,11 +248,11 @@ struct RestartTests {
         let clock = VirtualClock()
         var limits = RegistryLimits()
         limits.permanentTombstoneMilliseconds = 10_000
-        let kept = try PersistedRegistry(directory, origin: 3, clock: clock, limits: limits)
-        try await kept.writer.apply([
+        let persisted = try PersistedRegistry(directory, origin: 3, clock: clock, limits: limits)
+        try await persisted.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
         ])
-        try await kept.writer.apply([.delete(namespace: .default, key: key("a"))])
+        try await persisted.writer.apply([.delete(namespace: .default, key: key("a"))])
         clock.advance(milliseconds: 6_000)
         let middle = try PersistedRegistry(try directory.copy(), clock: clock, limits: limits)
         #expect(middle.content.tombstones.count == 1)
@@ -260,8 +260,8 @@ struct RestartTests {
         clock.advance(milliseconds: 5_000)
         _ = middle.registry.expireDue()
         #expect(middle.content.tombstones.isEmpty)
-        _ = kept.registry.expireDue()
-        try await kept.persister.settle()
+        _ = persisted.registry.expireDue()
+        try await persisted.persister.settle()
         let last = try PersistedRegistry(try directory.copy(), clock: clock, limits: limits)
         #expect(last.content.tombstones.isEmpty)
         #expect(last.registry.state.withLock { $0.core.tombstones.floors } == [3: 2])
@@ -270,7 +270,7 @@ struct RestartTests {
     @Test("Entries that are discarded without a tombstone are gone after a restart")
     func withoutTrace() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
+        let persisted = try PersistedRegistry(directory)
         let version = Version(hlc: 1 << 40, kind: .write, origin: 9, sequence: 1)
         func operation(_ name: String, _ sequence: UInt64) -> RemoteOperation {
             var version = version
@@ -281,18 +281,18 @@ struct RestartTests {
                     id: LeaseID(500 + Int64(sequence)), milliseconds: 9_000, isShared: false, isSuspended: false,
                     ownerNode: "z"))
         }
-        kept.registry.merge([operation("a", 1), operation("b", 2)])
-        try await kept.persister.settle()
+        persisted.registry.merge([operation("a", 1), operation("b", 2)])
+        try await persisted.persister.settle()
         // A reset session from a peer that has seen both and has only the second.
-        kept.registry.startReplicating()
+        persisted.registry.startReplicating()
         let rows = [SyncOrigin(origin: 9, head: 2, gaps: [], floor: 0)]
         var page = SyncPage(number: 0)
         (page.opening, page.live, page.end) = (.reset(rows), [DotRange(origin: 9, sequences: 2...2)], .complete(rows))
-        var session = kept.registry.beginSession()
-        try kept.registry.receive(page, in: &session)
-        try await kept.persister.settle()
-        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
-        #expect(again.content == kept.content)
+        var session = persisted.registry.beginSession()
+        try persisted.registry.receive(page, in: &session)
+        try await persisted.persister.settle()
+        let again = try PersistedRegistry(try directory.copy(), clock: persisted.clock)
+        #expect(again.content == persisted.content)
         #expect(again.content.entries.map(\.key) == [key("b")] && again.content.tombstones.isEmpty)
     }
 
@@ -300,10 +300,10 @@ struct RestartTests {
     func aloneTooLong() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
-        let kept = try PersistedRegistry(directory, clock: clock)
-        _ = kept.registry.agrees(with: kept.registry.summary())
-        try await kept.persister.settle()
-        #expect(kept.registry.takeIsolation() == nil)
+        let persisted = try PersistedRegistry(directory, clock: clock)
+        _ = persisted.registry.agrees(with: persisted.registry.summary())
+        try await persisted.persister.settle()
+        #expect(persisted.registry.takeIsolation() == nil)
         let soon = try PersistedRegistry(try directory.copy(), clock: clock)
         #expect(soon.registry.takeIsolation() == nil)
         clock.advance(milliseconds: RegistryLimits().tombstoneMilliseconds + 1)
@@ -313,16 +313,16 @@ struct RestartTests {
     @Test("An ID claimed by two keys keeps its holder across a restart")
     func claimedIDs() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
+        let persisted = try PersistedRegistry(directory)
         let value = Array(#"{"host":"10.0.0.1","port":1,"service":"web","id":"same"}"#.utf8)
-        try await kept.writer.apply([
+        try await persisted.writer.apply([
             .put(namespace: .default, key: key("web/one"), value: .bytes(value), lease: .permanent)
         ])
-        try await kept.writer.apply([
+        try await persisted.writer.apply([
             .put(namespace: .default, key: key("web/two"), value: .bytes(value), lease: .permanent)
         ])
         let again = try PersistedRegistry(try directory.copy())
-        #expect(again.content == kept.content)
+        #expect(again.content == persisted.content)
         #expect(again.registry.entry(namespace: .default, id: "same")?.key == key("web/two"))
         #expect(again.registry.inconsistency == nil)
     }
@@ -330,20 +330,20 @@ struct RestartTests {
     @Test("An ID that passed to another key stays with it across a restart")
     func idGoesOn() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
+        let persisted = try PersistedRegistry(directory)
         let value = Array(#"{"host":"10.0.0.1","port":1,"service":"web","id":"same"}"#.utf8)
         for name in ["web/two", "web/one"] {
-            try await kept.writer.apply([
+            try await persisted.writer.apply([
                 .put(namespace: .default, key: key(name), value: .bytes(value), lease: .permanent)
             ])
         }
-        try await kept.writer.apply([.delete(namespace: .default, key: key("web/one"))])
-        let before = try #require(kept.registry.entry(namespace: .default, key: key("web/two")))
+        try await persisted.writer.apply([.delete(namespace: .default, key: key("web/one"))])
+        let before = try #require(persisted.registry.entry(namespace: .default, key: key("web/two")))
         let again = try PersistedRegistry(try directory.copy())
-        #expect(again.content == kept.content)
+        #expect(again.content == persisted.content)
         let after = try #require(again.registry.entry(namespace: .default, key: key("web/two")))
         #expect(again.registry.identity(of: after)?.id == "same")
-        #expect(kept.registry.identity(of: before)?.id == "same")
+        #expect(persisted.registry.identity(of: before)?.id == "same")
         #expect(again.registry.inconsistency == nil)
     }
 }

@@ -34,49 +34,49 @@ struct RevisionTests {
         var start: Int64 = 0
         var (before, last): ([String], Int64) = ([], 0)
         for life in 0..<3 {
-            let kept = try PersistedRegistry(directory, clock: clock)
+            let persisted = try PersistedRegistry(directory, clock: clock)
             if life > 0 {
-                #expect(kept.registry.revision == last, "seed \(random.seed)")
-                #expect(try Self.told(kept.registry, after: start) == before, "seed \(random.seed)")
-                #expect(kept.registry.inconsistency == nil)
+                #expect(persisted.registry.revision == last, "seed \(random.seed)")
+                #expect(try Self.told(persisted.registry, after: start) == before, "seed \(random.seed)")
+                #expect(persisted.registry.inconsistency == nil)
             } else {
-                start = kept.registry.revision
+                start = persisted.registry.revision
             }
             for _ in 0..<random.below(60) {
                 let name = "k\(random.below(5))"
                 switch random.below(8) {
-                case 0: try await kept.writer.apply([.delete(namespace: .default, key: key(name))])
+                case 0: try await persisted.writer.apply([.delete(namespace: .default, key: key(name))])
                 case 1:
-                    try await kept.writer.apply([
+                    try await persisted.writer.apply([
                         Self.put(name, 1, lease: .own(milliseconds: 1_000)), Self.put("k9", UInt8(random.below(3))),
                     ])
                 case 2:
                     clock.advance(milliseconds: 600)
-                    _ = kept.registry.expireDue()
+                    _ = persisted.registry.expireDue()
                 case 3:
-                    _ = try? kept.registry.apply([
+                    _ = try? persisted.registry.apply([
                         .put(
                             namespace: .default, key: key("web/\(name)"),
                             value: .registration(registration("web", name, port: random.below(3))), lease: .permanent)
                     ])
-                case 4: try await kept.persister.settle()
-                default: _ = try? kept.registry.apply([Self.put(name, UInt8(random.below(3)))])
+                case 4: try await persisted.persister.settle()
+                default: _ = try? persisted.registry.apply([Self.put(name, UInt8(random.below(3)))])
                 }
             }
-            (before, last) = (try Self.told(kept.registry, after: start), kept.registry.revision)
-            kept.persister.close()
+            (before, last) = (try Self.told(persisted.registry, after: start), persisted.registry.revision)
+            persisted.persister.close()
         }
     }
 
     @Test("After a crash, watches resume from persisted revisions but not from lost ones")
     func crash() async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
-        let kept = try PersistedRegistry(directory, clock: clock)
-        try await kept.writer.apply([Self.put("a", 1)])
-        let last = try await kept.writer.apply([Self.put("a", 2)]).revision
+        let persisted = try PersistedRegistry(directory, clock: clock)
+        try await persisted.writer.apply([Self.put("a", 1)])
+        let last = try await persisted.writer.apply([Self.put("a", 2)]).revision
         let crashed = try directory.copy()
         // Watchers see this write, but the crash loses it.
-        let lost = try kept.registry.apply([Self.put("a", 3)]).revision
+        let lost = try persisted.registry.apply([Self.put("a", 3)]).revision
         let again = try PersistedRegistry(crashed, clock: clock).registry
         let entry = try #require(again.entry(namespace: .default, key: key("a")))
         #expect(EntryRevisions(entry) == EntryRevisions(created: last - 1, modified: last, puts: 2))
@@ -91,9 +91,9 @@ struct RevisionTests {
     func backup(hasItsTimes: Bool) async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         func live(_ value: UInt8) async throws -> Int64 {
-            let kept = try PersistedRegistry(directory, clock: clock)
-            defer { kept.persister.close() }
-            return try await kept.writer.apply([Self.put("a", value)]).revision
+            let persisted = try PersistedRegistry(directory, clock: clock)
+            defer { persisted.persister.close() }
+            return try await persisted.writer.apply([Self.put("a", value)]).revision
         }
         let first = try await live(1)
         let attributes = try FileManager.default.attributesOfItem(atPath: directory.file)
@@ -120,9 +120,9 @@ struct RevisionTests {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let last: Int64
         do {
-            let kept = try PersistedRegistry(directory, clock: clock)
-            last = try await kept.writer.apply([Self.put("a", 1)]).revision
-            kept.persister.close()
+            let persisted = try PersistedRegistry(directory, clock: clock)
+            last = try await persisted.writer.apply([Self.put("a", 1)]).revision
+            persisted.persister.close()
         }
         try SQLiteDatabase(path: directory.file, creating: false).execute("UPDATE history SET after = after + 1")
         let again = try PersistedRegistry(directory, clock: clock)
@@ -135,45 +135,45 @@ struct RevisionTests {
     func foreignFile() async throws {
         let (directory, other, clock) = (try TemporaryDirectory(), try TemporaryDirectory(), VirtualClock())
         do {
-            let kept = try PersistedRegistry(other, clock: clock)
-            for value in 1...5 as ClosedRange<UInt8> { try await kept.writer.apply([Self.put("b", value)]) }
-            kept.persister.close()
+            let persisted = try PersistedRegistry(other, clock: clock)
+            for value in 1...5 as ClosedRange<UInt8> { try await persisted.writer.apply([Self.put("b", value)]) }
+            persisted.persister.close()
         }
         let (start, last): (Int64, Int64)
         let told: [String]
         do {
-            let kept = try PersistedRegistry(directory, clock: clock)
-            start = kept.registry.revision
-            try await kept.writer.apply([Self.put("a", 1)])
+            let store = try PersistedRegistry(directory, clock: clock)
+            start = store.registry.revision
+            try await store.writer.apply([Self.put("a", 1)])
             for name in try directory.names("registry.db") {
                 try FileManager.default.removeItem(atPath: directory.path + "/" + name)
             }
             try FileManager.default.copyItem(atPath: other.file, toPath: directory.file)
-            kept.persister.checkFile()
-            try await kept.persister.settle()
-            try await kept.writer.apply([Self.put("a", 2)])
-            told = try Self.told(kept.registry, after: start)
-            last = kept.registry.revision
-            kept.persister.close()
+            store.persister.checkFile()
+            try await store.persister.settle()
+            try await store.writer.apply([Self.put("a", 2)])
+            told = try Self.told(store.registry, after: start)
+            last = store.registry.revision
+            store.persister.close()
         }
         let again = try PersistedRegistry(directory, clock: clock).registry
         #expect(try Self.told(again, after: start) == told && again.revision == last)
     }
 
-    @Test("A cluster node keeps its revision mark after a restart", arguments: [false, true])
+    @Test("A cluster node keeps its revision marker after a restart", arguments: [false, true])
     func marked(isCrash: Bool) async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let crashed: TemporaryDirectory
         do {
-            let kept = try PersistedRegistry(directory, clock: clock)
-            kept.registry.beginRevisions(at: 1, mark: 9)
-            try await kept.writer.apply([Self.put("a", 0)])
+            let persisted = try PersistedRegistry(directory, clock: clock)
+            persisted.registry.beginRevisions(at: 1, marker: 9)
+            try await persisted.writer.apply([Self.put("a", 0)])
             crashed = try directory.copy()
-            kept.persister.close()
+            persisted.persister.close()
         }
         let again = try PersistedRegistry(isCrash ? crashed : directory, clock: clock).registry
         for value in 1...100 as ClosedRange<UInt8> {
-            #expect(ClusterRevisions.mark(of: try again.apply([Self.put("a", value)]).revision) == 9)
+            #expect(ClusterRevisions.marker(of: try again.apply([Self.put("a", value)]).revision) == 9)
         }
     }
 
@@ -187,14 +187,14 @@ struct RevisionTests {
             ["a", "b"].compactMap { registry.entry(namespace: .default, key: key($0)).map { EntryRevisions($0) } }
         }
         do {
-            let kept = try PersistedRegistry(directory, clock: clock, limits: limits)
-            for _ in 0..<3 { for name in ["a", "b"] { _ = try kept.registry.apply([Self.put(name, 1)]) } }
+            let persisted = try PersistedRegistry(directory, clock: clock, limits: limits)
+            for _ in 0..<3 { for name in ["a", "b"] { _ = try persisted.registry.apply([Self.put(name, 1)]) } }
             for round in 0..<120 {
-                for _ in 0..<50 { _ = try kept.registry.apply([Self.put("b", 1)]) }
-                if round % 10 == 0 { try await kept.persister.settle() }
+                for _ in 0..<50 { _ = try persisted.registry.apply([Self.put("b", 1)]) }
+                if round % 10 == 0 { try await persisted.persister.settle() }
             }
-            expected = revisions(kept.registry)
-            kept.persister.close()
+            expected = revisions(persisted.registry)
+            persisted.persister.close()
         }
         #expect(expected.map(\.puts) == [3, 6_003])
         let rows = try SQLiteDatabase(path: directory.file, creating: false).integer("SELECT sum(count) FROM history")
@@ -206,12 +206,12 @@ struct RevisionTests {
     @Test("API notes survive a restart, and deleted ones stay deleted")
     func notes() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try PersistedRegistry(directory)
-        for number in 0..<3 as Range<UInt8> { kept.persister.persist(note: [number], of: [number, 0]) }
-        try await kept.persister.settle()
-        kept.persister.persist(note: nil, of: [1, 0])
-        kept.persister.persist(note: [9], of: [2, 0])
-        try await kept.persister.settle()
+        let persisted = try PersistedRegistry(directory)
+        for number in 0..<3 as Range<UInt8> { persisted.persister.persist(note: [number], of: [number, 0]) }
+        try await persisted.persister.settle()
+        persisted.persister.persist(note: nil, of: [1, 0])
+        persisted.persister.persist(note: [9], of: [2, 0])
+        try await persisted.persister.settle()
         #expect(try PersistedRegistry(try directory.copy()).persister.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
     }
 
@@ -247,14 +247,14 @@ struct RevisionTests {
         let revisions: EntryRevisions
         let last: Int64
         do {
-            let kept = try PersistedRegistry(directory)
-            #expect(kept.start.damage == nil && kept.start.entries == 1)
-            #expect(!kept.registry.canFollow(fromRevision: 900_000_000_000))
-            revisions = EntryRevisions(try #require(kept.registry.entry(namespace: .default, key: key("a"))))
+            let persisted = try PersistedRegistry(directory)
+            #expect(persisted.start.damage == nil && persisted.start.entries == 1)
+            #expect(!persisted.registry.canFollow(fromRevision: 900_000_000_000))
+            revisions = EntryRevisions(try #require(persisted.registry.entry(namespace: .default, key: key("a"))))
             #expect(revisions.created > 900_000_000_000 && revisions.puts == 1)
-            last = kept.registry.revision
-            #expect(kept.registry.canFollow(fromRevision: last))
-            kept.persister.close()
+            last = persisted.registry.revision
+            #expect(persisted.registry.canFollow(fromRevision: last))
+            persisted.persister.close()
         }
         let again = try PersistedRegistry(directory).registry
         #expect(again.revision == last)

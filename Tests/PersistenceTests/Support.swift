@@ -73,7 +73,7 @@ struct PersistedRegistry {
 extension Registry {
     func keptContent() -> DurableContent {
         state.withLock { state in
-            var group = state.core.emptyGroup(now: clock.now)
+            var group = state.core.emptyCommitGroup(now: clock.now)
             state.core.content().fill(&group)
             var content = DurableContent()
             content.entries = group.notes.compactMap { note in

@@ -1,8 +1,7 @@
-import Catalogs
 import RegistryStore
 import Testing
 
-@testable import Publishing
+@testable import Discovery
 
 @Suite("Publishing SSDP devices to Consul", .timeLimit(.minutes(1)))
 struct DeviceTargetTests {

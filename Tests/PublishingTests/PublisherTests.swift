@@ -1,9 +1,8 @@
-import Catalogs
 import Logging
 import Synchronization
 import Testing
 
-@testable import Publishing
+@testable import Discovery
 
 @Suite("PublisherCore")
 struct PublisherCoreTests {
@@ -98,18 +97,18 @@ struct PublisherCoreTests {
 @Suite("Publisher", .timeLimit(.minutes(1)))
 struct PublisherTests {
     /// A source that reports each list that the test sends.
-    private final class Source: CatalogSource {
+    private final class Source: SourceFeed {
         private let (lists, emit) = AsyncStream.makeStream(of: [String].self)
 
         func list(_ ids: String...) { emit.yield(ids) }
 
-        func follow(_ emit: @escaping @Sendable (CatalogEvent<String>) -> Void) async throws(CatalogError) {
+        func follow(_ emit: @escaping @Sendable (SourceEvent<String>) -> Void) async throws(SourceError) {
             for await ids in lists { emit(.all(Dictionary(uniqueKeysWithValues: ids.map { ($0, $0) }))) }
-            throw CatalogError("over")
+            throw SourceError("over")
         }
 
-        func read(_ id: String) -> CatalogReading {
-            CatalogReading(items: [CatalogItem(service: "web", id: id, endpoint: "[::1]:80")])
+        func read(_ id: String) -> SourceReading {
+            SourceReading(items: [SourceItem(service: "web", id: id, endpoint: "[::1]:80")])
         }
     }
 

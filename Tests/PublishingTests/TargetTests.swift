@@ -1,8 +1,7 @@
-import Catalogs
 import HTTPClient
 import Testing
 
-@testable import Publishing
+@testable import Discovery
 
 @Suite("Registry targets", .timeLimit(.minutes(1)))
 struct TargetTests {

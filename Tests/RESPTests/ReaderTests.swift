@@ -119,11 +119,11 @@ import Testing
                 octets += Array((Self.replies.randomElement(using: &random)?.wire ?? "").utf8)
             }
             for _ in 0...random.below(4) where !octets.isEmpty {
-                let place = random.below(octets.count)
+                let position = random.below(octets.count)
                 switch random.below(4) {
-                case 0: octets.remove(at: place)
-                case 1: octets.insert(random.bytes(1)[0], at: place)
-                case 2: octets[place] = Array("$*%|>:-+0123456789\r\n".utf8)[random.below(20)]
+                case 0: octets.remove(at: position)
+                case 1: octets.insert(random.bytes(1)[0], at: position)
+                case 2: octets[position] = Array("$*%|>:-+0123456789\r\n".utf8)[random.below(20)]
                 default: break
                 }
             }

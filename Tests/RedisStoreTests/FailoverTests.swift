@@ -1,3 +1,4 @@
+import Metrics
 import RegistryStore
 import Testing
 
@@ -17,7 +18,7 @@ import Testing
         }
         try await redis.probe().call("CLIENT KILL TYPE normal")
         try await fixture.until("a new connection") {
-            fixture.store.extraMetrics.first { $0.name == "connects" }?.value == 2
+            fixture.store.extraMetrics.first { $0.name == "regdns_store_connects_total" }?.samples.first?.value == 2
         }
         try await fixture.untilLive()
         try await fixture.store.apply([fixture.registration("s", "a")])
@@ -50,12 +51,12 @@ import Testing
             ], isSentinel: true)
         let admin = try await sentinel.probe(isSentinel: true)
         try await admin.call("AUTH events")
-        let place = RESPConfiguration.Topology.sentinels([sentinel.server], master: "registry")
-        let subscriber = try RedisFixture(place) {
+        let topology = RESPConfiguration.Topology.sentinels([sentinel.server], master: "registry")
+        let subscriber = try RedisFixture(topology) {
             $0.server.sentinelCredentials = .init(password: "events")
             $0.server.pollInterval = .milliseconds(Self.never)
         }
-        let poller = try RedisFixture(place) {
+        let poller = try RedisFixture(topology) {
             $0.server.sentinelCredentials = .init(user: "poller", password: "polls")
             $0.server.pollInterval = .milliseconds(50)
         }

@@ -19,7 +19,7 @@ import Testing
         let redis = try await RedisProcess()
         let (fixture, probe) = (try await RedisFixture(redis), try await redis.probe())
         try await GoWriter(probe: probe).put(Self.key, GoWriter.value("a", "s", seconds: 500), seconds: 100)
-        try await fixture.store.seek(namespace: .default, id: "a")
+        try await fixture.store.fetchMissing(namespace: .default, id: "a")
         let before = try await stored(probe)
         let receipt = try await fixture.store.apply([fixture.amendment(.checked(.critical))])
         #expect(receipt.changes.map(\.current?.status) == ["DOWN"])
@@ -90,7 +90,7 @@ import Testing
             try await one.store.apply([amendment])
             _ = try await (first, second)
             #expect(try await stored(probe).registration.instance?.health == health)
-            try await one.store.seek(namespace: .default, id: "a")
+            try await one.store.fetchMissing(namespace: .default, id: "a")
         }
     }
 

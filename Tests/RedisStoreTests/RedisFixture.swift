@@ -72,10 +72,10 @@ final class RedisFixture: Sendable {
 
     /// Polls until the condition holds, and fails the test on timeout.
     func until(
-        _ what: String, within patience: Duration = .seconds(60), sourceLocation: SourceLocation = #_sourceLocation,
+        _ what: String, within timeLimit: Duration = .seconds(60), sourceLocation: SourceLocation = #_sourceLocation,
         _ condition: () async throws -> Bool
     ) async throws {
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + timeLimit
         while try await !condition() {
             guard ContinuousClock.now < deadline else {
                 Issue.record("\(what) did not come: \(store.status)", sourceLocation: sourceLocation)

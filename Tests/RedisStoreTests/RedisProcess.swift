@@ -38,7 +38,7 @@ final class RedisProcess: Sendable {
 
     func start() async throws {
         let started = try await ChildProcess(
-            "/usr/bin/redis-server", arguments, environment: ["PATH": "/usr/bin:/bin"], patience: .seconds(60))
+            "/usr/bin/redis-server", arguments, environment: ["PATH": "/usr/bin:/bin"], timeLimit: .seconds(60))
         process.withLock { $0 = started }
     }
 

@@ -84,7 +84,7 @@ import Testing
         #expect(try await here.store.apply([put]).changes.isEmpty)
 
         // A definition can be read by name or found by a scan.
-        try await there.store.seek(namespace: namespace, id: String(decoding: key, as: UTF8.self))
+        try await there.store.fetchMissing(namespace: namespace, id: String(decoding: key, as: UTF8.self))
         #expect(there.registry.entry(namespace: namespace, key: key)?.storedValue == text)
         let late = try await RedisFixture(redis)
         #expect(late.registry.entry(namespace: namespace, key: key)?.storedValue == text)
@@ -231,7 +231,7 @@ import Testing
         let (one, two) = (try await RedisFixture(redis), try await RedisFixture(redis) { $0.timings.scan = 600_000 })
         try await one.store.apply([one.registration("s", "a")])
         #expect(two.entry("a") == nil)
-        try await two.store.seek(namespace: .default, id: "a")
+        try await two.store.fetchMissing(namespace: .default, id: "a")
         try await two.store.apply([two.deletion("s", "a")])
         try await one.until("a removal") { one.entry("a") == nil }
     }

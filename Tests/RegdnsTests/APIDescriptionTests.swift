@@ -23,7 +23,7 @@ struct APIDescriptionTests {
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    private func ask(_ headers: HTTPFields = [:]) async -> HTTPResponse {
+    private func sendRequest(_ headers: HTTPFields = [:]) async -> HTTPResponse {
         await router.respond(to: HTTPCall(method: .get, target: "/openapi.json", headers: headers))
     }
 
@@ -37,7 +37,7 @@ struct APIDescriptionTests {
             let name = method == .head ? operation.name + "Head" : operation.name
             if !isOther { served["\(method?.text ?? "*") \(pattern)"] = name }
         }
-        guard case .object(let paths)? = try JSONValue.parse(await ask().bytes).member("paths") else {
+        guard case .object(let paths)? = try JSONValue.parse(await sendRequest().bytes).member("paths") else {
             Issue.record("the description has no paths")
             return
         }
@@ -53,9 +53,9 @@ struct APIDescriptionTests {
 
     @Test("A request with a matching ETag returns 304")
     func copies() async throws {
-        let tag = try #require(await ask().headers[HeaderName("ETag")])
+        let tag = try #require(await sendRequest().headers[HeaderName("ETag")])
         for (known, status) in [(tag, 304), ("\"x\", \(tag)", 304), ("*", 304), ("\"x\"", 200), ("", 200)] {
-            #expect(await ask([HeaderName("If-None-Match"): known]).status.code == status, "\(known)")
+            #expect(await sendRequest([HeaderName("If-None-Match"): known]).status.code == status, "\(known)")
         }
     }
 }

@@ -4,8 +4,7 @@ import NIOHTTP1
 import RegistryStore
 import Testing
 
-@testable import CLI
-@testable import LegacyCLI
+@testable import CommandSupport
 @testable import Settings
 @testable import regdns
 

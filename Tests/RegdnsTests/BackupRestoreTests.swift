@@ -5,7 +5,8 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import regdns
 
 extension RunningServer {
@@ -199,8 +200,8 @@ struct BackupRestoreTests {
             (String(text.dropLast(20)), "is truncated"), (text.replacing("10.0.0.1", with: "10.0.0.2"), "is corrupted"),
             (try await server.run("export").output, "regdns import"),
         ] {
-            let ended = try await server.run("restore", try folder.write("bad", content), "--prune", "--yes")
-            #expect(ended.status == 2 && ended.errors.contains(message), "\(ended)")
+            let result = try await server.run("restore", try folder.write("bad", content), "--prune", "--yes")
+            #expect(result.status == 2 && result.errors.contains(message), "\(result)")
         }
         #expect(try await server.permanentEntries() == before)
         let good = try folder.write("good", text)

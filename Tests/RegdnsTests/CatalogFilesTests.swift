@@ -7,7 +7,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 /// Tests the file source end to end as its files are edited, replaced, corrupted and removed.
@@ -84,12 +84,12 @@ struct CatalogFilesTests {
 
     @Test("Every kind of edit is detected, and unchanged instances stay registered", arguments: Edit.allCases)
     func edits(edit: Edit) async throws {
-        let place = try TemporaryFolder()
-        try edit.prepare(place)
-        let server = try await RunningServer(["--catalog-files", place.path])
+        let folder = try TemporaryFolder()
+        try edit.prepare(folder)
+        let server = try await RunningServer(["--catalog-files", folder.path])
         #expect(try await server.services() == ["one", "two"])
         #expect(try await server.run("lookup", "one.skydns.local").output == "10.9.0.1\n")
-        try edit.happen(place)
+        try edit.happen(folder)
         _ = try await eventually("the new content") { () -> Bool? in
             let services = try await server.services()
             #expect(services.contains("two"))
@@ -99,16 +99,17 @@ struct CatalogFilesTests {
 
     @Test("An invalid file keeps its previous instances across a restart and is reported with its location")
     func broken() async throws {
-        let place = try TemporaryFolder()
+        let folder = try TemporaryFolder()
         let data = try TemporaryFolder()
-        let flags = ["--catalog-files", place.path, "--data-dir", data.path, "--node", "n1"]
-        let file = try place.write("default.json", Self.file("one", "two"))
-        _ = try place.write("other.yaml", "instances: [{service_name: x, endpoint: {value: 'y:1'}}, {service_name: z}]")
+        let flags = ["--catalog-files", folder.path, "--data-dir", data.path, "--node", "n1"]
+        let file = try folder.write("default.json", Self.file("one", "two"))
+        _ = try folder.write(
+            "other.yaml", "instances: [{service_name: x, endpoint: {value: 'y:1'}}, {service_name: z}]")
         let first = try await RunningServer(flags)
         #expect(try await first.services() == ["one", "two"])
-        let omission = "\(place.path)/other.yaml:1:58: skipped z because it has no endpoint.value"
+        let omission = "\(folder.path)/other.yaml:1:58: skipped z because it has no endpoint.value"
         #expect(try await first.complaints() == [omission])
-        _ = try place.write("default.json", "{\"instances\": [\n{]}")
+        _ = try folder.write("default.json", "{\"instances\": [\n{]}")
         let fault = "\(file):2:2: expected a field name; keeping its previous instances until it is fixed"
         _ = try await eventually("the complaint") { () -> Bool? in
             try await first.complaints().contains(fault) ? true : nil
@@ -120,7 +121,7 @@ struct CatalogFilesTests {
         let second = try await RunningServer(flags)
         #expect(try await second.complaints().contains(fault))
         #expect(try await second.services() == ["one", "two"])
-        _ = try place.write("default.json", Self.file("two"))
+        _ = try folder.write("default.json", Self.file("two"))
         _ = try await eventually("the new content") { () -> Bool? in
             try await second.services() == ["two"] ? true : nil
         }
@@ -130,10 +131,10 @@ struct CatalogFilesTests {
 
     @Test("Instances stay registered when the directory disappears")
     func folderAway() async throws {
-        let place = try TemporaryFolder()
-        let folder = place.path + "/catalog"
+        let directory = try TemporaryFolder()
+        let folder = directory.path + "/catalog"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-        _ = try place.write("catalog/default.json", Self.file("one"))
+        _ = try directory.write("catalog/default.json", Self.file("one"))
         let server = try await RunningServer(["--catalog-files", folder])
         try FileManager.default.moveItem(atPath: folder, toPath: folder + ".old")
         _ = try await eventually("the loss") { () -> Bool? in
@@ -158,14 +159,14 @@ struct CatalogFilesTests {
 
     @Test("A namespace cannot be used as a path, and the API cannot modify instances from files")
     func access() async throws {
-        let place = try TemporaryFolder()
-        try FileManager.default.createDirectory(atPath: place.path + "/in", withIntermediateDirectories: false)
-        _ = try place.write("secret.json", Self.file("hidden"))
-        _ = try place.write("in/payments.json", Self.file("one"))
-        let server = try await RunningServer(["--catalog-files", place.path + "/in", "--auth", "trusted"])
+        let folder = try TemporaryFolder()
+        try FileManager.default.createDirectory(atPath: folder.path + "/in", withIntermediateDirectories: false)
+        _ = try folder.write("secret.json", Self.file("hidden"))
+        _ = try folder.write("in/payments.json", Self.file("one"))
+        let server = try await RunningServer(["--catalog-files", folder.path + "/in", "--auth", "trusted"])
         #expect(try await server.services(as: "payments") == ["one"])
         #expect(try await server.services(as: "../secret") == [])
-        #expect(try await server.services(as: "\(place.path)/secret") == [])
+        #expect(try await server.services(as: "\(folder.path)/secret") == [])
 
         let client = ServerClient(server: try ServerURL(server.http), token: "payments")
         let list = try JSONValue.parse(try await client.send(.GET, "/api/v1/instances").body)
@@ -180,10 +181,10 @@ struct CatalogFilesTests {
 
     @Test("check-config reports file errors with their location and warns about skipped entries")
     func checked() async throws {
-        let place = try TemporaryFolder()
-        let file = try place.write("default.yaml", "instances: [{service_name: z}]")
+        let folder = try TemporaryFolder()
+        let file = try folder.write("default.yaml", "instances: [{service_name: z}]")
         func check() async throws -> ChildProcess.Ended {
-            try await RegdnsProcess.run(["check-config", "--catalog-files", place.path])
+            try await RegdnsProcess.run(["check-config", "--catalog-files", folder.path])
         }
         let fine = try await check()
         #expect(fine.status == 0)
@@ -196,26 +197,26 @@ struct CatalogFilesTests {
             ),
             ("{}", ": missing field \"instances\", expected {\"instances\": [ … ]}; fix the file"),
         ] {
-            let broken = try place.write("payments.json", text)
-            let ended = try await check()
-            #expect(ended.status == 2)
-            #expect(ended.errors.contains("regdns: \(broken)\(why)"), "\(ended.errors)")
+            let broken = try folder.write("payments.json", text)
+            let result = try await check()
+            #expect(result.status == 2)
+            #expect(result.errors.contains("regdns: \(broken)\(why)"), "\(result.errors)")
         }
     }
 
     @Test("check-config, the log and the status warn about likely mistakes in a UTF-16 file")
     func warnings() async throws {
-        let place = try TemporaryFolder()
-        let file = place.path + "/services.yaml"
+        let folder = try TemporaryFolder()
+        let file = folder.path + "/services.yaml"
         let text = "instances:\r\n- {service_name: db, endpoint: {value: '10.9.0.1:1'}, staus: DOWN}\r\n"
         try text.write(toFile: file, atomically: false, encoding: .utf16)
-        let misnamed = try place.write("default.json.txt", Self.file("one"))
+        let misnamed = try folder.write("default.json.txt", Self.file("one"))
         let unreachable = "\(file): the file name puts its instances in namespace 'services'"
         let expected = [
             unreachable, "\(misnamed): skipped because of the .txt extension",
             "\(file):2:3: unknown field 'staus' is ignored; did you mean 'status'?",
         ]
-        let flags = ["--catalog-files", place.path]
+        let flags = ["--catalog-files", folder.path]
         let checked = try await RegdnsProcess.run(["check-config"] + flags)
         #expect(checked.status == 0 && expected.allSatisfy(checked.errors.contains), "\(checked.errors)")
         for reachable in [["--auth", "trusted"], ["--namespace-domain", "services=services.test"]] {
@@ -224,34 +225,35 @@ struct CatalogFilesTests {
 
         let server = try await RunningServer(flags)
         for line in expected { _ = try await server.process.error(containing: line) }
-        let status = try await server.ask("/api/v1/status")
+        let status = try await server.sendRequest("/api/v1/status")
         #expect(String(decoding: status.serialized(), as: UTF8.self).contains(unreachable))
     }
 
     @Test("The server does not start if the directory is missing")
     func noFolder() async throws {
-        let ended = try await RegdnsProcess.run([
+        let result = try await RegdnsProcess.run([
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "off", "--catalog-files", "/nowhere/x",
         ])
-        #expect(ended.status == 2)
+        #expect(result.status == 2)
         #expect(
-            ended.errors.contains(
+            result.errors.contains(
                 "regdns: --catalog-files /nowhere/x: does not exist; pass a readable directory"))
     }
 }
 
 extension RunningServer {
-    fileprivate func ask(_ path: String, as token: String? = nil) async throws -> JSONValue {
+    fileprivate func sendRequest(_ path: String, as token: String? = nil) async throws -> JSONValue {
         let client = ServerClient(server: try ServerURL(http), token: token)
         return try JSONValue.parse(try await client.send(.GET, path).body)
     }
 
     fileprivate func services(as token: String? = nil) async throws -> [String] {
-        try await ask("/api/v1/services", as: token).member("services")?.arrayValue?.compactMap(\.stringValue) ?? []
+        try await sendRequest("/api/v1/services", as: token).member("services")?.arrayValue?.compactMap(\.stringValue)
+            ?? []
     }
 
     fileprivate func source() async throws -> JSONValue {
-        try #require(try await ask("/api/v1/sources").member("sources")?.arrayValue?.first)
+        try #require(try await sendRequest("/api/v1/sources").member("sources")?.arrayValue?.first)
     }
 
     fileprivate func complaints() async throws -> [String] {

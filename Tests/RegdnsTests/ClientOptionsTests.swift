@@ -3,7 +3,8 @@ import HTTPServer
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Tokens, namespaces and TLS on the command line", .timeLimit(.minutes(3)))
@@ -46,9 +47,9 @@ struct ClientOptionsTests {
             [ListenAddress(host: "127.0.0.1", port: 0)], responder: OldServer(), counters: HTTPCounters())
         let running = Task { try await listener.run() }
         defer { running.cancel() }
-        let ended = try await RegdnsProcess.run(
+        let result = try await RegdnsProcess.run(
             ["list", "--token", "a", "--namespace", "b", "--server", "\(listener.addresses[0])"])
-        #expect(ended.status == 1 && ended.errors.contains("ignored the requested namespace"), "\(ended)")
+        #expect(result.status == 1 && result.errors.contains("ignored the requested namespace"), "\(result)")
     }
 
     @Test("Each kind of TLS mismatch gets its own advice")
@@ -69,8 +70,8 @@ struct ClientOptionsTests {
         ]
         for (flags, status, advice) in cases {
             for command in ["ready", "watch"] {
-                let ended = try await RegdnsProcess.run([command, "--server"] + flags)
-                #expect(ended.status == status && ended.errors.contains(advice), "\(command) \(flags): \(ended)")
+                let result = try await RegdnsProcess.run([command, "--server"] + flags)
+                #expect(result.status == status && result.errors.contains(advice), "\(command) \(flags): \(result)")
             }
         }
     }

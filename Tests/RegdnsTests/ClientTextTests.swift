@@ -1,3 +1,4 @@
+import DNSClient
 import Foundation
 import HTTPClient
 import Logging
@@ -5,7 +6,7 @@ import ServerRuntime
 import Settings
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Client input parsing and output formatting")
@@ -48,7 +49,9 @@ struct ClientTextTests {
 
     @Test("Tables align columns and escape newlines in values")
     func table() {
-        let table = TextTable.render(header: ["A", "BB"], rows: [["x\ny", ""], ["long value", "z"]])
+        let table = TextTable(
+            columns: [.init(title: "A"), .init(title: "BB")], rows: [["x\ny", ""], ["long value", "z"]]
+        ).text(on: .none)
         #expect(table == "A           BB\nx\\ny\nlong value  z")
     }
 }

@@ -6,7 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 /// The error thrown when a condition is not met before its timeout.
@@ -16,14 +16,14 @@ struct ConditionTimeoutError: Error, CustomStringConvertible {
 
 /// Polls `look` until it returns a value, for state in other processes that sends no notification.
 func eventually<Value>(
-    _ what: String, within patience: Duration = .seconds(30), _ look: () async throws -> Value?
+    _ what: String, within timeLimit: Duration = .seconds(30), _ look: () async throws -> Value?
 ) async throws -> Value {
-    let deadline = ContinuousClock.now + patience
+    let deadline = ContinuousClock.now + timeLimit
     repeat {
         if let value = try await look() { return value }
         try await Task.sleep(for: .milliseconds(100))
     } while ContinuousClock.now < deadline
-    throw ConditionTimeoutError(description: "\(what): not within \(patience)")
+    throw ConditionTimeoutError(description: "\(what): not within \(timeLimit)")
 }
 
 /// One node of a cluster of real processes.
@@ -60,13 +60,13 @@ struct ClusterNode: Sendable {
 
     // MARK: Requests
 
-    func ask(_ method: HTTPMethod, _ path: String, _ body: String? = nil) async throws -> HTTPReply {
+    func sendRequest(_ method: HTTPMethod, _ path: String, _ body: String? = nil) async throws -> HTTPReply {
         let client = ServerClient(server: try ServerURL(server.http), token: nil)
         return try await client.send(method, "/api/v1/cluster/" + path, json: body.map { Array($0.utf8) })
     }
 
     func json(_ method: HTTPMethod, _ path: String, _ body: String? = nil) async throws -> JSONValue {
-        try JSONValue.parse(try await ask(method, path, body).body)
+        try JSONValue.parse(try await sendRequest(method, path, body).body)
     }
 
     func members() async throws -> [JSONValue] {
@@ -74,13 +74,13 @@ struct ClusterNode: Sendable {
     }
 
     /// Waits until exactly these members are known, in these states.
-    func waitForMembers(_ expected: [(name: String, state: String)], within patience: Duration = .seconds(30))
+    func waitForMembers(_ expected: [(name: String, state: String)], within timeLimit: Duration = .seconds(30))
         async throws
     {
         let wanted = expected.map { "\($0.name) \($0.state)" }.sorted()
         var last: [String] = []
         do {
-            _ = try await eventually("\(name) sees \(wanted)", within: patience) { () -> Bool? in
+            _ = try await eventually("\(name) sees \(wanted)", within: timeLimit) { () -> Bool? in
                 last = try await members().map { member in
                     "\(member.member("name")?.stringValue ?? "") \(member.member("state")?.stringValue ?? "")"
                 }.sorted()
@@ -94,7 +94,7 @@ struct ClusterNode: Sendable {
     /// Retries a POST until it succeeds, because members learn each other's keys by gossip.
     func postUntilAccepted(_ path: String, _ body: String) async throws {
         _ = try await eventually("\(name): \(path)") { () -> Bool? in
-            try await ask(.POST, path, body).status == 200 ? true : nil
+            try await sendRequest(.POST, path, body).status == 200 ? true : nil
         }
     }
 

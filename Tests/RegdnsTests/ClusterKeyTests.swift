@@ -38,7 +38,7 @@ struct ClusterKeyTests {
             try await node.waitForMembers([(node.name, "alive")], within: .seconds(1))
         }
         let body = #"{"addresses":["\#(first.gossip)"]}"#
-        #expect(try await stranger.ask(.POST, "join", body).status == 502)
+        #expect(try await stranger.sendRequest(.POST, "join", body).status == 502)
     }
 
     @Test("A key is rotated over HTTP on three nodes, and steps taken too early are rejected")
@@ -47,15 +47,15 @@ struct ClusterKeyTests {
         let body = #"{"key":"\#(Self.new)"}"#
         let before = try await fingerprints(nodes[0])
         #expect(before.count == 1)
-        #expect(try await nodes[0].ask(.POST, "keys/install", body).status == 200)
-        let hasty = try await nodes[0].ask(.POST, "keys/use", body)
+        #expect(try await nodes[0].sendRequest(.POST, "keys/install", body).status == 200)
+        let hasty = try await nodes[0].sendRequest(.POST, "keys/use", body)
         #expect(hasty.status == 409)
         let reason = hasty.headers.first(name: "Error-Detail") ?? ""
         #expect(reason.contains("has not yet reported that it installed the key"), "\(reason)")
-        for node in nodes.dropFirst() { #expect(try await node.ask(.POST, "keys/install", body).status == 200) }
+        for node in nodes.dropFirst() { #expect(try await node.sendRequest(.POST, "keys/install", body).status == 200) }
         try await nodes[0].postUntilAccepted("keys/use", body)
-        #expect(try await nodes[0].ask(.POST, "keys/remove", body).status == 409)
-        let tooEarly = try await nodes[0].ask(.POST, "keys/remove", #"{"key":"\#(Self.old)"}"#)
+        #expect(try await nodes[0].sendRequest(.POST, "keys/remove", body).status == 409)
+        let tooEarly = try await nodes[0].sendRequest(.POST, "keys/remove", #"{"key":"\#(Self.old)"}"#)
         #expect(tooEarly.headers.first(name: "Error-Detail")?.contains("as its primary key") == true)
         for node in nodes.dropFirst() { try await node.postUntilAccepted("keys/use", body) }
         for node in nodes { try await node.postUntilAccepted("keys/remove", #"{"key":"\#(Self.old)"}"#) }
@@ -116,7 +116,7 @@ struct ClusterKeyTests {
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() == ["n1", "n2"])
         let keys = try await fingerprints(second)
         // The last key cannot be removed.
-        #expect(try await first.ask(.POST, "keys/remove", new).status == 409)
+        #expect(try await first.sendRequest(.POST, "keys/remove", new).status == 409)
 
         second.server.process.signal(SIGTERM)
         #expect(try await second.server.process.end().status == 0)
@@ -127,13 +127,13 @@ struct ClusterKeyTests {
         // An edit to the file that has not been reloaded yet must not be overwritten.
         let edited = "\(Self.new)\n\(Self.old)\n"
         _ = try folder.write("n2", edited)
-        let refused = try await again.ask(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#)
+        let refused = try await again.sendRequest(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#)
         #expect(refused.status == 409)
         #expect(refused.headers.first(name: "Error-Detail")?.contains("was modified after") == true)
         #expect(try String(contentsOfFile: files[1], encoding: .utf8) == edited)
         again.server.process.signal(SIGHUP)
         _ = try await eventually("both keys") { try await fingerprints(again).count == 2 ? true : nil }
-        #expect(try await again.ask(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#).status == 200)
+        #expect(try await again.sendRequest(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#).status == 200)
         #expect(try String(contentsOfFile: files[1], encoding: .utf8) == edited + Self.third + "\n")
     }
 
@@ -144,7 +144,7 @@ struct ClusterKeyTests {
         let file = try folder.write(String(repeating: "k", count: 254), Self.old + "\n")
         let node = try await ClusterNode("n1", ["--gossip-key-file", file])
         let before = try await fingerprints(node)
-        let refused = try await node.ask(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#)
+        let refused = try await node.sendRequest(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#)
         #expect(refused.status == 409)
         let reason = refused.headers.first(name: "Error-Detail") ?? ""
         // The long file name fills the truncated header, so only the prefix can be checked.
@@ -173,15 +173,15 @@ struct ClusterKeyTests {
     func badKeys() async throws {
         let node = try await ClusterNode("n1", ["--gossip-key", Self.old])
         for body in [#"{"key":"c2hvcnQ="}"#, #"{"key":"%%"}"#, #"{"key":7}"#, "{}"] {
-            let refused = try await node.ask(.POST, "keys/install", body)
+            let refused = try await node.sendRequest(.POST, "keys/install", body)
             #expect(refused.status == 400)
             let detail = refused.headers.first(name: "Error-Detail")
             #expect(detail == "key: expected 16, 24 or 32 bytes in base64")
         }
-        #expect(try await node.ask(.POST, "keys/remove", #"{"key":"\#(Self.new)"}"#).status == 409)
-        #expect(try await node.ask(.POST, "keys/rotate").status == 409)
+        #expect(try await node.sendRequest(.POST, "keys/remove", #"{"key":"\#(Self.new)"}"#).status == 409)
+        #expect(try await node.sendRequest(.POST, "keys/rotate").status == 409)
         let open = try await ClusterNode("n2")
-        #expect(try await open.ask(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#).status == 409)
+        #expect(try await open.sendRequest(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#).status == 409)
         #expect(try await open.json(.GET, "keys").member("encrypted")?.boolValue == false)
     }
 
@@ -203,7 +203,7 @@ struct ClusterKeyTests {
         #expect(begin >= Int64(GossipKeys.epoch(atUnix: 1_795_000_000_000)))
         for epoch in begin + 1...begin + 2 {
             _ = try await eventually("epoch \(epoch) at n1") { () -> Bool? in
-                try await first.ask(.POST, "keys/rotate").status == 200 ? true : nil
+                try await first.sendRequest(.POST, "keys/rotate").status == 200 ? true : nil
             }
             _ = try await eventually("epoch \(epoch) at n2") { () -> Bool? in
                 try await second.json(.GET, "keys").member("epoch")?.int64Value == epoch ? true : nil

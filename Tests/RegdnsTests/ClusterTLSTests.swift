@@ -5,7 +5,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("etcd store over TLS", .timeLimit(.minutes(2)))

@@ -12,8 +12,9 @@ import RegistryStore
 import Settings
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
 @testable import ClusterNode
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("A cluster of real processes", .serialized)
@@ -79,8 +80,8 @@ struct ClusterTests {
         }
 
         last.server.process.signal(SIGTERM)
-        let ended = try await last.server.process.end()
-        #expect(ended.status == 0, "\(ended.errors)")
+        let result = try await last.server.process.end()
+        #expect(result.status == 0, "\(result.errors)")
         for node in nodes.prefix(2) {
             try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")], within: .seconds(5))
         }
@@ -90,10 +91,10 @@ struct ClusterTests {
     func forceLeave() async throws {
         let nodes = try await ClusterNode.cluster(3)
         let first = nodes[0]
-        let early = try await first.ask(.POST, "force-leave/n3")
+        let early = try await first.sendRequest(.POST, "force-leave/n3")
         #expect(early.status == 409)
         #expect(early.headers.first(name: "Error-Detail")?.hasPrefix("n3 is alive") == true)
-        #expect(try await first.ask(.POST, "force-leave/n9").status == 404)
+        #expect(try await first.sendRequest(.POST, "force-leave/n9").status == 404)
         nodes[2].server.process.signal(SIGKILL)
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "dead")])
         let status = try await eventually("a degradation") { () -> String? in
@@ -101,17 +102,17 @@ struct ClusterTests {
             return status.contains("is dead") ? status : nil
         }
         #expect(status.contains("n3 at \(nodes[2].gossip) is dead"), "\(status)")
-        #expect(try await first.ask(.POST, "force-leave/n3").status == 200)
+        #expect(try await first.sendRequest(.POST, "force-leave/n3").status == 200)
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
     }
 
     @Test("A node keeps serving standalone after it leaves")
     func leave() async throws {
         let nodes = try await ClusterNode.cluster(2)
-        #expect(try await nodes[1].ask(.POST, "leave").status == 200)
+        #expect(try await nodes[1].sendRequest(.POST, "leave").status == 200)
         try await nodes[0].waitForMembers([("n1", "alive"), ("n2", "left")], within: .seconds(5))
-        #expect(try await nodes[1].ask(.POST, "leave").status == 409)
-        let refused = try await nodes[1].ask(.POST, "force-leave/n1")
+        #expect(try await nodes[1].sendRequest(.POST, "leave").status == 409)
+        let refused = try await nodes[1].sendRequest(.POST, "force-leave/n1")
         #expect(refused.status == 409)
         #expect(String(decoding: refused.body, as: UTF8.self).contains("rejoin with POST /api/v1/cluster/join"))
         #expect(try await nodes[1].server.run("add", "web", "10.0.0.7:80").status == 0)
@@ -125,7 +126,7 @@ struct ClusterTests {
         #expect(try await last.server.run("add", "old", "10.0.0.7:80", "--id", "a").status == 0)
         _ = try await first.waitUntilResolves("old", "10.0.0.7")
         let incarnation = try #require(try await first.incarnation(of: "n3"))
-        #expect(try await last.ask(.POST, "leave").status == 200)
+        #expect(try await last.sendRequest(.POST, "leave").status == 200)
         for node in [first, second] {
             try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
         }
@@ -136,10 +137,10 @@ struct ClusterTests {
         #expect(try await last.server.run("get", "old").status == 0)
 
         // Joining an unreachable address changes nothing and reports the failure.
-        let silent = try await last.ask(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
+        let silent = try await last.sendRequest(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
         #expect(silent.status == 502)
         #expect(String(decoding: silent.body, as: UTF8.self).contains("this node has not rejoined the cluster"))
-        #expect(try await last.ask(.POST, "leave").status == 409)
+        #expect(try await last.sendRequest(.POST, "leave").status == 409)
         #expect(try await last.server.get("/readyz") == 200)
         // Degradations are refreshed once per second.
         _ = try await eventually("the status says so") {
@@ -165,9 +166,9 @@ struct ClusterTests {
             try await last.status().contains("this node has left") ? nil : true
         }
         // Leaving and rejoining can be repeated.
-        #expect(try await last.ask(.POST, "leave").status == 200)
+        #expect(try await last.sendRequest(.POST, "leave").status == 200)
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
-        #expect(try await last.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
+        #expect(try await last.sendRequest(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
         for node in nodes { try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
     }
 
@@ -175,9 +176,9 @@ struct ClusterTests {
     func marks() async throws {
         let first = try await ClusterNode("n1")
         // The preferred marker is free when the nodes start, so all of them try it first.
-        let wanted = RevisionMark.preferred(of: "n2")
-        #expect(wanted != RevisionMark.preferred(of: "n1"))
-        let names = (2...).lazy.map { "n\($0)" }.filter { RevisionMark.preferred(of: $0) == wanted }.prefix(4)
+        let wanted = RevisionMarker.preferred(of: "n2")
+        #expect(wanted != RevisionMarker.preferred(of: "n1"))
+        let names = (2...).lazy.map { "n\($0)" }.filter { RevisionMarker.preferred(of: $0) == wanted }.prefix(4)
         let others = try await withThrowingTaskGroup(of: ClusterNode.self) { group in
             for name in names { group.addTask { try await ClusterNode(name, join: [first]) } }
             return try await group.reduce(into: [first]) { $0.append($1) }
@@ -201,15 +202,15 @@ struct ClusterTests {
     func twin() async throws {
         let nodes = try await ClusterNode.cluster(2)
         for _ in 0..<2 {
-            let ended = try await RegdnsProcess.run([
+            let result = try await RegdnsProcess.run([
                 "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off", "--node", "n2",
                 "--gossip", "127.0.0.1:0", "--join", nodes[0].gossip,
             ])
-            #expect(ended.status == 2, "\(ended.errors)")
-            let last = ended.errors.split(separator: "\n").last ?? ""
+            #expect(result.status == 2, "\(result.errors)")
+            let last = result.errors.split(separator: "\n").last ?? ""
             let expected = "regdns: --node n2: the name is already used by the live node at \(nodes[1].gossip); "
-            #expect(last.hasPrefix(expected), "\(ended.errors)")
-            #expect(!ended.output.contains("regdns ready"))
+            #expect(last.hasPrefix(expected), "\(result.errors)")
+            #expect(!result.output.contains("regdns ready"))
         }
         for node in nodes { try await node.waitForMembers([("n1", "alive"), ("n2", "alive")], within: .seconds(5)) }
         #expect(try await nodes[0].address(of: "n2") == nodes[1].gossip)
@@ -237,7 +238,7 @@ struct ClusterTests {
         let first = try await ClusterNode("n1")
         let twin = try await ClusterNode("n2", join: [first])
         let second = try await ClusterNode("n2")
-        #expect(try await second.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
+        #expect(try await second.sendRequest(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
         _ = try await second.server.process.error(containing: "another live node has the same name")
         let status = try await eventually("a degradation") { () -> String? in
             let status = try await second.status()
@@ -248,8 +249,8 @@ struct ClusterTests {
             try await first.isReady("n2") ? true : nil
         }
         let incarnation = try #require(try await first.incarnation(of: "n2"))
-        #expect(try await second.ask(.POST, "leave").status == 200)
-        let back = try await second.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#)
+        #expect(try await second.sendRequest(.POST, "leave").status == 200)
+        let back = try await second.sendRequest(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#)
         #expect(back.status == 409)
         let reason = back.headers.first(name: "Error-Detail") ?? ""
         #expect(reason.contains("\(twin.gossip) now uses this node's name, n2"), "\(reason)")
@@ -269,7 +270,7 @@ struct ClusterTests {
         let joined = try await second.json(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#)
         #expect(joined.member("joined")?.arrayValue?.first?.stringValue == first.gossip)
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
-        let silent = try await second.ask(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
+        let silent = try await second.sendRequest(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
         #expect(silent.status == 502)
         for (body, detail) in [
             (#"{"addresses":[]}"#, "addresses: expected 1 to 64 HOST:PORT values, got 0"),
@@ -277,7 +278,7 @@ struct ClusterTests {
             (#"{"addresses":"x"}"#, #"addresses: expected an array of strings, got "x""#),
             ("{", "body "),
         ] {
-            let refused = try await second.ask(.POST, "join", body)
+            let refused = try await second.sendRequest(.POST, "join", body)
             #expect(refused.status == 400)
             let shown = refused.headers.first(name: "Error-Detail") ?? ""
             #expect(shown.hasPrefix(detail), "\(shown)")
@@ -337,12 +338,12 @@ struct ClusterTests {
     @Test("A gossip port in use exits with status 2 and a line that names the flag")
     func busyPort() async throws {
         let first = try await ClusterNode("n1")
-        let ended = try await RegdnsProcess.run([
+        let result = try await RegdnsProcess.run([
             "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--gossip", first.gossip,
         ])
-        #expect(ended.status == 2)
-        let last = ended.errors.split(separator: "\n").last ?? ""
-        #expect(last.hasPrefix("regdns: --gossip \(first.gossip): address already in use"), "\(ended.errors)")
+        #expect(result.status == 2)
+        let last = result.errors.split(separator: "\n").last ?? ""
+        #expect(last.hasPrefix("regdns: --gossip \(first.gossip): address already in use"), "\(result.errors)")
     }
 
     @Test("Without gossip, every cluster route explains how to enable it")

@@ -2,7 +2,6 @@ import ArgumentParser
 import RegdnsTestKit
 import Testing
 
-@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Command help")
@@ -31,11 +30,12 @@ struct CommandHelpTests {
     @Test("'regdns help' shows the help of each replaced program at the terminal's width", arguments: [80, 120])
     func replacedPrograms(columns: Int) async throws {
         for program in ReplacedProgram.allCases {
-            let ended = try await RegdnsProcess.run(["help", program.rawValue], environment: ["COLUMNS": "\(columns)"])
-            #expect(ended.status == 0 && ended.output.hasPrefix("\(program.rawValue) [FLAGS]"), "\(ended)")
-            #expect(ended.output.contains("\nExample:\n  \(program.rawValue) "), "\(ended)")
-            let widest = ended.output.split(separator: "\n").map(\.count).max() ?? 0
-            #expect((columns - 20...columns).contains(widest), "\(ended.output)")
+            let result = try await RegdnsProcess.run(
+                ["help", program.rawValue], environment: ["COLUMNS": "\(columns)"])
+            #expect(result.status == 0 && result.output.hasPrefix("\(program.rawValue) [FLAGS]"), "\(result)")
+            #expect(result.output.contains("\nExample:\n  \(program.rawValue) "), "\(result)")
+            let widest = result.output.split(separator: "\n").map(\.count).max() ?? 0
+            #expect((columns - 20...columns).contains(widest), "\(result.output)")
         }
     }
 }

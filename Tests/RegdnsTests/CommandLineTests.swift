@@ -10,10 +10,10 @@ struct CommandLineTests {
     @Test("Help and version exit with status 0")
     func help() async throws {
         for arguments in [[], ["--help"], ["help"], ["serve", "--help"], ["add", "--help"], ["--version"]] {
-            let ended = try await RegdnsProcess.run(arguments)
-            #expect(ended.status == 0, "\(arguments)")
-            #expect(ended.output.contains("regdns"), "\(arguments)")
-            #expect(ended.errors == "", "\(arguments)")
+            let result = try await RegdnsProcess.run(arguments)
+            #expect(result.status == 0, "\(arguments)")
+            #expect(result.output.contains("regdns"), "\(arguments)")
+            #expect(result.errors == "", "\(arguments)")
         }
         let help = try await RegdnsProcess.run(["serve", "--help"]).output
         for spec in SettingTable.server.all { #expect(help.contains("--\(spec.name)"), "\(spec.name)") }
@@ -89,19 +89,19 @@ struct CommandLineTests {
             (["list", "--token", "a", "--token-file", "b"], "regdns: --token-file: cannot be combined with --token"),
         ])
     func usage(arguments: [String], expected: String) async throws {
-        let ended = try await RegdnsProcess.run(arguments)
-        #expect(ended.status == 2)
-        #expect(ended.output == "")
-        #expect(ended.errors.hasPrefix(expected), "\(ended.errors)")
-        #expect(ended.errors.split(separator: "\n").count == 1 && ended.errors.contains("; "), "\(ended.errors)")
+        let result = try await RegdnsProcess.run(arguments)
+        #expect(result.status == 2)
+        #expect(result.output == "")
+        #expect(result.errors.hasPrefix(expected), "\(result.errors)")
+        #expect(result.errors.split(separator: "\n").count == 1 && result.errors.contains("; "), "\(result.errors)")
     }
 
     @Test("An unreachable server exits with status 3")
     func unreachable() async throws {
         for arguments in [["list", "--server", "http://127.0.0.1:1"], ["lookup", "a", "--dns", "127.0.0.1:1"]] {
-            let ended = try await RegdnsProcess.run(arguments)
-            #expect(ended.status == 3, "\(ended.errors)")
-            #expect(ended.errors.split(separator: "\n").count == 1)
+            let result = try await RegdnsProcess.run(arguments)
+            #expect(result.status == 3, "\(result.errors)")
+            #expect(result.errors.split(separator: "\n").count == 1)
         }
     }
 
@@ -109,16 +109,16 @@ struct CommandLineTests {
     func checkConfig() async throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("regdns.yaml", "lease:\n  min: 5s\n")
-        let ended = try await RegdnsProcess.run(
+        let result = try await RegdnsProcess.run(
             ["check-config", "--config", file, "--ttl", "60", "--output", "table"],
             environment: ["REGDNS_MIN_TTL": "7", "REGDNS_DOMIAN": "x"])
-        #expect(ended.status == 0)
-        let rows = ended.output.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
+        #expect(result.status == 0)
+        let rows = result.output.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
         #expect(rows.contains(["ttl", "60", "flag"]))
         #expect(rows.contains(["min-ttl", "7", "environment", "REGDNS_MIN_TTL"]))
         #expect(rows.contains(["lease-min", "5s", "\(file):2"]))
         #expect(rows.contains(["lease-max", "10m", "default"]))
-        #expect(ended.errors.contains("REGDNS_DOMIAN is not a regdns variable; did you mean REGDNS_DOMAIN?"))
+        #expect(result.errors.contains("REGDNS_DOMIAN is not a regdns variable; did you mean REGDNS_DOMAIN?"))
     }
 
     @Test("check-config rejects invalid zone files and the settings that serve rejects")
@@ -131,12 +131,12 @@ struct CommandLineTests {
         #expect(checked.errors.contains("broken.zone:3"), "\(checked.errors)")
         let broken = try folder.write("ca.pem", "-----BEGIN CERTIFICATE-----\nno\n-----END CERTIFICATE-----\n")
         for verb in ["check-config", "serve"] {
-            let ended = try await RegdnsProcess.run(
+            let result = try await RegdnsProcess.run(
                 [verb, "--store", "etcd", "--store-address", "https://127.0.0.1:1", "--store-ca", broken])
-            #expect(ended.status == 2)
+            #expect(result.status == 2)
             #expect(
-                ended.errors.hasPrefix("regdns: --store-ca \(broken): does not contain a valid certificate"),
-                "\(ended.errors)")
+                result.errors.hasPrefix("regdns: --store-ca \(broken): does not contain a valid certificate"),
+                "\(result.errors)")
         }
     }
 }

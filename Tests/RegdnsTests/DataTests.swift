@@ -4,7 +4,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Persistence across restarts", .timeLimit(.minutes(2)))
@@ -18,8 +18,8 @@ struct DataTests {
 
     private static func stop(_ server: RunningServer, _ signal: Int32 = SIGTERM) async throws {
         server.process.signal(signal)
-        let ended = try await server.process.end()
-        if signal == SIGTERM { #expect(ended.status == 0, "\(ended.errors)") }
+        let result = try await server.process.end()
+        if signal == SIGTERM { #expect(result.status == 0, "\(result.errors)") }
     }
 
     /// Polls until `body` returns true.
@@ -184,13 +184,13 @@ struct DataTests {
             (folder.path, "is in use by another process"), (file, "is not a directory"),
             (file + "/below", "cannot be created"),
         ] {
-            let ended = try await RegdnsProcess.run([
+            let result = try await RegdnsProcess.run([
                 "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off", "--data-dir",
                 path,
             ])
-            #expect(ended.status == 2)
-            let last = ended.errors.split(separator: "\n").last ?? ""
-            #expect(last.hasPrefix("regdns: --data-dir \(path): ") && last.contains(why), "\(ended.errors)")
+            #expect(result.status == 2)
+            let last = result.errors.split(separator: "\n").last ?? ""
+            #expect(last.hasPrefix("regdns: --data-dir \(path): ") && last.contains(why), "\(result.errors)")
         }
         try await Self.stop(server)
     }

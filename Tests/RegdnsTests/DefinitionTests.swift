@@ -6,7 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Service definitions, end to end", .timeLimit(.minutes(3)))
@@ -19,7 +19,7 @@ struct DefinitionTests {
 
         """#
 
-    private func ask(
+    private func sendRequest(
         _ server: RunningServer, _ method: HTTPMethod, _ path: String, token: String? = nil
     ) async throws -> HTTPReply {
         try await ServerClient(server: try ServerURL(server.http), token: token).send(method, path)
@@ -37,8 +37,8 @@ struct DefinitionTests {
         ).end()
         #expect(shell.status == 0 && shell.output == #"{"service_name":"web","created":true}"# + "\n", "\(shell)")
         for source in [[file], ["--file", file]] {
-            let ended = try await RegdnsProcess.run(["define", "web", "--server", server.http] + source)
-            #expect(ended.output == #"{"service_name":"web","created":false}"# + "\n", "\(ended)")
+            let result = try await RegdnsProcess.run(["define", "web", "--server", server.http] + source)
+            #expect(result.output == #"{"service_name":"web","created":false}"# + "\n", "\(result)")
         }
         let direct = try await server.run("define", "a/b", #" {"docker_hash":"h"}"#, "--output", "table")
         #expect(direct.output == "defined a/b\n", "\(direct)")
@@ -62,15 +62,15 @@ struct DefinitionTests {
         // A definition has no instances, so it appears in no other API.
         #expect(try await server.run("list").output == "[]\n")
         #expect(try await server.run("lookup", "web.skydns.local").output == "")
-        let keys = String(decoding: try await ask(server, .GET, "/v2/keys/?recursive=true").body, as: UTF8.self)
+        let keys = String(decoding: try await sendRequest(server, .GET, "/v2/keys/?recursive=true").body, as: UTF8.self)
         #expect(!keys.contains("QmHash") && !keys.contains("web"), "\(keys)")
 
         #expect(try await server.run("undefine", "web").output == #"{"deleted":["web"]}"# + "\n")
         for verb in ["describe", "undefine"] {
-            let ended = try await server.run(verb, "web")
-            #expect(ended.status == 1 && ended.output == "", "\(ended)")
+            let outcome = try await server.run(verb, "web")
+            #expect(outcome.status == 1 && outcome.output == "", "\(outcome)")
             let advice = "run 'regdns definitions' to list the defined services"
-            #expect(ended.errors == "regdns: web: has no definition; \(advice)\n")
+            #expect(outcome.errors == "regdns: web: has no definition; \(advice)\n")
         }
     }
 
@@ -84,9 +84,9 @@ struct DefinitionTests {
             // Standard input is empty.
             (["-"], 1, "body at byte 0"),
         ] as [([String], Int32, String)] {
-            let ended = try await RegdnsProcess.run(["define", "web"] + arguments + ["--server", server.http])
-            #expect(ended.status == status && ended.errors.contains(words), "\(arguments): \(ended)")
-            #expect(ended.errors.split(separator: "\n").count == 1, "\(ended.errors)")
+            let result = try await RegdnsProcess.run(["define", "web"] + arguments + ["--server", server.http])
+            #expect(result.status == status && result.errors.contains(words), "\(arguments): \(result)")
+            #expect(result.errors.split(separator: "\n").count == 1, "\(result.errors)")
         }
     }
 
@@ -102,7 +102,7 @@ struct DefinitionTests {
         #expect(try await server.run("define", "web", "{}", "--namespace", "blue").output.contains("true"))
         #expect(try await server.run("describe", "web", "--namespace", "red").output == #"{"x":"red's"}"# + "\n")
         for (method, path) in [(HTTPMethod.GET, ""), (.GET, "/web"), (.PUT, "/web"), (.DELETE, "/web")] {
-            #expect(try await ask(server, method, "/api/v1/definitions" + path).status == 401)
+            #expect(try await sendRequest(server, method, "/api/v1/definitions" + path).status == 401)
         }
     }
 
@@ -147,7 +147,7 @@ struct DefinitionTests {
         _ = try await eventually("the definition is at the other node") { () -> Bool? in
             try await second.run("describe", "web").output == Self.text ? true : nil
         }
-        let keys = String(decoding: try await ask(second, .GET, "/v2/keys/?recursive=true").body, as: UTF8.self)
+        let keys = String(decoding: try await sendRequest(second, .GET, "/v2/keys/?recursive=true").body, as: UTF8.self)
         #expect(!keys.contains("QmHash"), "\(keys)")
         #expect(try await second.run("undefine", "web").status == 0)
         #expect(try await second.run("describe", "web").status == 1)

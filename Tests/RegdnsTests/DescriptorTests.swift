@@ -6,7 +6,7 @@ import RegdnsTestKit
 import Settings
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 /// Tests a server that receives more connections than it has file descriptors.
@@ -20,7 +20,7 @@ struct DescriptorTests {
                 "--nofile=\(limit):\(limit)", RegdnsProcess.binary.path(), "serve", "--dns", "127.0.0.1:0", "--http",
                 "127.0.0.1:0", "--etcd", "127.0.0.1:0", "--forward", "off",
             ], environment: [:])
-        let line = try await process.output.line(beginning: "regdns ready ", within: process.patience)
+        let line = try await process.output.line(beginning: "regdns ready ", within: process.timeLimit)
         return (process, RunningServer.fields(line))
     }
 
@@ -41,7 +41,7 @@ struct DescriptorTests {
         let http = ServerClient(server: try ServerURL("http://" + (addresses["http"] ?? "")), token: nil)
 
         let idle = try await IdleConnections(60, to: address)
-        _ = try await process.errors.line(containing: "running out of file descriptors", within: process.patience)
+        _ = try await process.errors.line(containing: "running out of file descriptors", within: process.timeLimit)
         // The Swift runtime inspects its threads about once per second and aborts if no descriptor is free.
         let open = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process.pid)/fd").count
         #expect(open < limit)
@@ -59,8 +59,8 @@ struct DescriptorTests {
         let lookup = try await RegdnsProcess.run(["lookup", "web.skydns.local", "--dns", addresses["dns"] ?? ""])
         #expect(lookup.errors.contains("NXDOMAIN"), "\(lookup.errors)")
         process.signal(SIGTERM)
-        let ended = try await process.end()
-        #expect(ended.status == 0)
-        #expect(ended.errors.ranges(of: "running out of file descriptors").count == 1)
+        let result = try await process.end()
+        #expect(result.status == 0)
+        #expect(result.errors.ranges(of: "running out of file descriptors").count == 1)
     }
 }

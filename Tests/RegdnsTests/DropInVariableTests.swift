@@ -1,5 +1,6 @@
 import ClusterNode
 import EtcdStore
+import FeatureAPI
 import Foundation
 import RegdnsTestKit
 import RegistryService
@@ -82,7 +83,7 @@ struct DropInVariableTests {
             (["A8_REPLICATION": "false", "A8_REPLICATION_PORT": "7000"], ["gossip": "off"]),
             (["A8_REPLICATION": "maybe"], ["gossip": "off"]),
             (["A8_SYNC_TIMEOUT": "1m30s", "A8_CLUSTER_SIZE": "3"], ["join-timeout": "1m30s", "cluster-size": "3"]),
-            (["A8_SYNC_TIMEOUT": "30", "A8_CLUSTER_SIZE": "-1"], ["join-timeout": "10s", "cluster-size": "0"]),
+            (["A8_SYNC_TIMEOUT": "5x", "A8_CLUSTER_SIZE": "-1"], ["join-timeout": "10s", "cluster-size": "0"]),
             (
                 ["ETCD_CACERT": "/ca", "ETCD_TLSPEM": "/pem", "ETCD_TLSKEY": "/key"],
                 ["store-ca": "/ca", "store-cert": "/pem", "store-key": "/key"]
@@ -114,7 +115,7 @@ struct DropInVariableTests {
             (["PROMETHEUS_PATH": "/m"], "PROMETHEUS_PATH has no effect: metrics"),
             (["PROMETHEUS_NAMESPACE": "n"], "PROMETHEUS_NAMESPACE has no effect: metrics"),
             (["PROMETHEUS_SUBSYSTEM": "n"], "PROMETHEUS_SUBSYSTEM has no effect: metrics"),
-            (["A8_SYNC_TIMEOUT": "30"], "A8_SYNC_TIMEOUT has no effect: '30' is not a duration"),
+            (["A8_SYNC_TIMEOUT": "30x"], "A8_SYNC_TIMEOUT has no effect: '30x' is not a duration"),
             (["A8_CLUSTER_SIZE": "3"], "A8_CLUSTER_SIZE has no effect: clustering is off without --gossip"),
             (["A8_STORE_PASSWORD": "s"], "A8_STORE_PASSWORD has no effect: the store is memory"),
             (["ETCD_CACERT": "/nonexistent"], "ETCD_CACERT has no effect: the store is memory"),
@@ -156,8 +157,8 @@ struct DropInVariableTests {
     func cluster(environment: [String: String], address: String, login: String?, warning: String?) throws {
         let values = try values(environment, ["store": ["etcd"], "store-address": [address]])
         let settings = try ServeSettings(values, hostName: "host")
-        guard case .etcd(let cluster) = settings.store else {
-            Issue.record("\(settings.store)")
+        guard let cluster = settings.etcdCluster else {
+            Issue.record("\(settings.plan.store)")
             return
         }
         #expect(cluster.credentials.map { "\($0.user):\($0.password)" } == login)
@@ -175,8 +176,8 @@ struct DropInVariableTests {
             "ETCD_MACHINES": "https://10.0.0.1:2379",
         ]
         let settings = try ServeSettings(values(environment, ["store": ["etcd"]]), hostName: "host")
-        guard case .etcd(let cluster) = settings.store else {
-            Issue.record("\(settings.store)")
+        guard let cluster = settings.etcdCluster else {
+            Issue.record("\(settings.plan.store)")
             return
         }
         #expect(cluster.tls != nil && settings.warnings.isEmpty, "\(settings.warnings)")

@@ -23,9 +23,8 @@ struct ExpiryLoopTests {
             clock: clock.registryClock)
         let loop = ExpiryLoop(
             registry: registry,
-            directories: EtcdTenants(
-                EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock.registryClock))),
-            writer: nil, clock: clock.registryClock)
+            others: [EtcdTenants(EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock.registryClock)))],
+            clock: clock.registryClock)
         try registry.apply((0..<5000).map { Self.instance($0) })
         var watch = PauseMonitor()
         func step(after milliseconds: Int) -> Bool {

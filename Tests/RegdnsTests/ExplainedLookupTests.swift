@@ -4,7 +4,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("lookup --explain", .timeLimit(.minutes(2)))

@@ -5,11 +5,12 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import BackupAPI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("regdns export and import", .timeLimit(.minutes(3)))
-struct TransferTests {
+struct ExportImportTests {
     private static let header = #"{"format":"regdns registrations","version":1}"#
 
     /// Instances, a definition and keys that together use every optional field.
@@ -33,8 +34,8 @@ struct TransferTests {
     {
         let folder = try TemporaryFolder()
         let file = try folder.write("in", text)
-        let ended = try await RegdnsProcess.run(["import", file, "--server", server.http] + flags)
-        return (ended, (try? JSONValue.parse(Array(ended.output.utf8))) ?? .null)
+        let result = try await RegdnsProcess.run(["import", file, "--server", server.http] + flags)
+        return (result, (try? JSONValue.parse(Array(result.output.utf8))) ?? .null)
     }
 
     private func counts(_ summary: JSONValue) -> [Int64] {
@@ -133,13 +134,13 @@ struct TransferTests {
         for verb in ["export", "import"] {
             let folder = try TemporaryFolder()
             let file = try folder.write("in", Self.whole)
-            let ended = try await RegdnsProcess.run([verb, file, "--server", "http://127.0.0.1:1"])
-            #expect(ended.status == 3, "\(ended)")
+            let result = try await RegdnsProcess.run([verb, file, "--server", "http://127.0.0.1:1"])
+            #expect(result.status == 3, "\(result)")
             #expect(try String(contentsOfFile: file, encoding: .utf8) == Self.whole)
         }
     }
 
-    @Test("Tenants transfer only their own namespace, and anonymous clients are refused")
+    @Test("Tenants export and import only their own namespace, and anonymous clients are refused")
     func tenants() async throws {
         let server = try await RunningServer(["--auth", "trusted"])
         #expect(try await counts(load(server, Self.whole, ["--namespace", "red"]).summary) == [6, 0, 0, 0, 0])

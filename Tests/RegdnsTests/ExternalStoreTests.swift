@@ -15,8 +15,8 @@ import Testing
 @Suite("External store service")
 struct ExternalStoreTests {
     private static let statistics = [
-        ExternalStoreMetric("questions", 2, isCounter: false, help: "Questions that wait."),
-        ExternalStoreMetric("lists", 3, isCounter: true, help: "Lists read."),
+        MetricFamily.gauge("regdns_store_questions", "Questions that wait.", 2),
+        MetricFamily.counter("regdns_store_lists_total", "Lists read.", 3),
     ]
 
     private func service(_ status: ExternalStoreStatus) throws -> (ExternalStoreService, FakeExternalStore) {
@@ -25,8 +25,8 @@ struct ExternalStoreTests {
         let store = FakeExternalStore(registry, status, extraMetrics: Self.statistics)
         let view = DNSView(configuration: ViewConfiguration(Tenant(.default, domain: domain)), layout: registry.layout)
         let service = ExternalStoreService(
-            StoreConnection(store: store), noun: "the test's store", view: view,
-            logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+            store, noun: "the test's store", registry: registry,
+            logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }, setHasContent: { view.setHasContent($0) })
         return (service, store)
     }
 

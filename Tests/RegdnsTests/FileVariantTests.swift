@@ -5,10 +5,10 @@ import RegdnsTestKit
 import Settings
 import Testing
 
-@testable import Catalogs
 @testable import ClusterNode
 @testable import DNSForwarder
 @testable import DNSServer
+@testable import Discovery
 @testable import Telemetry
 @testable import regdns
 
@@ -40,7 +40,7 @@ struct FileVariantTests {
         #expect(
             settings.telemetry.dnstap == .off && settings.forwarding.target == .off && settings.etcd.endpoints.isEmpty)
         #expect(
-            settings.dns.consulDomain == nil && settings.telemetry.queryLog == nil && settings.discovery.sources.isEmpty
+            settings.consulDomain == nil && settings.telemetry.queryLog == nil && !settings.hasSources
         )
         #expect(settings.traces == nil && settings.gossip == nil)
     }
@@ -110,7 +110,9 @@ struct FileVariantTests {
             let settings = try settings(yaml)
             #expect(try SecretFile(location: "", path: folder.path + "/jwt-secret-file").read() == Array("secret".utf8))
             #expect(settings.gossip?.keys.fromFile.count == 1 && settings.gossip?.keys.passphrase == "correct horse")
-            #expect(settings.http.tls != nil && settings.warnings.isEmpty)
+            #expect(settings.http.tls != nil)
+            let hasMark = encodings("a")[index].first != UInt8(ascii: "a")
+            #expect(settings.warnings.map { $0.contains("before 0.2.0 derive another key") } == (hasMark ? [true] : []))
         }
     }
 

@@ -21,7 +21,7 @@ struct ForwardSettingsTests {
 
     @Test("Flags, the variable and both file forms give the same forward zones")
     func sources() throws {
-        let values = ["lan=10.0.0.1,10.0.0.2:5353", "Corp.Example.=tls://10.1.0.1#ns.corp.example", "LAN=10.0.0.1"]
+        let values = ["lan=10.0.0.1,10.0.0.2:5353", "Corp.Example.=tls://10.1.0.1#ns.corp.example", "~LAN=10.0.0.1"]
         let mapping = """
             forward-zone:
               lan: [10.0.0.1, 10.0.0.2:5353]
@@ -63,6 +63,14 @@ struct ForwardSettingsTests {
             ("forward", "/#/10.0.0.1", "use --forward 10.0.0.1"), ("forward", "/lan/", "add lan to --domain"),
             ("forward", "lan=10.0.0.1", "use --forward-zone lan=10.0.0.1"),
             ("forward", "9.9.9.9#dns.quad9.net", "use tls://9.9.9.9:853#dns.quad9.net"),
+            ("forward", "192.0.2.9@853#dns.test", "use --forward tls://192.0.2.9#dns.test"),
+            ("forward", "tls://192.0.2.9@8853#dns.test", "use --forward tls://192.0.2.9:8853#dns.test"),
+            ("forward", "2001:db8::9@853", "use --forward tls://[2001:db8::9]:853"),
+            ("forward", "192.0.2.9@5353", "use --forward 192.0.2.9:5353"),
+            ("forward", "192.0.2.9#853", "use --forward tls://192.0.2.9"),
+            ("forward-zone", "lan=192.0.2.9@853#dns.test", "use --forward-zone lan=tls://192.0.2.9#dns.test"),
+            ("forward-zone", "~.=10.0.0.1", "use --forward"),
+            ("forward-zone", "lan:53=10.0.0.1", "use only the domain"),
             ("forward", "tls://dns.quad9.net", "use tls://ADDRESS"),
             ("forward", "quic://9.9.9.9", "unsupported scheme"),
             ("forward", "nowhere", "is not a DNS server"),
@@ -78,6 +86,12 @@ struct ForwardSettingsTests {
     func errors(flag: String, value: String, expected: String) {
         let error = #expect(throws: UserError.self) { try Self.configuration([flag: [value]]) }
         #expect(error?.line.contains(expected) == true, "\(error?.line ?? "")")
+    }
+
+    @Test("A plaintext upstream on port 853 causes a warning")
+    func plaintextOnTLSPort() throws {
+        let warnings = try Self.configuration(["forward": ["192.0.2.9:853"]]).warnings
+        #expect(warnings.count == 1 && warnings.allSatisfy { $0.hasSuffix("use tls://192.0.2.9:853") })
     }
 
     @Test("An HTTPS upstream with a host name causes a warning")

@@ -87,9 +87,9 @@ struct ForwardingTests {
     }
 
     @Test(
-        "The forwarding policy comes from the setting, then the file, and defaults to random",
+        "The forwarding policy comes from the setting, then the file, and defaults to fastest",
         arguments: [
-            (["forward": ["192.0.2.1"]], ForwardPolicy.random),
+            (["forward": ["192.0.2.1"]], ForwardPolicy.fastest),
             (["forward": ["192.0.2.1"], "forward-policy": ["rotate"]], .rotate),
             (["forward": ["/nonexistent/resolv.conf"]], .sequential),
             (["forward": ["/nonexistent/resolv.conf"], "forward-policy": ["random"]], .random),
@@ -117,8 +117,8 @@ struct ForwardingTests {
             scratch.file.path(),
         ])
         let address = RunningServer.fields(try await process.line(beginning: "regdns ready "))["dns"] ?? ""
-        let place = try #require(SocketEndpoint.parse(other.dns))
-        try scratch.write("nameserver [127.0.0.1]:\(place.port)\n")
+        let location = try #require(SocketEndpoint.parse(other.dns))
+        try scratch.write("nameserver [127.0.0.1]:\(location.port)\n")
         if hangup { process.signal(SIGHUP) }
         _ = try await process.error(containing: other.dns)
         let answer = try await RegdnsProcess.run(["lookup", "web.skydns.local", "--dns", address])

@@ -66,10 +66,10 @@ struct FullDiskTests {
         let isolation = ["--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
         let shell = ["bash", "-c", Self.prelude + "\n" + script, "bash", RegdnsProcess.binary.path(), folder.path]
         let child = try await ChildProcess(
-            "/usr/bin/unshare", isolation + shell, environment: ["PATH": "/usr/bin:/bin"], patience: .seconds(90))
+            "/usr/bin/unshare", isolation + shell, environment: ["PATH": "/usr/bin:/bin"], timeLimit: .seconds(90))
         defer { child.signal(SIGKILL) }
-        let ended = try await child.end()
-        #expect(ended.output == output, "\(ended.errors)")
+        let result = try await child.end()
+        #expect(result.output == output, "\(result.errors)")
         withExtendedLifetime(folder) {}
     }
 }

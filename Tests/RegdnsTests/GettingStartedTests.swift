@@ -33,11 +33,11 @@ struct GettingStartedTests {
         let server = try await RunningServer(["--lame-duck", "5m"])
         server.process.signal(SIGTERM)
         _ = try await server.process.error(containing: "entering lame duck mode")
-        let ended = try await server.run("status")
-        #expect(ended.status == 1)
+        let result = try await server.run("status")
+        #expect(result.status == 1)
         let reason = "regdns: server \(server.http): is not ready: shutting down; "
-        #expect(ended.errors.hasPrefix(reason), "\(ended.errors)")
-        #expect(try JSONValue.parse(Array(ended.output.utf8)).member("ready")?.boolValue == false)
+        #expect(result.errors.hasPrefix(reason), "\(result.errors)")
+        #expect(try JSONValue.parse(Array(result.output.utf8)).member("ready")?.boolValue == false)
     }
 
     @Test("An exposed etcd port causes a warning at startup and in the status")
@@ -62,11 +62,11 @@ struct GettingStartedTests {
             (["--server", dead, "--server", server.http], [:]), (["--server", "\(dead),\(server.http)"], [:]),
             (["--server", server.http, "--server", dead], [:]), ([], ["REGDNS_SERVER": "\(dead), \(server.http)"]),
         ] as [([String], [String: String])] {
-            let ended = try await RegdnsProcess.run(
+            let result = try await RegdnsProcess.run(
                 ["add", "web", "10.0.0.8:80", "--id", "one"] + flags, environment: environment)
-            #expect(ended.status == 0 && ended.output == "one\n", "\(flags): \(ended.errors)")
+            #expect(result.status == 0 && result.output == "one\n", "\(flags): \(result.errors)")
             let isDeadFirst = flags.dropFirst().first != server.http
-            #expect(ended.errors.contains("failing over to \(server.http)") == isDeadFirst, "\(ended.errors)")
+            #expect(result.errors.contains("failing over to \(server.http)") == isDeadFirst, "\(result.errors)")
         }
         let none = try await RegdnsProcess.run(["list", "--server", dead, "--server", "http://127.0.0.1:2"])
         #expect(none.status == 3)

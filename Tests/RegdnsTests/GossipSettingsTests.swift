@@ -215,15 +215,15 @@ struct GossipSettingsTests {
     @Test("check-config shows fingerprints instead of keys")
     func checkConfig() async throws {
         let fingerprint = try GossipKey(base64: Self.key).fingerprint
-        let ended = try await RegdnsProcess.run(
+        let result = try await RegdnsProcess.run(
             ["check-config", "--gossip", "127.0.0.1:7946", "--gossip-key", Self.key, "--output", "table"],
             environment: ["P2P_PSK": "open sesame"])
-        #expect(ended.status == 0, "\(ended.errors)")
-        #expect(ended.output.contains("(hidden) (fingerprint \(fingerprint))"), "\(ended.output)")
-        #expect(!ended.output.contains(Self.key) && !ended.output.contains("sesame"))
+        #expect(result.status == 0, "\(result.errors)")
+        #expect(result.output.contains("(hidden) (fingerprint \(fingerprint))"), "\(result.output)")
+        #expect(!result.output.contains(Self.key) && !result.output.contains("sesame"))
         let derived = try PassphraseKey(passphrase: Array("open sesame".utf8), cluster: "regdns").key(epoch: 0)
-        #expect(ended.output.contains("$P2P_PSK (fingerprint \(derived.fingerprint))"), "\(ended.output)")
-        #expect(ended.output.contains("environment P2P_PSK"))
+        #expect(result.output.contains("$P2P_PSK (fingerprint \(derived.fingerprint))"), "\(result.output)")
+        #expect(result.output.contains("environment P2P_PSK"))
     }
 
     @Test("Fingerprints have a fixed length and differ between keys")
@@ -306,16 +306,16 @@ struct GossipSettingsTests {
     @Test("A node takes its preferred revision marker, else any free one, and shares one if none is free")
     func mark() {
         var random = SeededRandom(seed: 1)
-        #expect(RevisionMark.preferred(of: "n1") == RevisionMark.preferred(of: "n1"))
-        #expect(Set((0..<5_000).map { RevisionMark.preferred(of: "n\($0)") }) == Set(RevisionMark.all))
-        #expect(RevisionMark.leastUsed(7, live: [6, 8], random: &random) == 7)
+        #expect(RevisionMarker.preferred(of: "n1") == RevisionMarker.preferred(of: "n1"))
+        #expect(Set((0..<5_000).map { RevisionMarker.preferred(of: "n\($0)") }) == Set(RevisionMarker.all))
+        #expect(RevisionMarker.leastUsed(7, live: [6, 8], random: &random) == 7)
         var seen: Set<UInt8> = []
-        for _ in 0..<200 { seen.insert(RevisionMark.leastUsed(7, live: [7], dead: [8], random: &random)) }
+        for _ in 0..<200 { seen.insert(RevisionMarker.leastUsed(7, live: [7], dead: [8], random: &random)) }
         #expect(seen.isDisjoint(with: [7, 8, 0]) && seen.count > 50)
-        let (all, allBut9) = (Array(RevisionMark.all), RevisionMark.all.filter { $0 != 9 })
-        #expect(RevisionMark.leastUsed(7, live: allBut9, random: &random) == 9)
-        #expect(RevisionMark.leastUsed(7, live: allBut9, dead: [9, 9], random: &random) == 9)
-        #expect(RevisionMark.leastUsed(7, live: all, random: &random) == 7)
-        #expect(RevisionMark.leastUsed(7, live: all + allBut9, random: &random) == 9)
+        let (all, allBut9) = (Array(RevisionMarker.all), RevisionMarker.all.filter { $0 != 9 })
+        #expect(RevisionMarker.leastUsed(7, live: allBut9, random: &random) == 9)
+        #expect(RevisionMarker.leastUsed(7, live: allBut9, dead: [9, 9], random: &random) == 9)
+        #expect(RevisionMarker.leastUsed(7, live: all, random: &random) == 7)
+        #expect(RevisionMarker.leastUsed(7, live: all + allBut9, random: &random) == 9)
     }
 }

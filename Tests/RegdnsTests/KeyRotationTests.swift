@@ -8,7 +8,8 @@ import Replication
 import Settings
 import Testing
 
-@testable import CLI
+@testable import ClusterNode
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("regdns keys rotate", .serialized)
@@ -48,9 +49,9 @@ struct KeyRotationTests {
         let nodes = try await cluster(own)
         let flags = try files(folder)
         for _ in 1...2 {
-            let ended = try await rotate(nodes[1], flags)
-            #expect(ended.status == 0, "\(ended.errors)")
-            let end = try JSONValue.parse(Array(ended.output.utf8))
+            let result = try await rotate(nodes[1], flags)
+            #expect(result.status == 0, "\(result.errors)")
+            let end = try JSONValue.parse(Array(result.output.utf8))
             #expect(end.member("members")?.arrayValue?.compactMap(\.stringValue) == ["n1", "n2", "n3"])
             let fingerprint = try #require(end.member("fingerprint")?.stringValue)
             for (node, file) in zip(nodes, own) {
@@ -110,10 +111,10 @@ struct KeyRotationTests {
         #expect(other.errors.contains("that is in neither file, so no keys were changed; "))
         nodes[1].server.process.signal(SIGKILL)
         _ = try await nodes[1].server.process.end()
-        let ended = try await rotate(nodes[0], flags)
-        #expect([1, 3].contains(ended.status))
-        #expect(ended.errors.contains("n2") && ended.errors.contains("so no keys were changed; "))
-        #expect(ended.errors.split(separator: "\n").count == 1, "\(ended.errors)")
+        let result = try await rotate(nodes[0], flags)
+        #expect([1, 3].contains(result.status))
+        #expect(result.errors.contains("n2") && result.errors.contains("so no keys were changed; "))
+        #expect(result.errors.split(separator: "\n").count == 1, "\(result.errors)")
         #expect(try await keys(nodes[0]) == before)
     }
 
@@ -130,9 +131,9 @@ struct KeyRotationTests {
             (["--old", flags[1], "--new", "/nonexistent/key"], "regdns: --new /nonexistent/key: "),
             (["--old", flags[1]], "regdns: command line: Missing expected argument '--new"),
         ] {
-            let ended = try await RegdnsProcess.run(["keys", "rotate"] + arguments)
-            #expect(ended.status == 2 && ended.errors.hasPrefix(expected), "\(ended.errors)")
-            #expect(ended.errors.split(separator: "\n").count == 1, "\(ended.errors)")
+            let result = try await RegdnsProcess.run(["keys", "rotate"] + arguments)
+            #expect(result.status == 2 && result.errors.hasPrefix(expected), "\(result.errors)")
+            #expect(result.errors.split(separator: "\n").count == 1, "\(result.errors)")
         }
     }
 }

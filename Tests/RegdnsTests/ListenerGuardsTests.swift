@@ -120,8 +120,8 @@ struct ListenerGuardsTests {
     private func checkFailover(from loading: String) async throws {
         let ready = try await RunningServer()
         for command in [["add", "web", "10.0.0.1:80", "--id", "web-1"], ["list"], ["export"], ["top", "--once"]] {
-            let ended = try await RegdnsProcess.run(command + ["--server", "\(loading),\(ready.http)"])
-            #expect(ended.status == 0 && ended.output.contains("web"), "\(command): \(ended)")
+            let result = try await RegdnsProcess.run(command + ["--server", "\(loading),\(ready.http)"])
+            #expect(result.status == 0 && result.output.contains("web"), "\(command): \(result)")
         }
     }
 }

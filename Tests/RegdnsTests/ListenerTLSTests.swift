@@ -49,9 +49,9 @@ struct ListenerTLSTests {
 
         /// Returns the subject of the certificate that a new connection receives.
         func subject() async throws -> String {
-            let ended = try await curl("-v", "\(server.http)/healthz")
-            return ended.errors.split(separator: "\n").first { $0.contains("subject:") }.map(String.init)
-                ?? ended.errors
+            let result = try await curl("-v", "\(server.http)/healthz")
+            return result.errors.split(separator: "\n").first { $0.contains("subject:") }.map(String.init)
+                ?? result.errors
         }
     }
 
@@ -82,10 +82,10 @@ struct ListenerTLSTests {
                 ("\(server.etcd)/v2/members", [], "200", server.etcd),
             ]
             for request in requests {
-                let ended = try await secured.curl(
+                let result = try await secured.curl(
                     flag, "-w", "\n%{http_version} %{http_code}", request.url, more: request.more)
-                #expect(ended.output.hasSuffix("\n\(version) \(request.status)"), "\(request) \(ended)")
-                #expect(ended.output.contains(request.text), "\(request) \(ended)")
+                #expect(result.output.hasSuffix("\n\(version) \(request.status)"), "\(request) \(result)")
+                #expect(result.output.contains(request.text), "\(request) \(result)")
             }
         }
         try await secured.end()
@@ -97,8 +97,8 @@ struct ListenerTLSTests {
         for url in [secured.server.http, secured.server.etcd] {
             let plain = url.replacing("https://", with: "http://")
             for flag in ["--http1.1", "--http2"] {
-                let ended = try await secured.curl(flag, "-w", "%{http_code}", "\(plain)/version")
-                #expect(ended.output == "This port requires HTTPS: use an https:// URL\n400")
+                let result = try await secured.curl(flag, "-w", "%{http_code}", "\(plain)/version")
+                #expect(result.output == "This port requires HTTPS: use an https:// URL\n400")
             }
         }
         let plain = secured.server.http.replacing("https://", with: "http://")
@@ -147,9 +147,9 @@ struct ListenerTLSTests {
             (["--cert", both], ["SSL_CERT_FILE": authority]),
         ] {
             for verb in [["add", "web", "10.0.0.7:80"], ["list"], ["status"], ["delete", "web"]] {
-                let ended = try await RegdnsProcess.run(
+                let result = try await RegdnsProcess.run(
                     verb + ["--server", url] + flags, environment: environment)
-                #expect(ended.status == 0, "\(verb) \(flags) \(ended)")
+                #expect(result.status == 0, "\(verb) \(flags) \(result)")
             }
         }
         let server = try await secured.authority.issue("other", names: "DNS:other")
@@ -161,9 +161,9 @@ struct ListenerTLSTests {
             (["--cacert", "/none.pem"], 2, "--cacert /none.pem: does not exist; specify a readable PEM file"),
             (["--cacert", client.key], 2, "--cacert \(client.key): does not contain a valid certificate; expected"),
         ] {
-            let ended = try await RegdnsProcess.run(["list", "--server", url] + flags)
-            #expect(ended.status == status)
-            #expect(ended.errors.contains(words), "\(ended.errors)")
+            let outcome = try await RegdnsProcess.run(["list", "--server", url] + flags)
+            #expect(outcome.status == status)
+            #expect(outcome.errors.contains(words), "\(outcome.errors)")
         }
         try await secured.end()
     }
@@ -229,10 +229,10 @@ struct ListenerTLSTests {
     func many(flag: String) async throws {
         let secured = try await TLSServerFixture()
         for url in ["\(secured.server.http)/healthz", "\(secured.server.etcd)/version"] {
-            let ended = try await secured.curl(
+            let result = try await secured.curl(
                 flag, "--parallel", "--parallel-max", "64", "--parallel-immediate", "-w", "\n%{http_code}\n",
                 "\(url)?[1-640]")
-            #expect(ended.output.split(separator: "\n").filter { $0 == "200" }.count == 640, "\(ended.errors)")
+            #expect(result.output.split(separator: "\n").filter { $0 == "200" }.count == 640, "\(result.errors)")
         }
         try await secured.end()
     }
@@ -242,10 +242,10 @@ struct ListenerTLSTests {
         let secured = try await TLSServerFixture()
         let address = secured.server.http.replacing("https://", with: "")
         func connect(_ arguments: String...) async throws -> String {
-            let ended = try await TLSServerFixture.run(
+            let result = try await TLSServerFixture.run(
                 "/usr/bin/openssl",
                 ["s_client", "-connect", address, "-CAfile", secured.authority.certificate] + arguments)
-            return ended.output + ended.errors
+            return result.output + result.errors
         }
         #expect(try await connect("-alpn", "h2,http/1.1").contains("ALPN protocol: h2"))
         #expect(try await connect("-alpn", "http/1.1").contains("ALPN protocol: http/1.1"))
@@ -267,9 +267,9 @@ struct ListenerTLSTests {
         let folder = try TemporaryFolder()
         let file = try folder.write("file.pem", "nothing")
         for verb in ["check-config", "serve"] {
-            let ended = try await RegdnsProcess.run([verb] + flags.flatMap { [$0, file] })
-            #expect(ended.status == 2)
-            #expect(ended.errors.contains(expected), "\(ended.errors)")
+            let result = try await RegdnsProcess.run([verb] + flags.flatMap { [$0, file] })
+            #expect(result.status == 2)
+            #expect(result.errors.contains(expected), "\(result.errors)")
         }
     }
 }

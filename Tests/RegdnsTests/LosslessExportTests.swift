@@ -6,11 +6,11 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("export and import lose nothing", .timeLimit(.minutes(3)))
-struct LosslessTransferTests {
+struct LosslessExportTests {
     @discardableResult
     private func send(_ server: String, _ method: HTTPMethod, _ path: String, _ body: String? = nil) async throws
         -> String
@@ -122,9 +122,9 @@ struct LosslessTransferTests {
             #"{"key":"/large","value":"\#(String(repeating: "v", count: 1_100_000))"}"#,
         ]
         let folder = try TemporaryFolder()
-        let ended = try await server.run(
+        let result = try await server.run(
             "import", try folder.write("old", "\u{FEFF}" + lines.joined(separator: "\r\n")))
-        #expect(ended.status == 0, "\(ended)")
+        #expect(result.status == 0, "\(result)")
         let isSame = try await server.run("export").output == lines.joined(separator: "\n") + "\n"
         #expect(isSame)
     }

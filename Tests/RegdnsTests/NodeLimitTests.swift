@@ -19,27 +19,27 @@ struct NodeLimitTests {
 
     @Test("Two nodes that share a marker issue different revisions, and a node warns when no marker is free")
     func markers() async throws {
-        let mark = RevisionMark.preferred(of: "n1")
-        let name = try #require((2...).lazy.map { "n\($0)" }.first { RevisionMark.preferred(of: $0) == mark })
+        let marker = RevisionMarker.preferred(of: "n1")
+        let name = try #require((2...).lazy.map { "n\($0)" }.first { RevisionMarker.preferred(of: $0) == marker })
         // With this profile, the members announced below stay alive for over a minute without responding.
         let first = try await ClusterNode("n1", profile: "wan")
         let second = try await ClusterNode(name, profile: "wan")
-        #expect(try await second.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
+        #expect(try await second.sendRequest(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
         // The node with the lesser name has the even seconds.
-        for (node, other, lane) in [(first, second, 0), (second, first, 1)] {
-            _ = try await eventually("\(node.name) shares its marker and is in its lane") { () -> Bool? in
+        for (node, other, timeSlot) in [(first, second, 0), (second, first, 1)] {
+            _ = try await eventually("\(node.name) shares its marker and is in its time slot") { () -> Bool? in
                 let isShared = try await node.metrics().contains("regdns_gossip_revision_marker_conflicts 1\n")
-                return try await revisionSecond(of: node) % 2 == Int64(lane) && isShared ? true : nil
+                return try await revisionSecond(of: node) % 2 == Int64(timeSlot) && isShared ? true : nil
             }
             let text = "\(other.name) uses the same etcd revision marker as this node; restart"
             #expect(try await node.status().contains(text))
         }
         _ = try await first.server.process.error(containing: "uses this node's etcd revision marker")
 
-        let otherMarks = RevisionMark.all.filter { $0 != mark }
-        try await announce(otherMarks.dropLast(), to: first, untilFree: 1)
+        let otherMarkers = RevisionMarker.all.filter { $0 != marker }
+        try await announce(otherMarkers.dropLast(), to: first, untilFree: 1)
         #expect(try await !first.status().contains(Self.limitText))
-        try await announce(otherMarks.suffix(1), to: first, untilFree: 0)
+        try await announce(otherMarkers.suffix(1), to: first, untilFree: 0)
         let status = try await first.status()
         #expect(status.contains(Self.limitText) && !status.contains("restart one of them"))
         _ = try await first.server.process.error(containing: "reached its node limit")
@@ -72,14 +72,14 @@ struct NodeLimitTests {
 
     /// Gossips one member for each marker, until the node reports the given number of free markers.
     private func announce(
-        _ marks: some Sequence<UInt8>, to node: ClusterNode, untilFree free: Int
+        _ markers: some Sequence<UInt8>, to node: ClusterNode, untilFree free: Int
     ) async throws {
         let port = try #require(node.gossip.split(separator: ":").last.flatMap { UInt16($0) })
         // The members have the node's own address, so that its probes reach no other socket.
-        let messages = marks.map { mark in
+        let messages = markers.map { marker in
             let alive = Alive(
-                incarnation: 1, node: NodeName("x\(mark)"), address: [127, 0, 0, 1], port: port,
-                meta: MemberTags.encode(["role": "regdns", "c": "1", "m": "\(mark)"]), versions: .plain)
+                incarnation: 1, node: NodeName("x\(marker)"), address: [127, 0, 0, 1], port: port,
+                meta: MemberTags.encode(["role": "regdns", "c": "1", "m": "\(marker)"]), versions: .plain)
             return Message.alive(alive).encoded
         }
         let target = try SocketAddress(ipAddress: "127.0.0.1", port: Int(port))

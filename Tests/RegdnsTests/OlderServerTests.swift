@@ -1,9 +1,11 @@
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import RegistryClient
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Client commands against an older server")

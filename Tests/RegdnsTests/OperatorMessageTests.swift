@@ -1,4 +1,5 @@
 import DNSWire
+import FeatureAPI
 import Foundation
 import Logging
 import RegdnsTestKit
@@ -6,7 +7,8 @@ import RegistryStore
 import Settings
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import RegistryService
 @testable import ServerRuntime
 @testable import regdns
@@ -125,20 +127,24 @@ struct OperatorMessageTests {
 
     // MARK: Help
 
-    @Test("The help marks exactly the unavailable settings as unavailable")
-    func marks() throws {
-        let mark = "not available in this version"
-        for spec in SettingTable.server.all {
-            if case .later = spec.availability {
-                #expect(spec.fullHelp.contains(mark), "\(spec.name)")
-            } else {
-                #expect(!spec.fullHelp.contains(mark), "\(spec.name)")
-            }
-        }
+    @Test("The default build has every setting, and the table of optional ones matches their features")
+    func optionalSettings() throws {
+        #expect(SettingTable.server.all.allSatisfy { $0.missingTrait == nil })
+        let modules: Set<Substring> = [
+            "AccessControl", "BackupAPI", "ClusterNode", "DNSForwarder", "DNSZones", "EtcdAPI", "HTTPAdmin",
+            "Persistence",
+        ]
+        let optional = Features.all.filter { !modules.contains(String(reflecting: $0).prefix { $0 != "." }) }
+        let declared = optional.flatMap { $0.settings.values.joined().map(\.name) }
+        #expect(Set(declared).symmetricDifference(AbsentSettings.names.flatMap(\.value)) == [])
+    }
+
+    @Test("The help shows defaults")
+    func defaults() throws {
         func help(_ name: String) -> String { SettingTable.server.byName[name]?.fullHelp ?? "" }
         #expect(
             help("data-dir") == "Directory in which to persist the registry across restarts. (default: memory only)")
-        #expect(help("insecure") == SettingTable.server.byName["insecure"]?.help)
+        #expect(help("insecure").hasSuffix("on public addresses. (default: false)"))
     }
 
     // MARK: Lease expiry

@@ -5,7 +5,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import Metrics
 @testable import Telemetry
 @testable import regdns
@@ -81,11 +81,11 @@ struct OperatorMetricsTests {
     @Test("An unwritable query log file prevents startup")
     func unwritableFile() async throws {
         let folder = try TemporaryFolder()
-        let ended = try await RegdnsProcess.run([
+        let result = try await RegdnsProcess.run([
             "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off", "--query-log", "all",
             "--query-log-file", folder.path + "/no/such/file",
         ])
-        #expect(ended.status == 2)
-        #expect(ended.errors.contains("regdns: --query-log-file "), "\(ended.errors)")
+        #expect(result.status == 2)
+        #expect(result.errors.contains("regdns: --query-log-file "), "\(result.errors)")
     }
 }

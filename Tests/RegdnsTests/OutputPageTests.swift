@@ -110,13 +110,15 @@ struct OutputPageTests {
             ("restore", ["restore", folder.path + "/backup", "--dry-run"], 0), ("import", ["import", broken], 1),
             ("delete", ["delete", "web/one"], 0), ("cache flush", ["cache", "flush", "example.com"], 0),
             ("delete", ["delete", "nobody"], 1), ("undefine", ["undefine", "web"], 0),
+            ("kv put", ["kv", "put", "a", "1"], 0), ("kv get", ["kv", "get", "a"], 0),
+            ("kv delete", ["kv", "delete", "a"], 0), ("namespaces", ["namespaces"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {
             let target = command == "lookup" ? ["--dns", server.dns] : ["--server", server.http]
-            let ended = try await RegdnsProcess.run(arguments + target + ["--output", "json"])
-            #expect(ended.status == status, "\(command): \(ended)")
+            let result = try await RegdnsProcess.run(arguments + target + ["--output", "json"])
+            #expect(result.status == status, "\(command): \(result)")
             let table = try #require(page[command], "the page has no `regdns \(command)`")
-            check(try JSONValue.parse(Array(ended.output.utf8)), "", table, command)
+            check(try JSONValue.parse(Array(result.output.utf8)), "", table, command)
             seen.insert(command)
         }
         let settings = try await RegdnsProcess.run(["check-config", "--output", "json"]).output

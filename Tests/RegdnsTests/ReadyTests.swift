@@ -43,8 +43,8 @@ struct ReadyTests {
         let asked = try await RegdnsProcess(["ready", "--server", "127.0.0.1:9", "--wait", "x"]).end()
         #expect(asked.status == 2 && asked.errors.hasPrefix("regdns: --wait: 'x' is not a valid duration"))
         let server = try await RunningServer()
-        let ended = try await RegdnsProcess.run(["ready", "--server", server.http, "--wait", "10s"])
-        #expect(ended.status == 0 && ended.output.contains(#""ready":true"#), "\(ended)")
+        let result = try await RegdnsProcess.run(["ready", "--server", server.http, "--wait", "10s"])
+        #expect(result.status == 0 && result.output.contains(#""ready":true"#), "\(result)")
     }
 
     @Test("A permission error on the Docker socket says which user or group has access")

@@ -1,3 +1,4 @@
+import FeatureAPI
 import Foundation
 import RESP
 import RedisStore
@@ -17,7 +18,7 @@ struct RedisServersTests {
         if !address.isEmpty { flags["store-address"] = [address] }
         let settings = try ServeSettings(
             SettingValues(.server, flags: flags, environment: environment), hostName: "host")
-        guard case .redis(let servers) = settings.store else { throw CancellationError() }
+        guard let servers = settings.redisServers else { throw CancellationError() }
         return servers
     }
 
@@ -77,8 +78,8 @@ struct RedisServersTests {
             "ETCD_USERNAME": "root",
         ]
         let settings = try ServeSettings(SettingValues(.server, flags: [:], environment: environment), hostName: "host")
-        guard case .redis(let servers) = settings.store else {
-            Issue.record("\(settings.store)")
+        guard let servers = settings.redisServers else {
+            Issue.record("\(settings.plan.store)")
             return
         }
         #expect(servers.topology == .servers([.init(host: "10.0.0.1", port: 6379)]))

@@ -4,7 +4,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 /// A real `regdns` child process, which is killed on deinitialization.
@@ -50,7 +50,7 @@ final class RegdnsProcess: Sendable {
     /// Waits for the first line on standard output that begins with `start`.
     func line(beginning start: String) async throws -> String {
         do {
-            return try await child.output.line(beginning: start, within: child.patience)
+            return try await child.output.line(beginning: start, within: child.timeLimit)
         } catch {
             throw MissingLineError(description: "\(error)\nstandard error: \(child.errors.text)")
         }
@@ -58,7 +58,7 @@ final class RegdnsProcess: Sendable {
 
     /// Waits for the first line on standard error that contains `text`.
     func error(containing text: String) async throws -> String {
-        try await child.errors.line(containing: text, within: child.patience)
+        try await child.errors.line(containing: text, within: child.timeLimit)
     }
 }
 

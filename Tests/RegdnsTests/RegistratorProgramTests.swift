@@ -1,11 +1,9 @@
-import Catalogs
+import Discovery
 import HTTPClient
-import Publishing
 import Settings
 import Testing
 
 @testable import DockerSource
-@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Registrator emulation")

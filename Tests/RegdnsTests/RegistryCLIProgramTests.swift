@@ -10,7 +10,8 @@ import Settings
 import Synchronization
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import DockerSource
 @testable import regdns
 
@@ -121,14 +122,14 @@ struct RegistryCLIProgramTests {
             (["add", "conf.json", "image"], 2, "expected 3 arguments after the flags, got 2"),
         ] as [([String], Int32, String)])
     func refusals(_ arguments: [String], _ status: Int32, _ words: String) async throws {
-        let ended = try await RegdnsProcess.run(["registry-cli"] + arguments)
-        #expect(ended.status == status && ended.errors.contains(words), "\(ended)")
+        let result = try await RegdnsProcess.run(["registry-cli"] + arguments)
+        #expect(result.status == status && result.errors.contains(words), "\(result)")
     }
 
     @Test("The help lists the flags", arguments: [["--help"], ["add", "-h"]])
     func help(_ arguments: [String]) async throws {
-        let ended = try await RegdnsProcess.run(["registry-cli"] + arguments)
-        #expect(ended.status == 0 && ended.output.hasPrefix("registry-cli ") && ended.output.contains("\n  -"))
+        let result = try await RegdnsProcess.run(["registry-cli"] + arguments)
+        #expect(result.status == 0 && result.output.hasPrefix("registry-cli ") && result.output.contains("\n  -"))
     }
 
     // MARK: Adding
@@ -136,33 +137,33 @@ struct RegistryCLIProgramTests {
     @Test("add builds, pushes and defines an image, preserving other fields of the definition")
     func adding() async throws {
         let server = try await RunningServer()
-        let place = try FakeDockerWorkspace()
+        let workspace = try FakeDockerWorkspace()
         let path = "/api/v1/definitions/web"
         let old = #"{"owner":"team","docker_hash":"old","requirements":{"disk":9}}"#
         #expect(try await client(server).send(.PUT, path, json: Array(old.utf8)).status == 201)
-        let ended = try await place.run(["add", place.config, "127.0.0.1:5000/team/web:1", "web"], server)
-        #expect(ended.status == 0, "\(ended.errors)")
+        let result = try await workspace.run(["add", workspace.config, "127.0.0.1:5000/team/web:1", "web"], server)
+        #expect(result.status == 0, "\(result.errors)")
         #expect(
-            place.calls == [
+            workspace.calls == [
                 "build --tag 127.0.0.1:5000/team/web:1 -", "push 127.0.0.1:5000/team/web:1",
                 "image inspect 127.0.0.1:5000/team/web:1",
             ])
-        #expect(ended.output.contains("Building without a proxy"))
-        #expect(ended.errors.contains("Successfully built"))
+        #expect(result.output.contains("Building without a proxy"))
+        #expect(result.errors.contains("Successfully built"))
         let hash = "127.0.0.1:5000/team/web@" + Self.digest
         let info =
             #"{"ContentHash":"f01551220\#(Self.id)","DockerHash":"\#(hash)","NetworkSoftReq":{"RTT":400},"#
             + #""NetworkHardReq":{"RTT":0},"CpuReq":1,"MemoryReq":0}"#
         #expect(
-            ended.output.hasSuffix(
+            result.output.hasSuffix(
                 "web : {ContentHash: f01551220\(Self.id), DockerHash: \(hash)}\nResponse:\nAdded {web: \(info)}\n"),
-            "\(ended.output)")
+            "\(result.output)")
         let definition = try JSONValue.parse(try await client(server).send(.GET, path).body)
         #expect(definition.member("owner")?.stringValue == "team")
         #expect(definition.member("docker_hash")?.stringValue == hash)
         #expect(definition.member("requirements")?.member("disk")?.int64Value == 9)
         let archive = try await ChildProcess(
-            "/usr/bin/tar", ["--list", "--file", place.folder.path + "/context.tar"], environment: [:]
+            "/usr/bin/tar", ["--list", "--file", workspace.folder.path + "/context.tar"], environment: [:]
         ).end()
         #expect(archive.output == "Dockerfile\n")
     }
@@ -176,11 +177,11 @@ struct RegistryCLIProgramTests {
         ] as [([String], [String], String?)])
     func flags(_ flags: [String], _ calls: [String], _ content: String?) async throws {
         let server = try await RunningServer()
-        let place = try FakeDockerWorkspace()
+        let workspace = try FakeDockerWorkspace()
         let image = "127.0.0.1:5000/team/web:1"
-        let ended = try await place.run(["add"] + flags + [place.config, image, "web"], server)
-        #expect(ended.status == 0, "\(ended.errors)")
-        #expect(place.calls == calls.map { $0.replacing("IMAGE", with: image) })
+        let result = try await workspace.run(["add"] + flags + [workspace.config, image, "web"], server)
+        #expect(result.status == 0, "\(result.errors)")
+        #expect(workspace.calls == calls.map { $0.replacing("IMAGE", with: image) })
         let reply = try await client(server).send(.GET, "/api/v1/definitions/web")
         #expect(reply.status == (content == nil ? 404 : 200))
         if let content {
@@ -191,26 +192,26 @@ struct RegistryCLIProgramTests {
     @Test("A failing docker command aborts add without storing a definition", arguments: ["build", "push", "image"])
     func failure(_ verb: String) async throws {
         let server = try await RunningServer()
-        let place = try FakeDockerWorkspace(failsAt: verb)
-        let ended = try await place.run(["add", place.config, "127.0.0.1:5000/team/web:1", "web"], server)
-        #expect(ended.status == 1 && ended.errors.contains("regdns: docker \(verb) "), "\(ended)")
-        #expect(ended.errors.contains("exited with status 7"))
+        let workspace = try FakeDockerWorkspace(failsAt: verb)
+        let result = try await workspace.run(["add", workspace.config, "127.0.0.1:5000/team/web:1", "web"], server)
+        #expect(result.status == 1 && result.errors.contains("regdns: docker \(verb) "), "\(result)")
+        #expect(result.errors.contains("exited with status 7"))
         #expect(try await client(server).send(.GET, "/api/v1/definitions/web").status == 404)
     }
 
     @Test("regdns define --build accepts the same configuration")
     func defining() async throws {
         let server = try await RunningServer()
-        let place = try FakeDockerWorkspace()
+        let workspace = try FakeDockerWorkspace()
         func define(_ arguments: String...) async throws -> ChildProcess.Ended {
             try await RegdnsProcess.run(
-                ["define", "web", "--build", place.config, "--server", server.http] + arguments,
-                environment: ["PATH": place.folder.path + ":/usr/bin:/bin"])
+                ["define", "web", "--build", workspace.config, "--server", server.http] + arguments,
+                environment: ["PATH": workspace.folder.path + ":/usr/bin:/bin"])
         }
         #expect(try await define().errors.contains("--build: the image name is missing"))
-        let ended = try await define("127.0.0.1:5000/team/web:1")
-        #expect(ended.status == 0 && ended.output.contains(#""created":true"#), "\(ended)")
-        #expect(place.calls.map { $0.prefix(5) } == ["build", "push ", "image"])
+        let result = try await define("127.0.0.1:5000/team/web:1")
+        #expect(result.status == 0 && result.output.contains(#""created":true"#), "\(result)")
+        #expect(workspace.calls.map { $0.prefix(5) } == ["build", "push ", "image"])
         let definition = try JSONValue.parse(try await client(server).send(.GET, "/api/v1/definitions/web").body)
         #expect(definition.member("content_hash")?.stringValue == "f01551220" + Self.id)
     }
@@ -218,9 +219,9 @@ struct RegistryCLIProgramTests {
     @Test("A missing Docker CLI is reported")
     func noDocker() async throws {
         let server = try await RunningServer()
-        let place = try FakeDockerWorkspace()
-        let ended = try await place.run(["add", place.config, "web", "web"], server, ["PATH": "/nonexistent"])
-        #expect(ended.status == 1 && ended.errors.contains("regdns: docker: is not installed"), "\(ended.errors)")
+        let workspace = try FakeDockerWorkspace()
+        let result = try await workspace.run(["add", workspace.config, "web", "web"], server, ["PATH": "/nonexistent"])
+        #expect(result.status == 1 && result.errors.contains("regdns: docker: is not installed"), "\(result.errors)")
     }
 
     /// A Docker engine that has `…/team/web:1` and can pull `…/team/web:2`.
@@ -254,7 +255,7 @@ struct RegistryCLIProgramTests {
     @Test("With -content-id, an image is pulled only if it is missing, with or without the Docker CLI")
     func existing() async throws {
         let server = try await RunningServer()
-        let place = try FakeDockerWorkspace()
+        let workspace = try FakeDockerWorkspace()
         let responder = Engine()
         let engine = try await HTTPListener.bind(
             [ListenAddress(host: "127.0.0.1", port: 0)], responder: responder, counters: HTTPCounters())
@@ -263,8 +264,8 @@ struct RegistryCLIProgramTests {
         func add(
             _ image: String, _ flags: [String] = [], path: String = "/nonexistent"
         ) async throws -> ChildProcess.Ended {
-            try await place.run(
-                ["add", "-use-existing-image", "-content-id", "Qm7"] + flags + [place.config, image, "web"], server,
+            try await workspace.run(
+                ["add", "-use-existing-image", "-content-id", "Qm7"] + flags + [workspace.config, image, "web"], server,
                 ["PATH": path, "DOCKER_HOST": "tcp://\(engine.addresses[0])"])
         }
         let repository = "127.0.0.1:5000/team/web"
@@ -274,9 +275,9 @@ struct RegistryCLIProgramTests {
         let present = try await add(repository + ":1")
         #expect(present.status == 0 && present.output.hasPrefix(hashes), "\(present)")
 
-        let withCLI = try await add(repository + ":2", path: place.folder.path + ":/usr/bin:/bin")
+        let withCLI = try await add(repository + ":2", path: workspace.folder.path + ":/usr/bin:/bin")
         #expect(withCLI.status == 0 && withCLI.output.contains(hashes), "\(withCLI)")
-        #expect(place.calls == ["pull \(repository):2", "image inspect \(repository):2"])
+        #expect(workspace.calls == ["pull \(repository):2", "image inspect \(repository):2"])
         let pullsBefore = responder.pulls.withLock { $0 }
         #expect(pullsBefore.isEmpty)
 
@@ -291,6 +292,6 @@ struct RegistryCLIProgramTests {
     @Test(
         "Unsupported DOCKER_HOST values are rejected", arguments: ["ssh://host", "tcp://", "/run/docker.sock"])
     func engines(_ host: String) {
-        #expect(throws: UserError.self) { try DockerClient(environment: ["DOCKER_HOST": host]) }
+        #expect(throws: UserError.self) { try ImageClient(environment: ["DOCKER_HOST": host]) }
     }
 }

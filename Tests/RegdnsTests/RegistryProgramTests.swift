@@ -3,7 +3,7 @@ import RegdnsTestKit
 import Settings
 import Testing
 
-@testable import LegacyCLI
+@testable import SSDPSource
 @testable import regdns
 
 @Suite("RackHD registry emulation")

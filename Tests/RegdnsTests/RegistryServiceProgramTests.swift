@@ -8,8 +8,7 @@ import Replication
 import Settings
 import Testing
 
-@testable import CLI
-@testable import LegacyCLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("registry-service emulation")

@@ -7,8 +7,9 @@ import RegistryStore
 import Settings
 import Testing
 
-@testable import CLI
-@testable import RegistryMirrors
+@testable import ClientCommands
+@testable import CommandSupport
+@testable import ConsulSource
 @testable import regdns
 
 /// Tests the Eureka and Consul sources, with a second regdns acting as the remote registry.
@@ -156,7 +157,7 @@ struct RegistrySourceTests {
                 try await here.endpoints().allSatisfy { $0.hasPrefix("10.0.0.1:1") && $0.utf8.count == 13 } ? true : nil
             }
             // The margin covers queries for newly found services and the query for the service list.
-            #expect(consul.maxConcurrentQueries <= ConsulCatalog.maxConcurrentRequests + 17)
+            #expect(consul.maxConcurrentQueries <= ConsulFeed.maxConcurrentRequests + 17)
         }
     }
 
@@ -210,14 +211,14 @@ extension RunningServer {
         return try await client.send(method, path, json: body.map { Array($0.utf8) }).status
     }
 
-    fileprivate func ask(_ path: String) async throws -> JSONValue {
+    fileprivate func sendRequest(_ path: String) async throws -> JSONValue {
         let client = ServerClient(server: try ServerURL(http), token: nil)
         return try JSONValue.parse(try await client.send(.GET, path).body)
     }
 
     /// Returns the sorted endpoints of all instances, including duplicates.
     fileprivate func endpoints() async throws -> [String] {
-        let list = try await ask("/api/v1/instances").member("instances")?.arrayValue ?? []
+        let list = try await sendRequest("/api/v1/instances").member("instances")?.arrayValue ?? []
         return list.compactMap { $0.member("endpoint")?.member("value")?.stringValue }.sorted()
     }
 
@@ -234,6 +235,6 @@ extension RunningServer {
     }
 
     fileprivate func source() async throws -> JSONValue {
-        try #require(try await ask("/api/v1/sources").member("sources")?.arrayValue?.first)
+        try #require(try await sendRequest("/api/v1/sources").member("sources")?.arrayValue?.first)
     }
 }

@@ -11,7 +11,7 @@ import RegdnsTestKit
 import Settings
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Reloading settings on SIGHUP", .timeLimit(.minutes(2)))
@@ -37,7 +37,7 @@ struct ReloadTests {
             process.signal(SIGHUP)
         }
 
-        func ask(_ name: String, _ type: RRType) async throws -> Message {
+        func sendRequest(_ name: String, _ type: RRType) async throws -> Message {
             let address = try #require(SocketEndpoint.parse(addresses["dns"] ?? "")?.socketAddress)
             return try await NameServer(address).query(Question(name: try DomainName(name), type: type)).message
         }
@@ -54,6 +54,7 @@ struct ReloadTests {
             "min-ttl": "31", "priority": "7", "hostmaster": "me@skydns.local", "ndots": "3", "round-robin": "false",
             "forward": "127.0.0.1:1", "forward-policy": "rotate", "allow-recursion": "10.0.0.0/8", "cache-size": "10",
             "cache-min-ttl": "1s", "cache-max-ttl": "2h", "serve-stale": "1h", "lease-default": "20s",
+            "cache-max-negative-ttl": "30s",
             "lease-min": "5s", "lease-max": "1h", "namespace-capacity": "5", "namespace-rate": "100",
             "namespace-clients": "[team=127.0.0.0/8, team=10.0.0.0/8]", "log-level": "debug", "log-format": "json",
             "query-log": "all", "query-log-file": "\(folder)/queries", "lame-duck": "10ms", "cluster-size": "1",
@@ -63,6 +64,8 @@ struct ReloadTests {
             "dns-tls-cert": "\(folder)/cert", "dns-tls-key": "\(folder)/key", "http-dns-query": "false",
             "dns-client-connections": "8",
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
+            "blocklist": "\(folder)/hosts", "allowlist": "\(folder)/hosts",
+            "flatten-aliases": "true",
             "forward-zone": "lan=127.0.0.1:1", "forward-ca": "/etc/ssl/certs/ca-certificates.crt",
             "cache-prefetch": "false", "tsig-key-file": "\(folder)/tsig", "update-policy": "dhcp=skydns.local",
             "transfer": "dhcp", "notify": "the DNS address of the server", "transfer-refresh": "30", "transfer-id": "7",
@@ -110,9 +113,9 @@ struct ReloadTests {
             return try JSONValue.parse(try await client.send(.POST, "/api/v1/instances", json: Array(body.utf8)).body)
         }
         #expect(try await register("a").member("ttl")?.int64Value == 30)
-        let before = try await server.ask("skydns.local", .soa)
+        let before = try await server.sendRequest("skydns.local", .soa)
         #expect(before.answers.first?.ttl == 3600)
-        #expect(try await server.ask("web.skydns.local", .srv).answers.count == 1)
+        #expect(try await server.sendRequest("web.skydns.local", .srv).answers.count == 1)
 
         _ = try server.folder.write("one", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         try server.change(
@@ -125,20 +128,20 @@ struct ReloadTests {
             zone: one.test=\(server.folder.path)/one
             """)
         _ = try await server.process.error(containing: "setting=zone ")
-        #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 77)
-        #expect(try await server.ask("web.skydns.local", .srv).answers.first?.rdata.prefix(2) == [0, 4])
+        #expect(try await server.sendRequest("skydns.local", .soa).answers.first?.ttl == 77)
+        #expect(try await server.sendRequest("web.skydns.local", .srv).answers.first?.rdata.prefix(2) == [0, 4])
         #expect(try await register("a").member("ttl")?.int64Value == 20)
         #expect(try await register("b").member("Error") != nil, "there is room for one")
         _ = try await eventually("the zone is served") { () -> Bool? in
-            try await server.ask("one.test", .soa).rcode == .noError ? true : nil
+            try await server.sendRequest("one.test", .soa).rcode == .noError ? true : nil
         }
 
         // Settings removed from the file return to their defaults.
         try server.change("forward: off\n")
         _ = try await server.process.error(containing: "setting=zone source=default")
-        #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 3600)
+        #expect(try await server.sendRequest("skydns.local", .soa).answers.first?.ttl == 3600)
         _ = try await eventually("the zone is gone") { () -> Bool? in
-            try await server.ask("one.test", .soa).rcode == .refused ? true : nil
+            try await server.sendRequest("one.test", .soa).rcode == .refused ? true : nil
         }
     }
 
@@ -162,7 +165,7 @@ struct ReloadTests {
             }
             #expect(line.contains(" error "))
         }
-        #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 50)
+        #expect(try await server.sendRequest("skydns.local", .soa).answers.first?.ttl == 50)
         let status = try await RegdnsProcess.run(["status", "--server", "http://" + (server.addresses["http"] ?? "")])
         #expect(status.output.contains("the previous settings remain in effect"))
     }
@@ -178,7 +181,7 @@ struct ReloadTests {
         #expect(try await server.process.error(containing: "setting=namespace-clients ").contains("requires a restart"))
         #expect(try await server.process.error(containing: "setting=min-ttl ").contains("notice"))
         // The flag still overrides the file, so no change is logged.
-        #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 70)
+        #expect(try await server.sendRequest("skydns.local", .soa).answers.first?.ttl == 70)
         #expect(!server.process.errors.contains("setting=ttl "))
         let status = try await RegdnsProcess.run(["status", "--server", "http://" + (server.addresses["http"] ?? "")])
         #expect(status.output.contains("needs_restart"))

@@ -1,7 +1,7 @@
 import Settings
 import Testing
 
-@testable import LegacyCLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Programs that regdns replaces")

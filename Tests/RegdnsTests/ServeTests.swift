@@ -18,9 +18,9 @@ struct ServeTests {
             "regdns ready dns=ADDRESS http=ADDRESS etcd=ADDRESS gossip=off node=n1 domain=example.test store=memory"
         #expect(shape == expected)
         server.process.signal(signal)
-        let ended = try await server.process.end()
-        #expect(ended.status == 0, "\(ended.errors)")
-        #expect(ended.output.split(separator: "\n").count == 1)
+        let result = try await server.process.end()
+        #expect(result.status == 0, "\(result.errors)")
+        #expect(result.output.split(separator: "\n").count == 1)
     }
 
     @Test("IPv4 and IPv6 wildcards share a port, and responses come from the queried address")
@@ -64,12 +64,12 @@ struct ServeTests {
         let address = try #require(first.addresses[listener])
         var flags = ["--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "127.0.0.1:0"]
         flags[(flags.firstIndex(of: "--\(listener)") ?? 0) + 1] = address
-        let ended = try await RegdnsProcess.run(["serve"] + flags)
-        #expect(ended.status == 2)
-        #expect(ended.output == "")
-        let last = ended.errors.split(separator: "\n").last ?? ""
-        #expect(last.hasPrefix("regdns: --\(listener) \(address): "), "\(ended.errors)")
-        #expect(last.contains("in use"), "\(ended.errors)")
+        let result = try await RegdnsProcess.run(["serve"] + flags)
+        #expect(result.status == 2)
+        #expect(result.output == "")
+        let last = result.errors.split(separator: "\n").last ?? ""
+        #expect(last.hasPrefix("regdns: --\(listener) \(address): "), "\(result.errors)")
+        #expect(last.contains("in use"), "\(result.errors)")
     }
 
     @Test("The client commands register, list, resolve and delete instances")
@@ -122,10 +122,10 @@ struct ServeTests {
     @Test("status fits on one screen and exits with 0 when the server is ready")
     func status() async throws {
         let server = try await RunningServer()
-        let ended = try await server.run("status", "--output", "table")
-        #expect(ended.status == 0, "\(ended.errors)")
-        #expect(ended.output.contains("ready"))
-        #expect(ended.output.split(separator: "\n").count < 50)
+        let result = try await server.run("status", "--output", "table")
+        #expect(result.status == 0, "\(result.errors)")
+        #expect(result.output.contains("ready"))
+        #expect(result.output.split(separator: "\n").count < 50)
     }
 
     @Test("watch prints changes as they happen")
@@ -203,8 +203,8 @@ struct ServeTests {
     func logs(format: String) async throws {
         let server = try await RunningServer(["--log-format", format, "--log-level", "debug"])
         server.process.signal(SIGTERM)
-        let ended = try await server.process.end()
-        let lines = ended.errors.split(separator: "\n")
+        let result = try await server.process.end()
+        let lines = result.errors.split(separator: "\n")
         #expect(!lines.isEmpty)
         for line in lines {
             let json = try JSONValue.parse(Array(line.utf8))

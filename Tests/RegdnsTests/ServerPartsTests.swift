@@ -67,7 +67,7 @@ struct ServerPartsTests {
         var statusFields: [StatusField] { [(name: name, value: "here")] }
         var statistics: [(name: String, value: Double)] { [(name: name, value: 1)] }
         var livenessFailures: [String] { name == "hanging" ? ["it hangs"] : [] }
-        func metrics() -> [MetricFamily] { [MetricFamily("regdns_\(name)", .gauge, help: "Of a test.", value: 1)] }
+        func metrics() -> [MetricFamily] { [.gauge("regdns_\(name)", "Of a test.", 1)] }
         func reload() async { diary.note("\(name) reads") }
     }
 

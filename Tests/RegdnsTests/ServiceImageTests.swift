@@ -5,9 +5,9 @@ import RegistryStore
 import Settings
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import DockerSource
-@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Service images")
@@ -188,7 +188,7 @@ struct ServiceImageTests {
             ("host:5000/team/web:1.0", "host:5000/team/web"), ("host:5000/web:1@sha256:00", "host:5000/web"),
         ])
     func repository(_ name: String, _ repository: String) {
-        #expect(DockerClient.repository(of: name) == repository)
+        #expect(ImageClient.repository(of: name) == repository)
     }
 
     @Test(

@@ -9,7 +9,7 @@ import RegdnsTestKit
 import Synchronization
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("systemd integration", .timeLimit(.minutes(2)))
@@ -101,7 +101,7 @@ struct ServiceManagerTests {
         #expect(environment.contains("LISTEN_FDS"), "the kernel shows what it was started with")
         // The server opens its own TCP socket on the same port.
         for transport in [DNSTransport.udp, .tcp] {
-            let reply = try await Self.ask(manager.sockets[0].port, over: transport)
+            let reply = try await Self.sendRequest(manager.sockets[0].port, over: transport)
             #expect(reply.message.rcode == .noError)
         }
     }
@@ -137,10 +137,10 @@ struct ServiceManagerTests {
 
         let clients = Clients()
         async let questions: Void = clients.repeatedly("udp") {
-            _ = try await Self.ask(dns, over: .udp)
+            _ = try await Self.sendRequest(dns, over: .udp)
         }
         async let connections: Void = clients.repeatedly("tcp") {
-            _ = try await Self.ask(dns, over: .tcp)
+            _ = try await Self.sendRequest(dns, over: .tcp)
         }
         async let requests: Void = clients.repeatedly("http") {
             let client = ServerClient(server: try ServerURL("http://127.0.0.1:\(http)"), token: nil)
@@ -168,10 +168,10 @@ struct ServiceManagerTests {
         var failures: [String] { state.withLock { $0.failures } }
         func stop() { state.withLock { $0.isOver = true } }
 
-        func repeatedly(_ name: String, _ ask: () async throws -> Void) async {
+        func repeatedly(_ name: String, _ sendRequest: () async throws -> Void) async {
             while !state.withLock({ $0.isOver }) {
                 do {
-                    try await ask()
+                    try await sendRequest()
                     state.withLock { $0.done[name, default: 0] += 1 }
                 } catch {
                     state.withLock { $0.failures.append("\(name): \(error)") }
@@ -191,7 +191,7 @@ struct ServiceManagerTests {
     }
 
     /// Sends one query with a long timeout and no retry, so that a lost query fails the test.
-    private static func ask(_ port: Int, over transport: DNSTransport) async throws -> NameServer.Reply {
+    private static func sendRequest(_ port: Int, over transport: DNSTransport) async throws -> NameServer.Reply {
         var server = NameServer(try SocketAddress(ipAddress: "127.0.0.1", port: port))
         server.attempts = 1
         server.attemptTimeout = .seconds(10)

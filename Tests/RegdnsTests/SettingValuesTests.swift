@@ -2,6 +2,7 @@ import APISupport
 import DNSClient
 import DNSWire
 import EtcdStore
+import FeatureAPI
 import Logging
 import RegdnsTestKit
 import RegistryService
@@ -42,10 +43,10 @@ struct SettingValuesTests {
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             dns-https dns-https-plain dns-tls-cert dns-tls-key http-dns-query dns-client-connections
             kubernetes-dns kubernetes-dns-server kubernetes-dns-ttl
-            hosts hosts-ttl subtree-answers ptr-names tsig-key-file update-policy
+            hosts blocklist allowlist hosts-ttl subtree-answers flatten-aliases ptr-names tsig-key-file update-policy
             transfer notify transfer-refresh transfer-id transfer-max-rrset
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
-            forward-zone forward-ca cache-prefetch
+            forward-zone forward-ca cache-prefetch forward-concurrency cache-max-negative-ttl
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients
             namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file jwt-audience jwt-issuer
             operator-token-file users-file rate-limit-slip rate-limit-exempt amplification-limit cookie-secret nsid
@@ -405,14 +406,14 @@ struct SettingValuesTests {
     func store() throws {
         let machines = ["ETCD_MACHINES": "http://10.0.0.1:4001,10.0.0.2,[::1]:2380"]
         let settings = try ServeSettings(resolve(flags: ["store": ["etcd"]], environment: machines), hostName: "host")
-        guard case .etcd(let cluster) = settings.store else {
-            Issue.record("\(settings.store)")
+        guard let cluster = settings.etcdCluster else {
+            Issue.record("\(settings.plan.store)")
             return
         }
         #expect(cluster.endpoints.map { "\($0)" } == ["10.0.0.1:4001", "10.0.0.2:2379", "[::1]:2380"])
         #expect(!cluster.endpoints.contains(where: \.isSecure) && cluster.tls == nil)
         let memory = try ServeSettings(resolve(environment: machines), hostName: "host")
-        #expect(memory.store.kind.name == "memory")
+        #expect(memory.plan.store.rawValue == "memory")
         #expect(
             memory.warnings == [
                 "ETCD_MACHINES has no effect: the store is memory; it applies only to --store etcd or redis"
@@ -435,8 +436,8 @@ struct SettingValuesTests {
             var flags = ["store": ["etcd"], "store-address": addresses]
             flags.merge(files) { $1 }
             let settings = try ServeSettings(resolve(flags: flags), hostName: "host")
-            guard case .etcd(let cluster) = settings.store else {
-                Issue.record("\(settings.store)")
+            guard let cluster = settings.etcdCluster else {
+                Issue.record("\(settings.plan.store)")
                 return
             }
             #expect(cluster.endpoints.map(\.isSecure) == expected)

@@ -118,9 +118,9 @@ struct SettingsFileTests {
         #expect {
             try Self.read(text)
         } throws: { error in
-            let place = (error as? UserError)?.summary
-            #expect(place == expected)
-            return place == expected
+            let location = (error as? UserError)?.summary
+            #expect(location == expected)
+            return location == expected
         }
     }
 

@@ -1,7 +1,8 @@
 import JSON
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("The status page for a terminal")

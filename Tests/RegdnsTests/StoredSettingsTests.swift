@@ -69,11 +69,11 @@ struct StoredSettingsTests {
         let member = EtcdProcess("m", in: URL(filePath: folder.path), clientPort: ports[0], peerPort: ports[1])
         try await member.start()
         _ = try await eventually("the cluster takes writes") { () -> Bool? in
-            let ended = try await ChildProcess(
+            let result = try await ChildProcess(
                 "/usr/bin/etcdctl", ["--endpoints", member.clientURL, "put", Self.key, json],
                 environment: ["PATH": "/usr/bin:/bin", "ETCDCTL_API": "3"]
             ).end()
-            return ended.status == 0 ? true : nil
+            return result.status == 0 ? true : nil
         }
         return member
     }

@@ -23,14 +23,14 @@ import Testing
 @Suite("Tenant isolation on all routes")
 struct TenantRoutesTests {
     /// A request to a route. `ID` is a placeholder for the ID of another tenant's instance.
-    private struct RouteRequest {
+    struct RouteRequest {
         var path: String
         var body: String?
         var type = "application/json"
     }
 
     /// The requests for every tenant route. A new route must be added here.
-    private static let requests: [String: [RouteRequest]] = [
+    static let requests: [String: [RouteRequest]] = [
         "POST /api/v1/instances": [RouteRequest(path: "/api/v1/instances", body: registration)],
         "GET /api/v1/instances": [
             RouteRequest(path: "/api/v1/instances"), RouteRequest(path: "/api/v1/instances?id=ID"),
@@ -55,6 +55,10 @@ struct TenantRoutesTests {
         "GET /api/v1/services": [RouteRequest(path: "/api/v1/services")],
         "GET /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
         "GET /api/v1/events": [RouteRequest(path: "/api/v1/events")],
+        "GET /api/v1/prometheus/targets": [
+            RouteRequest(path: "/api/v1/prometheus/targets"),
+            RouteRequest(path: "/api/v1/prometheus/targets?service=web"),
+        ],
         "GET /api/v1/skipped": [RouteRequest(path: "/api/v1/skipped")],
         "GET /api/v1/lookup": [RouteRequest(path: "/api/v1/lookup?name=web.skydns.local")],
         "GET /api/v1/export": [RouteRequest(path: "/api/v1/export?sources=true")],
@@ -175,12 +179,12 @@ struct TenantRoutesTests {
         var requests: [String: [RouteRequest]] = [:]
         for prefix in ["/eureka", "/eureka/v2", "/api/eureka/{token}/v2", "/api/eureka//v2"] {
             for (route, path, body) in prefix.hasPrefix("/api") ? common : common + netflix {
-                let place = prefix.replacing("{token}", with: "mine")
+                let location = prefix.replacing("{token}", with: "mine")
                 let pattern = route.replacing(" ", with: " \(prefix)")
-                requests[pattern] = [RouteRequest(path: place + path, body: body)]
+                requests[pattern] = [RouteRequest(path: location + path, body: body)]
                 guard !prefix.hasPrefix("/api") || path == "/apps" else { continue }
                 let slashed = path.contains("?") ? path.replacing("?", with: "/?") : path + "/"
-                requests[pattern + "/"] = [RouteRequest(path: place + slashed, body: body)]
+                requests[pattern + "/"] = [RouteRequest(path: location + slashed, body: body)]
             }
         }
         return requests
@@ -219,14 +223,15 @@ struct TenantRoutesTests {
             func body(_ address: String) -> String {
                 #"{"service_name":"web","endpoint":{"type":"tcp","value":"\#(address)"},"tags":["blue"],"ttl":60}"#
             }
-            _ = await Self.ask(router, .post, "/api/v1/instances", body("10.1.1.1:80"), token: "mine")
+            _ = await Self.sendRequest(router, .post, "/api/v1/instances", body("10.1.1.1:80"), token: "mine")
             start = registry.revision
-            let answer = await Self.ask(router, .post, "/api/v1/instances", body("10.0.0.1:80"), token: others)
+            let answer = await Self.sendRequest(router, .post, "/api/v1/instances", body("10.0.0.1:80"), token: others)
             id = try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
             let definition = #"{"content_hash":"of 10.0.0.1"}"#
-            _ = await Self.ask(router, .put, "/api/v1/definitions/web", definition, token: others)
-            _ = await Self.ask(router, .put, "/api/v1/hosts/10.0.0.2/drain", #"{"reason":"broken"}"#, token: others)
-            _ = await Self.ask(router, .put, "/api/v1/policies/web", #"{"weighted":true}"#, token: others)
+            _ = await Self.sendRequest(router, .put, "/api/v1/definitions/web", definition, token: others)
+            _ = await Self.sendRequest(
+                router, .put, "/api/v1/hosts/10.0.0.2/drain", #"{"reason":"broken"}"#, token: others)
+            _ = await Self.sendRequest(router, .put, "/api/v1/policies/web", #"{"weighted":true}"#, token: others)
             let record = try DynamicRecord(
                 owner: OwnerName("laptop.skydns.local"), type: .a, ttl: 60, rdata: [10, 0, 0, 1], keyName: "dhcp",
                 updatedAt: 0)
@@ -239,7 +244,7 @@ struct TenantRoutesTests {
             ])
         }
 
-        static func ask(
+        static func sendRequest(
             _ router: Router, _ method: RequestMethod, _ path: String, _ body: String?, token: String,
             type: String = "application/json", after revision: Int64 = 0
         ) async -> HTTPResponse {
@@ -257,13 +262,20 @@ struct TenantRoutesTests {
         func answer(to question: RouteRequest, _ method: RequestMethod) async throws -> String {
             let path = question.path.replacing("ID", with: id)
             let body = question.body?.replacing("id=ID", with: "id=\(id)").replacing("\"ID\"", with: "\"\(id)\"")
-            let answer = await Self.ask(
+            let answer = await Self.sendRequest(
                 router, method, path, body, token: "mine", type: question.type, after: start)
             guard case .stream(let send) = answer.body else {
                 return "\(answer.status) \(String(decoding: answer.bytes, as: UTF8.self))"
             }
-            _ = await Self.ask(router, .post, "/api/v1/instances", TenantRoutesTests.registration, token: "mine")
             let heard = Mutex("")
+            // An export is a snapshot from the time of the request, and ends by itself.
+            if path.hasPrefix("/api/v1/export") {
+                try await send { piece in heard.withLock { $0 += String(decoding: piece, as: UTF8.self) } }
+                #expect(heard.withLock { $0.contains("10.1.1.1") })
+                return heard.withLock { $0 }
+            }
+            _ = await Self.sendRequest(
+                router, .post, "/api/v1/instances", TenantRoutesTests.registration, token: "mine")
             struct Enough: Error {}
             await #expect(throws: Enough.self) {
                 try await send { piece in
@@ -325,7 +337,7 @@ struct TenantRoutesTests {
         let world = try await TenantFixture(others: "theirs", clock: VirtualClock())
         for (method, pattern, operation) in world.routes where operation.isForOperators {
             let path = pattern.replacing("{node}", with: "n")
-            let answer = await TenantFixture.ask(world.router, method ?? .get, path, "{}", token: "mine")
+            let answer = await TenantFixture.sendRequest(world.router, method ?? .get, path, "{}", token: "mine")
             #expect(answer.status == .forbidden, "\(path)")
             let missing = await world.router.respond(to: HTTPCall(method: method ?? .get, target: path))
             // Consul responds to a missing token with 403.
@@ -355,8 +367,8 @@ struct TenantRoutesTests {
         ])
     func operatorPathSpellings(path: String) async throws {
         let world = try await TenantFixture(others: "theirs", clock: VirtualClock())
-        #expect(await TenantFixture.ask(world.router, .get, path, nil, token: "mine").status == .forbidden)
-        #expect(await TenantFixture.ask(world.router, .get, path, nil, token: "operator").status.code < 400)
+        #expect(await TenantFixture.sendRequest(world.router, .get, path, nil, token: "mine").status == .forbidden)
+        #expect(await TenantFixture.sendRequest(world.router, .get, path, nil, token: "operator").status.code < 400)
     }
 
     @Test("Only operational routes skip the router's check of the initial load")

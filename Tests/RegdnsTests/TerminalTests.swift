@@ -3,7 +3,7 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("The command line on a terminal", .timeLimit(.minutes(3)))
@@ -18,7 +18,7 @@ struct TerminalTests {
         return try await ChildProcess(
             "/usr/bin/env", ["python3", script, size, plan, program ?? RegdnsProcess.binary.path()] + arguments,
             environment: ["PATH": ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin", "TERM": "xterm"]
-                .merging(environment) { $1 }, patience: .seconds(60)
+                .merging(environment) { $1 }, timeLimit: .seconds(60)
         ).end()
     }
 
@@ -32,8 +32,8 @@ struct TerminalTests {
             ("web", "an-id-that-is-longer-than-any-column-should-be", "10.0.0.1:80"), ("web", "b", "10.0.0.2:80"),
             ("data", "日本語", "db.example:5432"),
         ] {
-            let ended = try await server.run("add", service, endpoint, "--id", id, "--lease", "never", "--tag", "east")
-            #expect(ended.status == 0, "\(ended)")
+            let result = try await server.run("add", service, endpoint, "--id", id, "--lease", "never", "--tag", "east")
+            #expect(result.status == 0, "\(result)")
         }
         return server
     }
@@ -43,11 +43,11 @@ struct TerminalTests {
         let server = try await filled()
         for columns in [40, 80] {
             for verb in [["get", "web"], ["list"], ["list", "--instances"], ["status"], ["definitions"]] {
-                let ended = try await run("\(columns)x24", [], verb + ["--server", server.http, "--output", "table"])
-                #expect(ended.status == 0, "\(ended)")
+                let result = try await run("\(columns)x24", [], verb + ["--server", server.http, "--output", "table"])
+                #expect(result.status == 0, "\(result)")
                 // Notices next to a table are allowed to wrap.
-                let table = lines(ended).filter { !$0.hasPrefix("regdns: ") }
-                #expect(table.allSatisfy { TextWidth.of(Self.plain($0)) <= columns }, "\(ended.output)")
+                let table = lines(result).filter { !$0.hasPrefix("regdns: ") }
+                #expect(table.allSatisfy { TextWidth.of(Self.plain($0)) <= columns }, "\(result.output)")
             }
         }
         let narrow = try await run("60x24", [], ["get", "web", "--server", server.http])
@@ -75,19 +75,19 @@ struct TerminalTests {
             try await Task.sleep(for: .seconds(1))
             return try await RegdnsProcess.run(["add", "fresh", "10.0.0.9:9", "--id", "new", "--server", http]).status
         }
-        let ended = try await run(
+        let result = try await run(
             "100x30",
             [
                 ["see", "is ready"], ["see", "web"], ["see", "fresh"], ["type", "\u{1B}[C"], ["type", "j"],
                 ["resize", 30, 8], ["see", "is ready"], ["resize", 200, 60], ["see", "is ready"], ["type", "q"],
             ], arguments)
         #expect(try await registering.value == 0)
-        #expect(ended.status == 0, "\(ended.errors) \(ended.output.suffix(2000))")
-        #expect(ended.output.hasSuffix("\u{1B}[?25h\u{1B}[?1049l"))
+        #expect(result.status == 0, "\(result.errors) \(result.output.suffix(2000))")
+        #expect(result.output.hasSuffix("\u{1B}[?25h\u{1B}[?1049l"))
         for signal in ["INT", "TERM", "HUP"] {
-            let ended = try await run("80x24", [["see", "is ready"], ["signal", signal]], arguments)
-            #expect(ended.status == 0, "\(signal): \(ended.errors)")
-            #expect(ended.output.hasSuffix("\u{1B}[?25h\u{1B}[?1049l"), "\(signal)")
+            let result = try await run("80x24", [["see", "is ready"], ["signal", signal]], arguments)
+            #expect(result.status == 0, "\(signal): \(result.errors)")
+            #expect(result.output.hasSuffix("\u{1B}[?25h\u{1B}[?1049l"), "\(signal)")
         }
     }
 
@@ -106,10 +106,10 @@ struct TerminalTests {
         let server = try await filled()
         let folder = try TemporaryFolder()
         let command = #""$0" export --server "$1" > "$2"/out; "$0" import "$2"/out --server "$1" > "$2"/in"#
-        let ended = try await run(
+        let result = try await run(
             "80x24", [], ["-c", command, RegdnsProcess.binary.path(), server.http, folder.path], program: "/bin/sh")
-        #expect(ended.status == 0 && ended.output.contains("exporting: "), "\(ended)")
-        #expect(ended.output.contains("importing: "), "\(ended)")
+        #expect(result.status == 0 && result.output.contains("exporting: "), "\(result)")
+        #expect(result.output.contains("importing: "), "\(result)")
         let summary = try JSONValue.parse([UInt8](Data(contentsOf: URL(filePath: folder.path + "/in"))))
         #expect(summary.member("unchanged")?.int64Value == 3, "\(summary.line)")
         #expect(try await server.run("export").errors == "")

@@ -1,7 +1,7 @@
 import Basics
 import Testing
 
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("Text on a terminal")

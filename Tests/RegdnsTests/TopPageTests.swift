@@ -1,7 +1,9 @@
 import JSON
+import RegistryClient
 import Testing
 
-@testable import CLI
+@testable import ClientCommands
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("The page of regdns top")
@@ -69,6 +71,6 @@ struct TopPageTests {
         #expect(model.rows(by: .changes).first?.name == "busy")
         #expect(model.rows(by: .changes).first.map { [$0.instances, $0.changes] } == [0, 30])
         #expect(model.rows(by: .instances).first { $0.name == "service-7" }?.up == 0)
-        #expect(model.changes.count == 30 && model.changes.first?.id == "x14")
+        #expect(model.changes.count == 30 && model.changes.first?.instance.id == "x14")
     }
 }

@@ -6,7 +6,7 @@ import RegdnsTestKit
 import Testing
 
 @testable import AccessControl
-@testable import CLI
+@testable import CommandSupport
 @testable import regdns
 
 @Suite("etcd user directory")

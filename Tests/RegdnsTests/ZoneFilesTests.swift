@@ -111,35 +111,35 @@ struct ZoneFilesTests {
 
     @Test("Every kind of change is detected", arguments: Swap.allCases)
     func swaps(swap: Swap) async throws {
-        let place = try TemporaryFolder()
-        try swap.prepare(place)
-        let server = try await RunningServer(["--zones", "\(place.path)/\(swap.folder)"])
+        let folder = try TemporaryFolder()
+        try swap.prepare(folder)
+        let server = try await RunningServer(["--zones", "\(folder.path)/\(swap.folder)"])
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.11\n")
-        try swap.happen(place)
+        try swap.happen(folder)
         try await server.answers("www.example.test", "192.0.2.22\n")
     }
 
     @Test("Included files are watched, even if they are missing at first")
     func includedFiles() async throws {
-        let place = try TemporaryFolder()
-        let file = try place.write("example.test.zone", Self.zone(www: 11) + "$INCLUDE more\n")
-        let server = try await RunningServer(["--zones", place.path])
+        let folder = try TemporaryFolder()
+        let file = try folder.write("example.test.zone", Self.zone(www: 11) + "$INCLUDE more\n")
+        let server = try await RunningServer(["--zones", folder.path])
         #expect(try await server.degraded().contains("\(file):6: "))
-        _ = try place.write("more", "more IN A 192.0.2.1\n")
+        _ = try folder.write("more", "more IN A 192.0.2.1\n")
         try await server.answers("more.example.test", "192.0.2.1\n")
-        _ = try place.write("more", "more IN A 192.0.2.2\n")
+        _ = try folder.write("more", "more IN A 192.0.2.2\n")
         try await server.answers("more.example.test", "192.0.2.2\n")
     }
 
     @Test("Zones stay loaded when the directory disappears or is replaced by an empty one")
     func folderAway() async throws {
-        let place = try TemporaryFolder()
-        try Self.make(["zones": 11], in: place)
-        let server = try await RunningServer(["--zones", place.path + "/zones"])
-        try Self.move("zones", to: "away", in: place)
+        let folder = try TemporaryFolder()
+        try Self.make(["zones": 11], in: folder)
+        let server = try await RunningServer(["--zones", folder.path + "/zones"])
+        try Self.move("zones", to: "away", in: folder)
         _ = try await server.process.error(
             containing: "zones: does not exist; still serving the previously loaded zones")
-        try Self.makeFolder("zones", in: place)
+        try Self.makeFolder("zones", in: folder)
         _ = try await server.process.error(containing: "was replaced by a directory without zone files")
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.11\n")
         #expect(try await server.degraded().contains("was replaced by a directory without zone files"))
@@ -154,12 +154,12 @@ struct ZoneFilesTests {
         "Files with the common naming conventions are loaded",
         arguments: ["example.test.zone", "db.example.test", "example.test.db", "db.example.test.zone"])
     func names(file: String) async throws {
-        let place = try TemporaryFolder()
-        _ = try place.write(file, Self.zone(www: 11))
-        _ = try place.write(file + "~", Self.zone(www: 22))
-        _ = try place.write("registry.db", "SQLite format 3\0")
-        _ = try place.write("db.192.0.2", "$ORIGIN 2.0.192.in-addr.arpa.\n" + Self.zone(www: 33))
-        let server = try await RunningServer(["--zones", place.path])
+        let folder = try TemporaryFolder()
+        _ = try folder.write(file, Self.zone(www: 11))
+        _ = try folder.write(file + "~", Self.zone(www: 22))
+        _ = try folder.write("registry.db", "SQLite format 3\0")
+        _ = try folder.write("db.192.0.2", "$ORIGIN 2.0.192.in-addr.arpa.\n" + Self.zone(www: 33))
+        let server = try await RunningServer(["--zones", folder.path])
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.11\n")
         #expect(try await server.run("lookup", "www.2.0.192.in-addr.arpa").output == "192.0.2.33\n")
         #expect(try await server.degraded() == "")
@@ -168,53 +168,53 @@ struct ZoneFilesTests {
 
     @Test("Skipped files are reported", arguments: ["serve", "check-config"])
     func leftOut(verb: String) async throws {
-        let place = try TemporaryFolder()
-        _ = try place.write("example.test", Self.zone(www: 11))
-        _ = try place.write("README", "The SOA record of each zone begins it.\n")
+        let folder = try TemporaryFolder()
+        _ = try folder.write("example.test", Self.zone(www: 11))
+        _ = try folder.write("README", "The SOA record of each zone begins it.\n")
         let expected = [
-            "\(place.path)/example.test: looks like a zone file but is skipped because of its name; rename it to "
-                + "example.test.zone, or add --zone NAME=\(place.path)/example.test",
-            "--zones \(place.path): contains no zone files; name the files NAME.zone, db.NAME or NAME.db, or use "
+            "\(folder.path)/example.test: looks like a zone file but is skipped because of its name; rename it to "
+                + "example.test.zone, or add --zone NAME=\(folder.path)/example.test",
+            "--zones \(folder.path): contains no zone files; name the files NAME.zone, db.NAME or NAME.db, or use "
                 + "--zone NAME=FILE",
         ]
         if verb == "serve" {
-            let server = try await RunningServer(["--zones", place.path])
+            let server = try await RunningServer(["--zones", folder.path])
             for line in expected { _ = try await server.process.error(containing: line) }
             let degraded = try await server.degraded()
             #expect(expected.allSatisfy(degraded.contains), "\(degraded)")
             #expect(try await server.get("/readyz") == 200)
-            _ = try place.write("db.example.test", Self.zone(www: 22))
+            _ = try folder.write("db.example.test", Self.zone(www: 22))
             try await server.answers("www.example.test", "192.0.2.22\n")
         } else {
-            let ended = try await RegdnsProcess.run([verb, "--zones", place.path])
-            #expect(ended.status == 0)
-            #expect(ended.errors == expected.map { "regdns: warning: \($0)\n" }.joined())
+            let result = try await RegdnsProcess.run([verb, "--zones", folder.path])
+            #expect(result.status == 0)
+            #expect(result.errors == expected.map { "regdns: warning: \($0)\n" }.joined())
         }
     }
 
     @Test("--zone loads a file of any name for several zones, and the directory scan skips it")
     func namedZones() async throws {
-        let place = try TemporaryFolder()
-        let file = try place.write("db.192.0.2", Self.zone(www: 11))
+        let folder = try TemporaryFolder()
+        let file = try folder.write("db.192.0.2", Self.zone(www: 11))
         let server = try await RunningServer([
-            "--zones", place.path, "--zone", "one.test=\(file)", "--zone", "Two.Test.=\(file)",
+            "--zones", folder.path, "--zone", "one.test=\(file)", "--zone", "Two.Test.=\(file)",
         ])
         for name in ["www.one.test", "www.two.test"] {
             #expect(try await server.run("lookup", name).output == "192.0.2.11\n")
         }
         #expect(try await server.degraded() == "")
-        _ = try place.write("db.192.0.2", Self.zone(www: 22))
+        _ = try folder.write("db.192.0.2", Self.zone(www: 22))
         for name in ["www.one.test", "www.two.test"] { try await server.answers(name, "192.0.2.22\n") }
     }
 
     @Test("A zone file and its includes may be UTF-16 or contain bytes that are not UTF-8")
     func encodings() throws {
-        let place = try TemporaryFolder()
-        let file = place.path + "/example.test.zone"
+        let folder = try TemporaryFolder()
+        let file = folder.path + "/example.test.zone"
         try (Self.zone(www: 1) + "$INCLUDE wide\r\n$INCLUDE raw\r\n").write(
             toFile: file, atomically: false, encoding: .utf16)
-        try "wide TXT a\r\n".write(toFile: place.path + "/wide", atomically: false, encoding: .utf16)
-        try Data(Array("raw TXT caf".utf8) + [0xe9]).write(to: URL(filePath: place.path + "/raw"))
+        try "wide TXT a\r\n".write(toFile: folder.path + "/wide", atomically: false, encoding: .utf16)
+        try Data(Array("raw TXT caf".utf8) + [0xe9]).write(to: URL(filePath: folder.path + "/raw"))
         let source = ZoneSource(file: file, zone: try OwnerName("example.test"))
         var files = WatchedFiles()
         let text = try source.read(&files)
@@ -235,15 +235,15 @@ struct ZoneFilesTests {
 
     @Test("An invalid file affects only its own zone", arguments: ZoneFilesTests.broken.indices)
     func brokenAtStart(index: Int) async throws {
-        let place = try TemporaryFolder()
-        _ = try place.write("good.test.zone", Self.zone(www: 11))
+        let folder = try TemporaryFolder()
+        _ = try folder.write("good.test.zone", Self.zone(www: 11))
         let (make, why) = Self.broken[index]
-        try make(place)
-        let checked = try await RegdnsProcess.run(["check-config", "--zones", place.path])
+        try make(folder)
+        let checked = try await RegdnsProcess.run(["check-config", "--zones", folder.path])
         #expect(checked.status == 2)
         #expect(checked.errors.contains(why), "\(checked.errors)")
 
-        let server = try await RunningServer(["--zones", place.path])
+        let server = try await RunningServer(["--zones", folder.path])
         #expect(try await server.run("lookup", "www.good.test").output == "192.0.2.11\n")
         #expect(try await server.run("lookup", "www.bad.test").errors.contains("SERVFAIL"))
         #expect(try await server.get("/readyz") == 200)
@@ -251,13 +251,13 @@ struct ZoneFilesTests {
         #expect(degraded.contains(why) && degraded.contains("bad.test. get SERVFAIL"), "\(degraded)")
 
         for name in ["bad.test.zone", "db.any"] {
-            try? FileManager.default.removeItem(atPath: "\(place.path)/\(name)")
+            try? FileManager.default.removeItem(atPath: "\(folder.path)/\(name)")
         }
-        _ = try place.write("bad.test.zone", Self.zone(www: 22))
+        _ = try folder.write("bad.test.zone", Self.zone(www: 22))
         try await server.answers("www.bad.test", "192.0.2.22\n")
         #expect(try await server.degraded() == "")
         // The last valid version stays loaded. Without the rename, a scan could report the empty file instead.
-        try Self.zone(www: 300).write(toFile: "\(place.path)/bad.test.zone", atomically: true, encoding: .utf8)
+        try Self.zone(www: 300).write(toFile: "\(folder.path)/bad.test.zone", atomically: true, encoding: .utf8)
         _ = try await server.process.error(containing: "; still serving the previous version of the zone")
         #expect(try await server.run("lookup", "www.bad.test").output == "192.0.2.22\n")
         #expect(try await server.degraded().contains("bad.test.zone:5: "))
@@ -265,19 +265,19 @@ struct ZoneFilesTests {
 
     @Test("Files with an unknown, unexpected or duplicate zone are reported")
     func unclearFiles() async throws {
-        let place = try TemporaryFolder()
-        let address = try place.write("db.192.168.1", Self.zone(www: 11))
-        let other = try place.write("other", "$ORIGIN other.test.\n" + Self.zone(www: 11))
-        _ = try place.write("example.test.zone", Self.zone(www: 11))
-        let second = try place.write("example.test.db", Self.zone(www: 22))
+        let folder = try TemporaryFolder()
+        let address = try folder.write("db.192.168.1", Self.zone(www: 11))
+        let other = try folder.write("other", "$ORIGIN other.test.\n" + Self.zone(www: 11))
+        _ = try folder.write("example.test.zone", Self.zone(www: 11))
+        let second = try folder.write("example.test.db", Self.zone(www: 22))
         let server = try await RunningServer([
-            "--zones", place.path, "--zone", "named.test=\(other)", "--zone", "gone.test=\(place.path)/gone",
+            "--zones", folder.path, "--zone", "named.test=\(other)", "--zone", "gone.test=\(folder.path)/gone",
         ])
         for line in [
             "\(address): cannot determine the zone from the file name, and there is no $ORIGIN; the file is not loaded",
             "\(other): contains the zone other.test., expected named.test.; the file is not loaded, "
                 + "so queries for named.test. get SERVFAIL",
-            "\(place.path)/gone: does not exist; the file is not loaded, so queries for gone.test. get SERVFAIL",
+            "\(folder.path)/gone: does not exist; the file is not loaded, so queries for gone.test. get SERVFAIL",
             "zone example.test. is already defined in \(second); the file is not loaded",
         ] {
             _ = try await server.process.error(containing: line)
@@ -291,12 +291,12 @@ struct ZoneFilesTests {
 
     @Test("A CNAME that conflicts with an instance blocks a reload but not a restart")
     func aliasBesideRegistration() async throws {
-        let place = try TemporaryFolder()
-        let flags = ["--zones", place.path + "/zones", "--data-dir", place.path + "/data"]
-        try Self.make(["zones": 11], in: place)
+        let folder = try TemporaryFolder()
+        let flags = ["--zones", folder.path + "/zones", "--data-dir", folder.path + "/data"]
+        try Self.make(["zones": 11], in: folder)
         let first = try await RunningServer(flags)
         _ = try await first.run("add", "web", "10.0.0.1:80", "--id", "w", "--lease", "10m")
-        let file = try place.write("zones/skydns.local.zone", Self.zone(www: 22) + "w.web CNAME www\n")
+        let file = try folder.write("zones/skydns.local.zone", Self.zone(www: 22) + "w.web CNAME www\n")
         let line = "\(file): CNAME w.web.skydns.local. conflicts with a registered instance of the same name; "
         _ = try await first.process.error(containing: line + "the file is not loaded, so queries for skydns.local. ")
         #expect(try await first.run("lookup", "web.skydns.local").output == "10.0.0.1\n")
@@ -316,9 +316,9 @@ struct ZoneFilesTests {
         "Invalid --zone values exit with status 2",
         arguments: ["example.test", "=file", "a..b=file", "a.test=x,A.test.=y"])
     func wrongValues(text: String) async throws {
-        let ended = try await RegdnsProcess.run(["check-config", "--zone", text])
-        #expect(ended.status == 2)
-        #expect(ended.errors.hasPrefix("regdns: --zone: "), "\(ended.errors)")
+        let result = try await RegdnsProcess.run(["check-config", "--zone", text])
+        #expect(result.status == 2)
+        #expect(result.errors.hasPrefix("regdns: --zone: "), "\(result.errors)")
     }
 }
 

@@ -19,7 +19,7 @@ final class RegistryProcess: Sendable {
                 "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:\(port)", "--etcd", "off", "--forward", "off",
                 "--lease-min", "1s",
             ] + flags, environment: ["PATH": "/usr/bin:/bin", "HOME": "/nonexistent"])
-        let line = try await child.output.line(beginning: "regdns ready ", within: child.patience)
+        let line = try await child.output.line(beginning: "regdns ready ", within: child.timeLimit)
         let address = try #require(line.split(separator: " ").first { $0.hasPrefix("http=") }).dropFirst(5)
         url = address.contains("://") ? String(address) : "http://\(address)"
     }

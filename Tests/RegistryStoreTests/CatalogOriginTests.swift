@@ -9,7 +9,7 @@ struct CatalogOriginTests {
         ("amalgam8", nil), ("", nil), ("@a", nil), ("files@", nil), ("files@,", nil), ("files@a,a", nil),
     ])
     func texts(_ text: String, _ expected: String?) {
-        let origin = CatalogOrigin(text)
+        let origin = SourceOrigin(text)
         #expect(origin.map { ([$0.source] + $0.witnesses).joined(separator: " ") } == expected)
         if let origin { #expect(origin.text == text) }
     }

@@ -45,9 +45,11 @@ struct DynamicRecordTests {
     }
 
     @Test func invalidRecordsAreRejected() throws {
-        for name in ["*.lan", "a.*.lan", "."] { #expect(throws: RegistryError.self) { try record(name) } }
+        #expect(throws: RegistryError.self) { try record(".") }
         let invalid: [(RRType, [UInt8])] = [
-            (.ns, [0]), (.a, [1]), (.txt, [5, 1]), (.cname, [0xc0, 12]), (.dhcid, []),
+            (.ns, [0]), (.a, [1]), (.txt, [5, 1]), (.cname, [0xc0, 12]), (.dhcid, []), (.dname, [0]),
+            (.dnskey, [1, 0, 3, 13, 1]), (.any, [1]), (RRType(rawValue: 1234), [1]), (.sshfp, [4, 2, 1]),
+            (.tlsa, [3, 1, 1]), (.caa, [0, 1, 0x20]),
         ]
         for (type, rdata) in invalid { #expect(throws: RegistryError.self) { try record("a", type, rdata) } }
         #expect(throws: RegistryError.self) { try record("a", ttl: .max) }

@@ -105,7 +105,7 @@ struct EntryFormTests {
                 #expect(twin.entry.identity == whole.entry.identity && twin.entry.cost == whole.entry.cost)
                 #expect(
                     twin.entry.isAnswered == whole.entry.isAnswered
-                        && twin.entry.isFromCatalog == whole.entry.isFromCatalog)
+                        && twin.entry.isFromSource == whole.entry.isFromSource)
             }
         }
         #expect(count > 20)
@@ -132,7 +132,7 @@ struct EntryFormTests {
         for number in 0..<20 { try first.register("web", "i\(number)", lease: .own(milliseconds: 1000)) }
         for number in [0, 3, 4, 19] { try first.delete(first.layout.primaryKey(service: "web", id: "i\(number)")) }
         first.registry.startJournal(maxCount: 100, isFullSnapshot: true)
-        let group = try #require(first.registry.takeGroup())
+        let group = try #require(first.registry.takeCommitGroup())
         var content = DurableContent()
         content.entries = group.notes.compactMap { note in
             guard case .put(let entry, let lease) = note else { return nil }

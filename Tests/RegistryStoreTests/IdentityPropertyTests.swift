@@ -159,8 +159,8 @@ struct IdentityPropertyTests {
             let changes = values.shuffled(using: &random).map { MirrorChange.put($0) }
             _ = core.mirror(
                 [MirroredSpace(.default, changes)], revision: 9, restarts: true, now: MergeTests.now)
-            let kept = core.snapshot().changes.compactMap(\.current)
-            #expect(kept.map(\.modRevision).sorted() == [3, 7, 9, 9], "who is shown otherwise was not put again")
+            let retained = core.snapshot().changes.compactMap(\.current)
+            #expect(retained.map(\.modRevision).sorted() == [3, 7, 9, 9], "who is shown otherwise was not put again")
             seen.insert(core.entry(.default, id: "a").map { text($0.key) } ?? "nobody")
             let problem = core.checkInvariants()
             #expect(problem == nil)

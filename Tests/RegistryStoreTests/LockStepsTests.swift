@@ -80,7 +80,7 @@ struct LockStepsTests {
         },
         Case("the journal of everything") { fixture in
             fixture.registry.startJournal(maxCount: 10, isFullSnapshot: true)
-            let group = try #require(fixture.registry.takeGroup())
+            let group = try #require(fixture.registry.takeCommitGroup())
             #expect(group.isFullSnapshot && group.notes.count == keys)
         },
         Case("a session with a peer that has nothing") { fixture in
@@ -90,14 +90,20 @@ struct LockStepsTests {
             while let page = fixture.registry.nextPage(of: &source) { operations += page.operations.count }
             #expect(operations == keys)
         },
+        Case("the drain of a host, in a namespace with raw values") { fixture in
+            try fixture.put(fixture.key("raw/a"), #"{"host":"DB.example"}"#)
+            try fixture.registry.apply([.drain(.host(.name("db.example")))])
+            let drained = fixture.registry.instances(on: .name("db.Example"), in: .default)
+            #expect(drained.map(\.status) == ["OUT_OF_SERVICE"])
+        },
         Case("a standstill, and the end of all leases at one moment") { fixture in
             fixture.clock.advance(milliseconds: 90_000)
             #expect(fixture.registry.extendLeases(afterPause: 90_000))
             #expect(fixture.registry.expireDue() == nil)
             fixture.clock.advance(milliseconds: 60_000)
-            var ended = 0
-            while let receipt = fixture.registry.expireDue() { ended += receipt.changes.count }
-            #expect(ended == keys)
+            var finished = 0
+            while let receipt = fixture.registry.expireDue() { finished += receipt.changes.count }
+            #expect(finished == keys)
         },
         Case("the end of leases with many keys each at one moment") { fixture in
             for lease in 1...12 {

@@ -114,7 +114,7 @@ struct MemoryCeilingTests {
         #expect(store.registry.journalCount == 3)
         try store.put([1], "")
         #expect(store.registry.journalCount == 100)
-        _ = store.registry.takeGroup()
+        _ = store.registry.takeCommitGroup()
         try store.put([1], "x")
         #expect(store.registry.journalCount == 1)
     }

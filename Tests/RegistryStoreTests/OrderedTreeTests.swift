@@ -140,9 +140,9 @@ struct OrderedTreeTests {
             if step % 250 == 0 { copies.append((tree, tree.elements.map(\.bytes))) }
             if step % 333 == 0, !copies.isEmpty {
                 // Changing one copy must not affect the others.
-                let place = random.below(copies.count)
-                copies[place].tree.insert(item)
-                copies[place].bytes = copies[place].tree.elements.map(\.bytes)
+                let position = random.below(copies.count)
+                copies[position].tree.insert(item)
+                copies[position].bytes = copies[position].tree.elements.map(\.bytes)
             }
         }
         for copy in copies {

@@ -7,15 +7,15 @@ import Testing
 struct RevisionSequenceTests {
     private static let exact: Int64 = 1 << 53
 
-    private func node(_ clock: VirtualClock, mark: UInt8) throws -> Fixture {
-        let fixture = try Fixture(node: "n\(mark)", origin: UInt64(mark) + 1, clock: clock)
-        fixture.registry.beginRevisions(at: clock.registryClock.unixMilliseconds(), mark: mark)
+    private func node(_ clock: VirtualClock, marker: UInt8) throws -> Fixture {
+        let fixture = try Fixture(node: "n\(marker)", origin: UInt64(marker) + 1, clock: clock)
+        fixture.registry.beginRevisions(at: clock.registryClock.unixMilliseconds(), marker: marker)
         return fixture
     }
 
     @Test("A standalone node starts from the clock and increments by one")
     func alone() throws {
-        let node = try node(VirtualClock(), mark: 0)
+        let node = try node(VirtualClock(), marker: 0)
         let first = node.registry.revision
         #expect(String(first).count == 12)
         for step in 1...3 { #expect(try node.put(node.key("a"), "\(step)").revision == first + Int64(step)) }
@@ -34,7 +34,7 @@ struct RevisionSequenceTests {
     func wandering(round: Int) throws {
         var random = SeededRandom(test: "wandering client \(round)")
         let clock = VirtualClock()
-        let nodes = try [3, 200, 255].map { try node(clock, mark: $0) }
+        let nodes = try [3, 200, 255].map { try node(clock, marker: $0) }
         var givers: [Int64: Int] = [:]
         // Like confd, the client remembers the highest revision that it has seen and watches from the next one.
         var (greatest, place) = (nodes[0].registry.revision, 0)
@@ -63,16 +63,16 @@ struct RevisionSequenceTests {
     }
 
     @Test(
-        "Revisions issued by others while a node was down are foreign, even with the same mark",
+        "Revisions issued by others while a node was down are foreign, even with the same marker",
         arguments: [0, 9] as [UInt8])
-    func away(mark: UInt8) throws {
+    func away(marker: UInt8) throws {
         let clock = VirtualClock()
-        let (node, other) = (try node(clock, mark: 9), try node(clock, mark: 9))
+        let (node, other) = (try node(clock, marker: 9), try node(clock, marker: 9))
         let last = try node.put(node.key("a"), "1").revision
         clock.advance(milliseconds: 5_000)
         let foreign = try other.put(other.key("a"), "2").revision
         clock.advance(milliseconds: 5_000)
-        node.registry.beginRevisions(at: 1, mark: mark)
+        node.registry.beginRevisions(at: 1, marker: marker)
         #expect(node.registry.revision > foreign && !node.registry.canFollow(fromRevision: foreign + 1))
         #expect(node.registry.canFollow(fromRevision: last + 1))
     }
@@ -80,7 +80,7 @@ struct RevisionSequenceTests {
     @Test("A later change has a higher revision, whichever node makes it")
     func common() throws {
         let clock = VirtualClock()
-        let nodes = try [250, 7].map { try node(clock, mark: $0) }
+        let nodes = try [250, 7].map { try node(clock, marker: $0) }
         var last: Int64 = 0
         for step in 0..<20 {
             clock.advance(milliseconds: 1_000)
@@ -94,15 +94,15 @@ struct RevisionSequenceTests {
     func foreign() throws {
         let clock = VirtualClock()
         let count = clock.registryClock.unixMilliseconds() - 1_577_836_800_000 + 250_000
-        for mark in [0, 5, 255] as [UInt8] {
+        for marker in [0, 5, 255] as [UInt8] {
             for old in [1, 5, 128, 255] as [Int64] {
-                let registry = try node(clock, mark: mark).registry
+                let registry = try node(clock, marker: marker).registry
                 #expect(!registry.canFollow(fromRevision: old << 45 | count))
                 #expect(registry.revision(above: old << 45 | count) > old << 45 | count)
                 #expect(registry.revision < Self.exact)
             }
             for number in [Self.exact - 1, Self.exact, .max] {
-                let registry = try node(clock, mark: mark).registry
+                let registry = try node(clock, marker: marker).registry
                 let before = registry.revision
                 #expect(!registry.canFollow(fromRevision: number))
                 #expect(registry.revision(above: number) == before)
@@ -112,11 +112,12 @@ struct RevisionSequenceTests {
 
     @Test("A badly wrong clock does not exhaust the revision space", arguments: [Int64.min, -1, 0, 1 << 50, .max])
     func clocks(unixMilliseconds: Int64) throws {
-        for mark in [0, 1, 255] as [UInt8] {
-            let revision = ClusterRevisions.next(after: 0, mark: mark, lane: .whole, unixMilliseconds: unixMilliseconds)
-            #expect(revision > 0 && revision < Self.exact && ClusterRevisions.mark(of: revision) == mark)
+        for marker in [0, 1, 255] as [UInt8] {
+            let revision = ClusterRevisions.next(
+                after: 0, marker: marker, timeSlot: .whole, unixMilliseconds: unixMilliseconds)
+            #expect(revision > 0 && revision < Self.exact && ClusterRevisions.marker(of: revision) == marker)
             let fixture = try Fixture()
-            fixture.registry.beginRevisions(at: unixMilliseconds, mark: 0)
+            fixture.registry.beginRevisions(at: unixMilliseconds, marker: 0)
             #expect(fixture.registry.revision > 0 && fixture.registry.revision <= 1 << 44)
         }
     }
@@ -124,24 +125,27 @@ struct RevisionSequenceTests {
     @Test("Revisions keep increasing when a node joins or leaves a cluster")
     func moves() throws {
         let clock = VirtualClock()
-        let node = try node(clock, mark: 0)
-        for mark in [9, 0, 10, 9, 0] as [UInt8] {
+        let node = try node(clock, marker: 0)
+        for marker in [9, 0, 10, 9, 0] as [UInt8] {
             let before = node.registry.revision
-            node.registry.beginRevisions(at: 1, mark: mark)
+            node.registry.beginRevisions(at: 1, marker: marker)
             #expect(node.registry.revision > before)
             #expect(node.registry.canFollow(fromRevision: before) && node.registry.canFollow(fromRevision: before + 1))
-            #expect(try node.put(node.key("a"), "\(mark)").revision > before)
+            #expect(try node.put(node.key("a"), "\(marker)").revision > before)
         }
     }
 
-    @Test("Nodes with the same mark in different lanes never accept each other's revisions", arguments: [2, 3, 17])
-    func lanes(count: Int) throws {
+    @Test(
+        "Nodes with the same marker in different time slots never accept each other's revisions", arguments: [2, 3, 17])
+    func timeSlots(count: Int) throws {
         var random = SeededRandom(test: "revision lanes \(count)")
         let clock = VirtualClock()
-        let nodes = try (0..<count).map { _ in try node(clock, mark: 9) }
-        // Without lanes, they issue the same numbers.
+        let nodes = try (0..<count).map { _ in try node(clock, marker: 9) }
+        // Without time slots, they issue the same numbers.
         #expect(nodes[0].registry.revision == nodes[1].registry.revision)
-        for (index, node) in nodes.enumerated() { node.registry.setRevisionLane(RevisionLane(index: index, of: count)) }
+        for (index, node) in nodes.enumerated() {
+            node.registry.setRevisionTimeSlot(RevisionTimeSlot(index: index, of: count))
+        }
         var issued = nodes.map { [$0.registry.revision] }
         for step in 0..<30 {
             let writer = random.below(count)

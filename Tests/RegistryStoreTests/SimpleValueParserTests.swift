@@ -39,9 +39,9 @@ struct SimpleValueParserTests {
         for text in Self.plain {
             var bytes = Array(text.utf8)
             for _ in 0...random.below(2) {
-                let place = random.below(bytes.count)
-                bytes.remove(at: place)
-                if random.below(2) == 0 { bytes.insert(octets[random.below(octets.count)], at: place) }
+                let position = random.below(bytes.count)
+                bytes.remove(at: position)
+                if random.below(2) == 0 { bytes.insert(octets[random.below(octets.count)], at: position) }
             }
             guard let read = SimpleValueParser.read(bytes) else { continue }
             #expect(try read == SkyDNSMessage.decode(bytes), "\(String(decoding: bytes, as: UTF8.self))")

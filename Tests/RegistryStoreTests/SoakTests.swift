@@ -23,11 +23,11 @@ struct SoakTests {
                 }
                 state.revision = batch.revision
                 for change in batch.changes {
-                    let place = "\(change.namespace) \(text(change.key))"
-                    if !Self.isKnown(change.previous, as: state.entries[place]) {
-                        state.problems.append("\(place) was not what the change says, revision \(batch.revision)")
+                    let location = "\(change.namespace) \(text(change.key))"
+                    if !Self.isKnown(change.previous, as: state.entries[location]) {
+                        state.problems.append("\(location) was not what the change says, revision \(batch.revision)")
                     }
-                    state.entries[place] = change.current
+                    state.entries[location] = change.current
                 }
             }
         }

@@ -95,9 +95,9 @@ struct TombstoneTests {
         #expect(counts.tombstoneBytes <= 20_000)
         #expect(counts.tombstones + counts.tombstonesEvicted == 500)
         #expect(counts.tombstones > 50)
-        let kept = fixture.registry.state.withLock { $0.core.tombstones.all().map { text($0.key) } }
-        #expect(kept.contains(text(fixture.key("k499"))))
-        #expect(!kept.contains(text(fixture.key("k0"))))
+        let retained = fixture.registry.state.withLock { $0.core.tombstones.all().map { text($0.key) } }
+        #expect(retained.contains(text(fixture.key("k499"))))
+        #expect(!retained.contains(text(fixture.key("k0"))))
         #expect(fixture.registry.state.withLock { $0.core.tombstones.floors[7] } ?? 0 > 100)
     }
 
@@ -135,10 +135,10 @@ struct TombstoneTests {
         for _ in 0..<80 {
             fixture.clock.advance(milliseconds: 1000)
             fixture.registry.expireDue()
-            let kept = fixture.registry.state.withLock { $0.core.tombstones.all() }
+            let retained = fixture.registry.state.withLock { $0.core.tombstones.all() }
             let expected = removedAt.filter { $0.value + day > fixture.clock.now }
             // Entries that expired in the meantime have their own tombstones, so ignore those.
-            let old = kept.filter { expected[text($0.key)] == $0.removedAt }
+            let old = retained.filter { expected[text($0.key)] == $0.removedAt }
             #expect(old.count == expected.count, "seed \(random.seed)")
         }
     }

@@ -74,6 +74,27 @@ struct ClockSkewMonitorTests {
         }
     }
 
+    @Test(
+        "Clocks that step together agree again with the next sample", arguments: [-3_600_000, -30_000, -6_000, 30_000])
+    func commonStep(step: Int64) {
+        var watch = Self.watch([0, 10])
+        var stepped = Self.moment(10_000)
+        stepped.unix += step
+        let steps = [Self.moment(0), Self.moment(9_000), stepped, stepped].map { watch.noticeStep(now: $0) }
+        #expect(steps == [false, false, true, false])
+        #expect((watch.verdict(now: stepped) == .fine) == (step < 0))
+        for peer in ["p0", "p1"] { watch.recordSample(from: peer, sentUnix: stepped.unix - 3, now: stepped) }
+        #expect(watch.verdict(now: stepped) == .fine)
+    }
+
+    @Test("The fence is lifted when a peer that was ahead is corrected")
+    func correctedPeer() {
+        var watch = Self.watch([30_000])
+        #expect(watch.verdict(now: Self.moment(0)) == .fence(WriteFence(offsetMilliseconds: 30_000)))
+        watch.recordSample(from: "p0", sentUnix: Self.moment(1_000).unix, now: Self.moment(1_000))
+        #expect(watch.verdict(now: Self.moment(1_000)) == .fine)
+    }
+
     @Test("A send timestamp is converted using the sender's known offset")
     func ownTime() {
         for offset in [-3_600_000, 90_000] as [Int64] {

@@ -62,12 +62,12 @@ struct FramePropertyTests {
 extension SeededRandom {
     fileprivate mutating func damage(_ bytes: inout [UInt8]) {
         guard !bytes.isEmpty else { return }
-        let place = below(bytes.count)
+        let position = below(bytes.count)
         switch below(4) {
-        case 0: bytes[place] = UInt8(truncatingIfNeeded: next())
-        case 1: bytes[place] ^= 1 << UInt8(below(8))
-        case 2: bytes.remove(at: place)
-        default: bytes.insert([0, 1, 0x7f, 0x80, 0xff][below(5)], at: place)
+        case 0: bytes[position] = UInt8(truncatingIfNeeded: next())
+        case 1: bytes[position] ^= 1 << UInt8(below(8))
+        case 2: bytes.remove(at: position)
+        default: bytes.insert([0, 1, 0x7f, 0x80, 0xff][below(5)], at: position)
         }
     }
 

@@ -11,17 +11,17 @@ struct TimeoutError: Error, CustomStringConvertible {
 
 /// Runs `body` with a timeout.
 func within<Value: Sendable>(
-    _ patience: Duration, _ what: String, _ body: @escaping @Sendable () async throws -> Value
+    _ timeLimit: Duration, _ what: String, _ body: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
     try await withThrowingTaskGroup(of: Value?.self) { group in
         group.addTask { try await body() }
         group.addTask {
-            try await Task.sleep(for: patience)
+            try await Task.sleep(for: timeLimit)
             return nil
         }
         defer { group.cancelAll() }
         guard let value = try await group.next() ?? nil else {
-            throw TimeoutError(description: "\(what): not in \(patience)")
+            throw TimeoutError(description: "\(what): not in \(timeLimit)")
         }
         return value
     }
@@ -103,12 +103,12 @@ struct TestNode: Sendable {
 
     /// Waits until the node's member list satisfies the condition.
     func wait(
-        _ what: String, within patience: Duration = .seconds(10),
+        _ what: String, within timeLimit: Duration = .seconds(10),
         until isThere: @escaping @Sendable ([Member]) -> Bool
     ) async throws {
         let node = node
         do {
-            try await within(patience, "\(node.name): \(what)") {
+            try await within(timeLimit, "\(node.name): \(what)") {
                 // Poll, because a suspect that refutes becomes alive again without an event.
                 while !isThere(try await node.members()) { try await Task.sleep(for: .milliseconds(10)) }
             }
@@ -119,15 +119,15 @@ struct TestNode: Sendable {
     }
 
     func wait(
-        for name: NodeName, toBe state: NodeState, within patience: Duration = .seconds(10)
+        for name: NodeName, toBe state: NodeState, within timeLimit: Duration = .seconds(10)
     ) async throws {
-        try await wait("\(name) is \(state)", within: patience) { members in
+        try await wait("\(name) is \(state)", within: timeLimit) { members in
             members.contains { $0.name == name && $0.state == state }
         }
     }
 
-    func wait(forAlive count: Int, within patience: Duration = .seconds(10)) async throws {
-        try await wait("\(count) alive", within: patience) { members in
+    func wait(forAlive count: Int, within timeLimit: Duration = .seconds(10)) async throws {
+        try await wait("\(count) alive", within: timeLimit) { members in
             members.count { $0.state == .alive } == count
         }
     }

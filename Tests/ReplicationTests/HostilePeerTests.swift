@@ -19,7 +19,7 @@ struct HostilePeerTests {
     }
 
     private static func pingIsAnswered(_ address: GossipAddress, _ number: UInt32) async throws -> Bool {
-        try acked(try await RawPeer.ask(address, [try ping(number)])) == number
+        try acked(try await RawPeer.sendRequest(address, [try ping(number)])) == number
     }
 
     /// Returns the sequence number if the response is an ack.
@@ -60,7 +60,7 @@ struct HostilePeerTests {
     @Test("Undecodable streams are handled as in memberlist and change nothing", arguments: bad)
     func unreadable(input: Bad) async throws {
         let node = try await TestNode.start("target")
-        let heard = try await RawPeer.ask(node.node.bound, [input.bytes])
+        let heard = try await RawPeer.sendRequest(node.node.bound, [input.bytes])
         if input.isAnswered {
             guard case .error = try Self.answer(heard) else {
                 Issue.record("\(heard)")
@@ -79,16 +79,16 @@ struct HostilePeerTests {
         let node = try await TestNode.start("target")
         let address = node.node.bound
         let ping = try Self.ping(7)
-        let single = try await RawPeer.ask(address, ping.map { [$0] }, pause: .milliseconds(2))
+        let single = try await RawPeer.sendRequest(address, ping.map { [$0] }, pause: .milliseconds(2))
         #expect(try Self.acked(single) == 7)
-        let half = try await RawPeer.ask(address, [ping], closing: true)
+        let half = try await RawPeer.sendRequest(address, [ping], closing: true)
         #expect(try Self.acked(half) == 7)
-        let two = try await RawPeer.ask(address, [ping + (try Self.ping(8))])
+        let two = try await RawPeer.sendRequest(address, [ping + (try Self.ping(8))])
         #expect(two == single, "one answer, whole, though more came than was asked for")
-        let otherName = try await RawPeer.ask(address, [try Self.ping(9, "somebody")])
+        let otherName = try await RawPeer.sendRequest(address, [try Self.ping(9, "somebody")])
         #expect(otherName.isEmpty)
-        let cutShort = try await RawPeer.ask(address, [Array(ping.dropLast(3))], closing: true)
-        #expect(cutShort.isEmpty)
+        let truncated = try await RawPeer.sendRequest(address, [Array(ping.dropLast(3))], closing: true)
+        #expect(truncated.isEmpty)
         await node.node.shutdown()
     }
 
@@ -96,9 +96,9 @@ struct HostilePeerTests {
     func silent() async throws {
         let node = try await TestNode.start("target") { $0.timing.streamTimeout = 300 }
         let start = ContinuousClock.now
-        let heard = try await RawPeer.ask(node.node.bound, [])
+        let heard = try await RawPeer.sendRequest(node.node.bound, [])
         #expect(heard.isEmpty)
-        let slow = try await RawPeer.ask(
+        let slow = try await RawPeer.sendRequest(
             node.node.bound, [[208, 0, 0, 1, 0]] + [[UInt8]](repeating: [6], count: 40), pause: .milliseconds(20))
         #expect(slow.isEmpty)
         #expect(ContinuousClock.now - start < .seconds(5))
@@ -115,14 +115,14 @@ struct HostilePeerTests {
         }
         let address = node.node.bound
         try await withThrowingTaskGroup(of: [UInt8].self) { group in
-            for _ in 0..<limit { group.addTask { try await RawPeer.ask(address, []) } }
+            for _ in 0..<limit { group.addTask { try await RawPeer.sendRequest(address, []) } }
             try await within(.seconds(5), "all connected") {
                 while try await node.node.counters().transport.streamsIn < limit {
                     try await Task.sleep(for: .milliseconds(5))
                 }
             }
             // None has been idle for long enough, so the next one is closed immediately.
-            #expect(try await RawPeer.ask(address, [try Self.ping(1)]).isEmpty)
+            #expect(try await RawPeer.sendRequest(address, [try Self.ping(1)]).isEmpty)
             #expect(try await node.node.counters().transport.streamsBeyondLimit == 1)
             try await within(.seconds(5), "room") {
                 while try await !Self.pingIsAnswered(address, 2) { try await Task.sleep(for: .milliseconds(50)) }
@@ -139,7 +139,7 @@ struct HostilePeerTests {
         let node = try await TestNode.start("target") { $0.limits.streamBytes = 100_000 }
         // An application message that declares more than the limit.
         let head = [208, 0, 10, 0, 0] as [UInt8]
-        let heard = try await RawPeer.ask(node.node.bound, [head, [UInt8](repeating: 1, count: 200_000)])
+        let heard = try await RawPeer.sendRequest(node.node.bound, [head, [UInt8](repeating: 1, count: 200_000)])
         #expect(heard.isEmpty)
         #expect(try await node.node.counters().transport.streamBytesBeyondLimit == 1)
         #expect(try await Self.pingIsAnswered(node.node.bound, 3))
@@ -179,7 +179,7 @@ struct HostilePeerTests {
     func strangers() async throws {
         let network = AddressBlock(ip: [10, 0, 0, 0], bits: 8)
         let node = try await TestNode.start("target") { $0.admitted = [network].compactMap { $0 } }
-        #expect(try await RawPeer.ask(node.node.bound, [try Self.ping(1)]).isEmpty)
+        #expect(try await RawPeer.sendRequest(node.node.bound, [try Self.ping(1)]).isEmpty)
         #expect(try await node.node.counters().transport.disallowedStreams == 1)
         await node.node.shutdown()
     }

@@ -170,20 +170,20 @@ struct LeaseManagerTests {
             Self.lease(3, ownerNode: "d", isSuspended: true), Self.lease(4, ownerNode: "a", length: 1000),
         ]
         #expect(leaseManager.step(.members(["a", "b", "c"]), now: Self.moment(1000), leases).isEmpty)
-        var ended: [(Int64, [LeaseID])] = []
+        var finished: [(Int64, [LeaseID])] = []
         for time in stride(from: Int64(1000), through: 50_000, by: 100) {
             for effect in leaseManager.step(.tick, now: Self.moment(time), leases) {
                 guard case .expire(let ids, of: "d") = effect else {
                     Issue.record("unexpected \(effect)")
                     continue
                 }
-                ended.append((time, ids))
+                finished.append((time, ids))
                 leases.removeAll { ids.contains($0.id) }
             }
         }
         // 4 s plus a 10 s grace period, and 30 s plus a 15 s grace period.
-        #expect(ended.map(\.0) == [15_000, 46_000])
-        #expect(ended.map(\.1) == [[LeaseID(2)], [LeaseID(1)]])
+        #expect(finished.map(\.0) == [15_000, 46_000])
+        #expect(finished.map(\.1) == [[LeaseID(2)], [LeaseID(1)]])
         #expect(leaseManager.counts.expiredAsSuccessor == 2)
     }
 
@@ -249,14 +249,14 @@ struct LeaseManagerTests {
         settings.maxHandoverLeases = 5
         var leaseManager = LeaseManager(settings)
         _ = leaseManager.step(.members(others + ["d", "e"]), now: Self.moment(0))
-        func hand(_ ids: ClosedRange<Int64>, from ownerNode: String) {
+        func feed(_ ids: ClosedRange<Int64>, from ownerNode: String) {
             let handed = ids.map { Handover(id: LeaseID($0), remainingMilliseconds: 1000) }
             _ = leaseManager.step(.handover(handed, from: ownerNode), now: Self.moment(0))
         }
-        hand(100...102, from: "e")
-        hand(1...4, from: "d")
+        feed(100...102, from: "e")
+        feed(1...4, from: "d")
         // Repeating a known entry uses no additional capacity.
-        hand(1...2, from: "d")
+        feed(1...2, from: "d")
         #expect(leaseManager.counts.handedOverBeyondLimit == 2)
         #expect(leaseManager.handedOver.reduce(0) { $0 + $1.deadlines.count } == 5)
         let leases = (1...3).map { Self.lease(Int64($0), ownerNode: "d", length: 8000) }

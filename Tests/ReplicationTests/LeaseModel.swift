@@ -358,13 +358,13 @@ final class LeaseModel {
             && nodes.allSatisfy { $0.isUp && $0.view.allSatisfy { $0 } }
         for index in instances.indices {
             for node in nodes.indices where nodes[node].isUp {
-                let place = index * nodes.count + node
+                let position = index * nodes.count + node
                 let isVisible = nodes[node].registry.entry(namespace: .default, id: "i\(index)") != nil
                 let isRenewing = instances[index].isOn && now - instances[index].since > 60
-                absent[place] = isCalm && isRenewing && !isVisible ? absent[place] + 1 : 0
-                stale[place] = isCalm && !instances[index].isOn && isVisible ? stale[place] + 1 : 0
-                worstAbsence = max(worstAbsence, Double(absent[place] * Self.step) / 1000)
-                worstStaleness = max(worstStaleness, Double(stale[place] * Self.step) / 1000)
+                absent[position] = isCalm && isRenewing && !isVisible ? absent[position] + 1 : 0
+                stale[position] = isCalm && !instances[index].isOn && isVisible ? stale[position] + 1 : 0
+                worstAbsence = max(worstAbsence, Double(absent[position] * Self.step) / 1000)
+                worstStaleness = max(worstStaleness, Double(stale[position] * Self.step) / 1000)
             }
         }
     }

@@ -37,6 +37,26 @@ struct OverflowTests {
         #expect(net.registry(2).counts().entries == missing.count)
     }
 
+    @Test("Restarted nodes that had rejected writes do not complete each other")
+    func afterRestart() throws {
+        let net = try ReplicatorCluster(count: 2) { $0.initialGaps = [.refusedEntries] }
+        for node in 0..<2 { net.give(.peers([ReplicatorCluster.name(1 - node)], ready: []), to: node) }
+        try net.run(milliseconds: 30_000)
+        #expect(net[0].replicator.lacksRoom && net[1].replicator.lacksRoom)
+        net.give(.declareComplete, to: 0)
+        net.updatePeers()
+        #expect(try net.run(atMost: 10_000) { !net[1].replicator.lacksRoom } != nil)
+    }
+
+    @Test("A later write that fits does not hide the missing ones")
+    func missingWrites() throws {
+        let net = try overflowingCluster(lease: .permanent)
+        let present = try #require((0..<Self.count).first { net.shows("i\($0)", at: 2) })
+        try net.delete("i\(present)", at: 0)
+        try net.run(milliseconds: 10_000)
+        #expect(net.registry(2).lacksRefusedWrites && !net.registry(1).lacksRefusedWrites)
+    }
+
     @Test("Another node expires the leases of which it is the successor")
     func successor() throws {
         let names = (0..<3).map(ReplicatorCluster.name)

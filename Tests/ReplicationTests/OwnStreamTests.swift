@@ -30,16 +30,16 @@ struct OwnStreamTests {
                             return 0
                         }
                         group.addTask {
-                            var place = 0
+                            var position = 0
                             for try await frame in stream.frames {
                                 let isSame =
                                     Array(frame.readableBytesView)
-                                    == [UInt8](repeating: UInt8(place), count: place * 4_000)
-                                #expect(isSame, "frame \(place)")
-                                place += 1
-                                if place == count { break }
+                                    == [UInt8](repeating: UInt8(position), count: position * 4_000)
+                                #expect(isSame, "frame \(position)")
+                                position += 1
+                                if position == count { break }
                             }
-                            return place
+                            return position
                         }
                         return try await group.reduce(0, +)
                     }
@@ -52,10 +52,10 @@ struct OwnStreamTests {
     @Test("A frame immediately after the first message is not lost")
     func behind() async throws {
         let node = try await TestNode.start("target") { $0.compresses = false }
-        let heard = try await RawPeer.ask(
+        let heard = try await RawPeer.sendRequest(
             node.node.bound, [[208, 0, 0, 0, 2, 1, 2] + [0, 0, 3, 7, 8, 9] + [0, 0], [1, 5]], closing: true)
         #expect(heard == [208, 0, 0, 0, 2, 2, 1] + [0, 0, 3, 7, 8, 9] + [0, 0, 1, 5])
-        let tooLong = try await RawPeer.ask(node.node.bound, [[208, 0, 0, 0, 1, 1] + [255, 255, 255, 0]])
+        let tooLong = try await RawPeer.sendRequest(node.node.bound, [[208, 0, 0, 0, 1, 1] + [255, 255, 255, 0]])
         #expect(tooLong.isEmpty || tooLong == [208, 0, 0, 0, 1, 1])
         await node.node.shutdown()
     }

@@ -86,8 +86,8 @@ struct PreservationTests {
     func keptOnce() {
         var leaseManager = Self.makeManager()
         var leases = Self.due(1...7)
-        let kept = leaseManager.step(.due(leases, ownCount: 10), now: Self.moment(0))
-        #expect(kept == [.preserve((1...7).map { LeaseID($0) }, of: "a")])
+        let retained = leaseManager.step(.due(leases, ownCount: 10), now: Self.moment(0))
+        #expect(retained == [.preserve((1...7).map { LeaseID($0) }, of: "a")])
         for index in leases.indices { leases[index].isPreserved = true }
         #expect(leaseManager.preserves)
         for time in stride(from: Int64(1_000), to: 300_000, by: 1_000) {

@@ -45,7 +45,7 @@ struct RawPeer: Sendable {
     }
 
     /// Sends one request on a new connection.
-    static func ask(
+    static func sendRequest(
         _ address: GossipAddress, _ pieces: [[UInt8]], closing: Bool = false, pause: Duration? = nil
     ) async throws -> [UInt8] {
         try await connect(to: address).say(pieces, closing: closing, pause: pause)

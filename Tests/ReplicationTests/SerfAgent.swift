@@ -48,16 +48,16 @@ final class SerfAgent: Sendable {
     }
 
     func members() async throws -> [Seen] {
-        let ended = try await run("members", "-format=json")
-        return try JSONDecoder().decode(Members.self, from: Data(ended.output.utf8)).members
+        let result = try await run("members", "-format=json")
+        return try JSONDecoder().decode(Members.self, from: Data(result.output.utf8)).members
     }
 
     /// Polls the agent until its member list satisfies the condition.
     func wait(
-        _ what: String, within patience: Duration = .seconds(50), until isThere: @escaping @Sendable ([Seen]) -> Bool
+        _ what: String, within timeLimit: Duration = .seconds(50), until isThere: @escaping @Sendable ([Seen]) -> Bool
     ) async throws {
         do {
-            try await ReplicationTests.within(patience, "\(name): \(what)") { [self] in
+            try await ReplicationTests.within(timeLimit, "\(name): \(what)") { [self] in
                 while !isThere(try await members()) { try await Task.sleep(for: .milliseconds(150)) }
             }
         } catch {

@@ -37,7 +37,7 @@ private struct Scenario: Sendable {
 
     struct Cluster: Sendable {
         /// Gossip misses about one delivery in a hundred here, and the agents' push/pull repairs that only every 30 s.
-        static let patience = Duration.seconds(50)
+        static let timeLimit = Duration.seconds(50)
 
         let agents: [SerfAgent]
         let nodes: [TestNode]
@@ -51,7 +51,7 @@ private struct Scenario: Sendable {
             let status = state == .dead ? "failed" : "\(state)"
             for agent in agents where !gone.contains(agent.name) { try await agent.wait(for: name, toBe: status) }
             for node in nodes where !gone.contains("\(node.name)") {
-                try await node.wait(for: NodeName(name), toBe: state, within: Self.patience)
+                try await node.wait(for: NodeName(name), toBe: state, within: Self.timeLimit)
             }
         }
     }
@@ -119,7 +119,7 @@ private struct Scenario: Sendable {
         try await cluster.agents[2].run("tags", "-set", "kind=changed")
         let wanted = tags([("kind", "changed")])
         for node in cluster.nodes {
-            try await node.wait("tag of s3", within: Cluster.patience) {
+            try await node.wait("tag of s3", within: Cluster.timeLimit) {
                 $0.contains { $0.name == "s3" && $0.meta.ends(with: wanted.dropFirst(2)) }
             }
         }
@@ -167,7 +167,7 @@ private struct Scenario: Sendable {
         #expect(try await cluster.nodes[2].node.counters().core.pauses > before.pauses)
         for node in watchers { try await node.node.update(meta: tags([("end", "pause")])) }
         for stream in events {
-            let failed = try await within(Cluster.patience, "the end of the pause") { () -> [NodeName] in
+            let failed = try await within(Cluster.timeLimit, "the end of the pause") { () -> [NodeName] in
                 var failed: [NodeName] = []
                 for await event in stream {
                     if case .failed(let member) = event { failed.append(member.name) }

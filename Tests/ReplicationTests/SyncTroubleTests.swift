@@ -282,7 +282,7 @@ struct SyncTroubleTests {
                 tail += [UInt8(length >> 16 & 255), UInt8(length >> 8 & 255), UInt8(length & 255)] + record
             }
             if random.oneIn(3) { tail += random.octets(upTo: 9) }
-            let heard = try await RawPeer.ask(a.address, [head, tail], closing: true)
+            let heard = try await RawPeer.sendRequest(a.address, [head, tail], closing: true)
             #expect(heard.first == 208)
             // The stream has ended and the node still works.
             try a.put(0..<10)

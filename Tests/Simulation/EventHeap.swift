@@ -16,10 +16,10 @@ struct EventHeap<Event> {
     mutating func insert(_ event: Event, at time: Int64) {
         nextOrder += 1
         entries.append(Entry(time: time, order: nextOrder, event: event))
-        var place = entries.count - 1
-        while place > 0, entries[place].comes(before: entries[(place - 1) / 2]) {
-            entries.swapAt(place, (place - 1) / 2)
-            place = (place - 1) / 2
+        var position = entries.count - 1
+        while position > 0, entries[position].comes(before: entries[(position - 1) / 2]) {
+            entries.swapAt(position, (position - 1) / 2)
+            position = (position - 1) / 2
         }
     }
 
@@ -28,15 +28,15 @@ struct EventHeap<Event> {
         let last = entries.removeLast()
         guard !entries.isEmpty else { return (first.time, first.event) }
         entries[0] = last
-        var place = 0
+        var offset = 0
         while true {
-            let left = place * 2 + 1
+            let left = offset * 2 + 1
             guard left < entries.count else { break }
             let right = left + 1
             let child = right < entries.count && entries[right].comes(before: entries[left]) ? right : left
-            guard entries[child].comes(before: entries[place]) else { break }
-            entries.swapAt(place, child)
-            place = child
+            guard entries[child].comes(before: entries[offset]) else { break }
+            entries.swapAt(offset, child)
+            offset = child
         }
         return (first.time, first.event)
     }

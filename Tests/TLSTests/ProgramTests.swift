@@ -100,7 +100,7 @@ struct ProgramTests {
                 "-CAfile", files.authority.certificate, "-Verify", "1", "-verify_return_error",
             ], environment: ["PATH": "/usr/bin:/bin"])
         defer { server.signal(SIGKILL) }
-        let line = try await server.output.line(beginning: "ACCEPT 127.0.0.1:", within: server.patience)
+        let line = try await server.output.line(beginning: "ACCEPT 127.0.0.1:", within: server.timeLimit)
         let port = try #require(Int(line.dropFirst("ACCEPT 127.0.0.1:".count)))
         let text = MultiThreadedEventLoopGroup.singleton.any().makePromise(of: ByteBuffer.self)
         let client = try await files.clientTLS(files.client, protocols: ["h2"]).connect(to: port) { Collector(text) }

@@ -124,7 +124,7 @@ struct SignatureTests {
     @Test("A signed query gets its options before the signature, and TC if it does not fit", arguments: [false, true])
     func signedQuery(isLarge: Bool) async throws {
         var request = TSIGRequest(signing: Self.query, with: try Self.key(), now: Self.now)
-        let message = HandlerRequest(bytes: request.bytes, client: ClientAddress(octets: []), isTCP: false) { query in
+        let message = HandlerRequest(bytes: request.bytes, client: IPAddress(octets: []), isTCP: false) { query in
             query == Self.query ? Self.response + [UInt8](repeating: 0, count: isLarge ? 450 : 0) : []
         }
         // Stands in for the EDNS options, by setting RA.

@@ -19,17 +19,17 @@ package final class ChildProcess: Sendable {
     /// Standard error so far.
     package let errors = OutputBuffer()
     /// The timeout of each wait. Exceeding it indicates a bug.
-    package let patience: Duration
+    package let timeLimit: Duration
     private let status: OutputBuffer
 
     /// Starts the program at `path` with exactly this environment and an empty standard input.
     ///
     /// - Throws: `SubprocessError` when it cannot be started.
     package init(
-        _ path: String, _ arguments: [String], environment: [String: String], patience: Duration = .seconds(30)
+        _ path: String, _ arguments: [String], environment: [String: String], timeLimit: Duration = .seconds(30)
     ) async throws {
         let (output, errors, status) = (output, errors, OutputBuffer())
-        self.patience = patience
+        self.timeLimit = timeLimit
         self.status = status
         let variables = environment.reduce(into: [:]) { $0[Environment.Key(stringLiteral: $1.key)] = $1.value }
         let (started, continuation) = AsyncThrowingStream<Int32, any Error>.makeStream()
@@ -72,9 +72,9 @@ package final class ChildProcess: Sendable {
 
     /// Waits for the process to exit and for all of its output.
     package func end() async throws -> Ended {
-        let status = Int32(try await status.whole(within: patience)) ?? -1
+        let status = Int32(try await status.whole(within: timeLimit)) ?? -1
         return Ended(
-            status: status, output: try await output.whole(within: patience),
-            errors: try await errors.whole(within: patience))
+            status: status, output: try await output.whole(within: timeLimit),
+            errors: try await errors.whole(within: timeLimit))
     }
 }

@@ -1,3 +1,4 @@
+package import Metrics
 package import RegistryStore
 import Synchronization
 
@@ -13,11 +14,11 @@ package final class FakeExternalStore: ExternalStore {
     private let state: Mutex<ExternalStoreStatus>
     private let refusal: Refusal
     private let seeking: Seek
-    package let extraMetrics: [ExternalStoreMetric]
+    package let extraMetrics: [MetricFamily]
     package let takesSingleWrites: Bool
 
     package init(
-        _ registry: Registry, _ status: ExternalStoreStatus, extraMetrics: [ExternalStoreMetric] = [],
+        _ registry: Registry, _ status: ExternalStoreStatus, extraMetrics: [MetricFamily] = [],
         takesSingleWrites: Bool = false,
         refusal: @escaping Refusal = { _ in nil }, seek: @escaping Seek = { _, _, _ in }
     ) {
@@ -61,7 +62,7 @@ package final class FakeExternalStore: ExternalStore {
         try registry.renew(namespace: namespace, id: id)
     }
 
-    package func seek(namespace: Namespace, id: String) async throws(RegistryError) {
+    package func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError) {
         try seeking(registry, namespace, id)
     }
 

@@ -48,32 +48,32 @@ package final class OutputBuffer: Sendable {
     }
 
     /// Waits for the first complete line that begins with `start`.
-    package func line(beginning start: String, within patience: Duration) async throws -> String {
-        try await line(within: patience, "a line beginning '\(start)'") { $0.hasPrefix(start) }
+    package func line(beginning start: String, within timeLimit: Duration) async throws -> String {
+        try await line(within: timeLimit, "a line beginning '\(start)'") { $0.hasPrefix(start) }
     }
 
     /// Waits for the first complete line that contains `part`.
-    package func line(containing part: String, within patience: Duration) async throws -> String {
-        try await line(within: patience, "a line containing '\(part)'") { $0.contains(part) }
+    package func line(containing part: String, within timeLimit: Duration) async throws -> String {
+        try await line(within: timeLimit, "a line containing '\(part)'") { $0.contains(part) }
     }
 
     private func line(
-        within patience: Duration, _ what: String, where matches: @escaping @Sendable (Substring) -> Bool
+        within timeLimit: Duration, _ what: String, where matches: @escaping @Sendable (Substring) -> Bool
     ) async throws -> String {
-        try await first(within: patience, what) { text, _ in
+        try await first(within: timeLimit, what) { text, _ in
             text.split(separator: "\n", omittingEmptySubsequences: false).dropLast().first(where: matches).map(
                 String.init)
         }
     }
 
     /// Waits for the stream to end and returns all of its text.
-    package func whole(within patience: Duration) async throws -> String {
-        try await first(within: patience, "its end") { text, isEnded in isEnded ? text : nil }
+    package func whole(within timeLimit: Duration) async throws -> String {
+        try await first(within: timeLimit, "its end") { text, isEnded in isEnded ? text : nil }
     }
 
     /// Calls `find` each time the text grows, until it returns a value.
     private func first(
-        within patience: Duration, _ what: String, _ find: @escaping @Sendable (String, Bool) -> String?
+        within timeLimit: Duration, _ what: String, _ find: @escaping @Sendable (String, Bool) -> String?
     ) async throws -> String {
         let found = await withTaskGroup(of: String?.self) { group in
             group.addTask {
@@ -86,14 +86,14 @@ package final class OutputBuffer: Sendable {
                 return nil
             }
             group.addTask {
-                try? await Task.sleep(for: patience)
+                try? await Task.sleep(for: timeLimit)
                 return nil
             }
             defer { group.cancelAll() }
             return await group.next() ?? nil
         }
         guard let found else {
-            let why = hasEnded ? "did not come before the end" : "did not come within \(patience)"
+            let why = hasEnded ? "did not come before the end" : "did not come within \(timeLimit)"
             throw Missing(description: "\(what) \(why); there is: \(text)")
         }
         return found

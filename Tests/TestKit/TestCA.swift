@@ -60,9 +60,9 @@ package final class TestCA: Sendable {
 
     /// Runs openssl; throws when it fails.
     package func openssl(_ arguments: [String]) async throws {
-        let ended = try await ChildProcess(
+        let result = try await ChildProcess(
             "/usr/bin/openssl", arguments, environment: ["PATH": "/usr/bin:/bin", "HOME": folder]
         ).end()
-        guard ended.status == 0 else { throw OpenSSLError(description: "openssl \(arguments): \(ended.errors)") }
+        guard result.status == 0 else { throw OpenSSLError(description: "openssl \(arguments): \(result.errors)") }
     }
 }

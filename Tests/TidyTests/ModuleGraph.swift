@@ -10,6 +10,8 @@ struct ModuleGraph {
 
     /// The modules by name.
     private(set) var modules: [String: Module] = [:]
+    /// From the lowest to the highest.
+    private(set) var layers: [(name: String, modules: Set<String>)] = []
 
     init(manifest: String) {
         let helperCall = /\b(module|tests|testSupport|benchmark)\(\s*"([\w\/]+)",\s*\[([^\]]*)\]/
@@ -27,21 +29,19 @@ struct ModuleGraph {
             dependencies.formUnion(match.3.matches(of: /name: "(\w+)"/).map { String($0.1) })
             modules[String(match.1)] = Module(path: path, dependencies: dependencies)
         }
+        let order = manifest.firstMatch(of: /let layers[^=]*= \[([^\]]*)\]/)?.1.split(separator: ", ") ?? []
+        let lists = manifest.matches(of: /\nlet (\w+): \[Target\] = \[((?s).*?)\n\]/)
+        let known = modules
+        layers = order.map { name in
+            let list = lists.first { $0.1 == name }?.2 ?? ""
+            let declared = list.matches(of: /(?:module\(|name:)\s*"(?:\w+\/)?(\w+)"/).map { String($0.1) }
+            return (String(name), Set(declared).intersection(known.keys))
+        }
     }
 
     /// Returns the names of the modules whose path starts with one of the prefixes.
     func names(below prefixes: String...) -> Set<String> {
         Set(modules.filter { prefixes.contains(where: $0.value.path.hasPrefix) }.keys)
-    }
-
-    /// Returns everything that a module depends on, directly or through other modules of this package.
-    func transitiveDependencies(of name: String) -> Set<String> {
-        var found: Set<String> = []
-        var pending = [name]
-        while let next = pending.popLast() {
-            pending += (modules[next]?.dependencies ?? []).filter { found.insert($0).inserted }
-        }
-        return found
     }
 
     private static func strings(in list: Substring) -> Set<String> {

@@ -1,3 +1,4 @@
+import Foundation
 import Testing
 
 /// Checks imports against Package.swift, and Package.swift against the layering rules in ARCHITECTURE.md.
@@ -53,8 +54,8 @@ struct ModuleGraphTests {
             if !module.path.hasPrefix("Sources/") { allowed.formUnion(["Foundation", "Testing"]) }
             // The compiler attributes the fields of C socket addresses to this part of SwiftNIO.
             if allowed.contains("NIOCore") { allowed.insert("CNIOLinux") }
-            // The executable depends on the whole `discovery` list.
-            if name == "regdns" { allowed.formUnion(graph.names(below: "Sources/Discovery/")) }
+            // The executable depends on every extension and feature.
+            if name == "regdns" { allowed.formUnion(graph.layers.suffix(2).flatMap(\.modules)) }
             for (imported, file) in Self.imports[name] ?? [:] where !allowed.contains(imported) {
                 Issue.record("\(file): \(imported) is not a dependency of \(name) in Package.swift")
             }
@@ -71,24 +72,30 @@ struct ModuleGraphTests {
         }
     }
 
-    @Test("API modules do not depend on each other")
-    func apisAreIndependent() {
-        let apis = graph.names(below: "Sources/APIs/").filter { $0.hasSuffix("API") }.union(["HTTPAdmin", "Dashboard"])
-        #expect(apis.count >= 5 && apis.isSubset(of: graph.modules.keys))
-        for name in apis { expect(name, doesNotDependOn: apis) }
+    @Test("A module imports only lower layers and, in the three lowest, its own")
+    func layers() {
+        #expect(graph.layers.count == 7)
+        var lower: Set<String> = []
+        for (number, layer) in graph.layers.enumerated() {
+            let allowed = number < 3 ? lower.union(layer.modules) : lower
+            for name in layer.modules {
+                let imported = graph.modules[name]?.dependencies.intersection(graph.modules.keys) ?? []
+                #expect(imported.subtracting(allowed).sorted() == [], "\(name) is in the layer \(layer.name)")
+            }
+            lower.formUnion(layer.modules)
+        }
+        #expect(graph.names(below: "Sources/").subtracting(lower) == ["regdns"])
     }
 
-    @Test("HTTPServer does not depend on the store")
-    func httpServerIsGeneric() { expect("HTTPServer", doesNotDependOn: ["RegistryStore"]) }
-
-    @Test("The core does not depend on a feature")
-    func coreIsIndependent() {
-        let core = graph.names(below: "Sources/Support/", "Sources/Networking/").union([
-            "DNSServer", "DNSWire", "Metrics", "RegistryStore", "Replication", "ServerRuntime", "Settings",
-            "SourceAttributes",
-        ])
-        let features = graph.names(below: "Sources/").subtracting(core)
-        for name in core { expect(name, doesNotDependOn: features) }
+    @Test("A module is in the folder of its layer, unless its path was released")
+    func folders() {
+        let topLevel: Set = ["DNSWire", "HTTPAdmin", "RegistryStore", "Replication", "FeatureAPI"]
+        for layer in graph.layers {
+            for name in layer.modules {
+                let folder = topLevel.contains(name) ? "" : layer.name.capitalized + "/"
+                #expect(graph.modules[name]?.path == "Sources/\(folder)\(name)")
+            }
+        }
     }
 
     @Test("Basics and DNSWire need neither Foundation nor SwiftNIO", arguments: ["Basics", "DNSWire"])
@@ -96,11 +103,5 @@ struct ModuleGraphTests {
         let imports = try #require(Self.imports[name])
         let allowed = Self.systemModules.subtracting(["FoundationEssentials"]).union(["Basics"])
         #expect(Set(imports.keys).subtracting(allowed) == [])
-    }
-
-    private func expect(_ name: String, doesNotDependOn forbidden: Set<String>) {
-        #expect(graph.modules[name] != nil, "\(name) is not in Package.swift")
-        let found = graph.transitiveDependencies(of: name).intersection(forbidden).sorted()
-        #expect(found == [], "\(name) must not depend on these modules, directly or indirectly")
     }
 }

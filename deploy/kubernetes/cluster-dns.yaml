@@ -117,6 +117,8 @@ spec:
         - --amplification-limit=0
         # Forward single-label names too, as CoreDNS does.
         - --ndots=1
+        # As in CoreDNS, a new external name resolves within 30 seconds even if a pod queried it too early.
+        - --cache-max-negative-ttl=30s
         # The HTTP API has no authentication here, so it listens on loopback only. The readiness probe uses it.
         - --http=127.0.0.1:8080
         - --etcd=off

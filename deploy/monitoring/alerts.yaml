@@ -149,16 +149,17 @@ groups:
 
       - alert: RegdnsForwardersFail
         expr: |
-          rate(regdns_forward_timeouts_total[5m]) + rate(regdns_forward_unreachable_total[5m])
+          count without (server) (regdns_forward_server_healthy == 0 unless regdns_forward_server_looping == 1)
+            or rate(regdns_forward_timeouts_total[5m]) + rate(regdns_forward_unreachable_total[5m])
             > 0.5 * rate(regdns_forward_upstream_queries_total[5m])
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The upstream DNS servers of {{ $labels.instance }} are not responding
+          summary: An upstream DNS server of {{ $labels.instance }} is failing
           description: >-
-            More than half of the queries to upstream servers fail. External names are served from expired cache entries
-            for as long as `--serve-stale` allows, and then get SERVFAIL. `regdns status` shows the last error of each
-            upstream.
+            An upstream is down or returns only errors, or more than half of all upstream queries get no response. Names
+            without a healthy upstream are served from expired cache entries for as long as `--serve-stale` allows, and
+            then get SERVFAIL. `regdns status` shows the state and the last error of each upstream.
           runbook: docs/reference/alerts.md#regdnsforwardersfail
 
       - alert: RegdnsForwardingLoop

@@ -22,6 +22,6 @@ package enum RuntimeSettings {
         help: "Memory for the registry, caches and buffers together, such as 256MiB (at least 64MiB), or off. "
             + "Without a cgroup limit, the default is off.")
     package static let insecure = Setting(
-        "insecure", nil, .boolean, default: "false",
+        "insecure", "BOOL", .boolean, default: "false",
         help: "Allow unauthenticated HTTP on non-loopback addresses, and unencrypted gossip on public addresses.")
 }

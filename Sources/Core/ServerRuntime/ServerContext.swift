@@ -1,3 +1,4 @@
+package import Basics
 import NIOCore
 package import NIOPosix
 
@@ -13,6 +14,8 @@ package struct ServerContext: Sendable {
     package let sockets: InheritedSockets
     /// The sizes of the registry, the caches and the buffers.
     package let memory: MemoryPlan
+    /// The budget for the connections and waiting requests of all HTTP listeners. Nil without a memory limit.
+    package let connectionMemory: MemoryBudget?
 
     package init(
         node: String, logs: LogFactory, parts: ServerParts, connectionLimiter: ConnectionLimiter,
@@ -24,6 +27,7 @@ package struct ServerContext: Sendable {
         self.connectionLimiter = connectionLimiter
         self.sockets = sockets
         self.memory = memory
+        connectionMemory = memory.limit == nil ? nil : MemoryBudget(limit: memory.bytes(for: .connections))
     }
 
     /// The event loops of the HTTP listeners and the hang monitor.

@@ -14,7 +14,7 @@ enum OffSwitch {
     static func check(_ text: String, for spec: SettingSpec, location: String) throws(UserError) {
         let why = "\(PlainText.quoted(text)) is a boolean"
         if spec.canBeOff, boolean(text) == true {
-            throw UserError(what: location, why: why, remedy: "use \(spec.placeholder ?? "a value"), or off")
+            throw UserError(what: location, why: why, remedy: "use \(spec.placeholder), or off")
         }
         guard spec.createsPath else { return }
         if boolean(text) != nil {

@@ -2,8 +2,10 @@
 package struct SettingSpec: Sendable {
     /// The flag name without the leading dashes. The variable and file key are derived from it.
     package let name: String
-    /// The name of the value in the help, such as `FILE`. Nil for a flag that takes no value.
-    package let placeholder: String?
+    /// The name of the value in the help, such as `FILE`.
+    package let placeholder: String
+    /// Whether the value is a boolean, so that the flag alone means true.
+    package let isBoolean: Bool
     package let help: String
     /// The default value as text, if there is one.
     package let defaultText: String?
@@ -19,7 +21,8 @@ package struct SettingSpec: Sendable {
     package let canBeOff: Bool
     /// Whether the value is a path that the server creates, so that a mistaken value would go unnoticed.
     package let createsPath: Bool
-    package let availability: Availability
+    /// The package trait that this build lacks for the setting. It is then hidden, and can only be turned off.
+    package let missingTrait: String?
     /// Variables of the programs that regdns replaces, highest precedence first.
     package let variables: [DropInVariable]
     /// A description of a valid value, such as "a duration", for error messages.
@@ -38,29 +41,10 @@ package struct SettingSpec: Sendable {
     /// The default as shown in the help.
     package var shownDefault: String? { defaultNote ?? defaultText }
 
-    /// The help text, followed by notes on availability, the default and reloading.
+    /// The help text, followed by notes on the default and reloading.
     package var fullHelp: String {
-        let shown = placeholder == nil ? nil : shownDefault.map { "default: \($0)" }
-        let notes = [missing, shown, isReloadable ? "reloadable" : nil].compactMap { $0 }
+        let shown = shownDefault.map { "default: \($0)" }
+        let notes = [shown, isReloadable ? "reloadable" : nil].compactMap { $0 }
         return notes.isEmpty ? help : "\(help) (\(notes.joined(separator: "; ")))"
     }
-
-    /// A note that the setting, or some of its choices, is not available in this version. Nil if it is fully supported.
-    package var missing: String? {
-        guard case .later(let harmless) = availability else { return nil }
-        let choices = placeholder?.split(separator: "|").map(String.init) ?? []
-        let absent = choices.filter { $0 != defaultText && !harmless.contains($0) }
-        let areAllAbsent = absent.count == choices.count
-        return "\(areAllAbsent ? "" : absent.joined(separator: ", ") + " ")not available in this version"
-    }
-}
-
-/// How far this version supports a setting.
-package enum Availability: Sendable {
-    /// Fully supported.
-    case now
-    /// Reserved for a later version. Only the default and the `harmless` values are accepted.
-    case later(harmless: [String])
-    /// Accepted but ignored, with this warning in the log.
-    case withoutEffect(warning: String)
 }

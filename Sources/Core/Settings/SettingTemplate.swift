@@ -18,16 +18,16 @@ package enum SettingTemplate {
 
     private static func section(_ section: any SettingSection.Type) -> String {
         let rule = String(repeating: "-", count: max(3, columns - section.title.count - 7))
-        return (["# --- \(section.title) \(rule)"] + section.settings.map(entry)).joined(separator: "\n\n")
+        return (["# --- \(section.title) \(rule)"] + section.settings.filter { $0.missingTrait == nil }.map(entry))
+            .joined(separator: "\n\n")
     }
 
     private static func entry(_ spec: SettingSpec) -> String {
-        let form = (spec.placeholder ?? "BOOL") + (spec.isList ? ", or a list" : "")
+        let form = spec.placeholder + (spec.isList ? ", or a list" : "")
         let note = spec.defaultNote.map { "; default: \($0)" } ?? ""
         let change = spec.isReloadable ? "; reloadable" : ""
-        let missing = spec.missing.map { "; \($0)" } ?? ""
         let value = spec.defaultText.map { " " + $0 } ?? ""
-        return "\(comment(spec.help))\n\(comment("(\(form)\(note)\(change)\(missing))"))\n#\(spec.name):\(value)"
+        return "\(comment(spec.help))\n\(comment("(\(form)\(note)\(change))"))\n#\(spec.name):\(value)"
     }
 
     /// Wraps `text` into comment lines, breaking between words.

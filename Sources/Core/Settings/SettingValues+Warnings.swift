@@ -6,4 +6,11 @@ extension SettingValues {
             return entry.origin != .byDefault && ![spec.defaultText, "off", "false"].contains(entry.text)
         }.map { "\(location(of: $0.name)) has no effect: \(reason)" }
     }
+
+    /// Warnings about `REGDNS_` variables that match no setting.
+    package var unknownVariableWarnings: [String] {
+        unknownVariables.map { name, nearest in
+            "\(name) is not a regdns variable" + (nearest.map { "; did you mean \($0)?" } ?? "")
+        }
+    }
 }

@@ -173,6 +173,10 @@ package struct SettingValues: Sendable {
                 else {
                     continue
                 }
+                if variable.isLenient, let trait = spec.missingTrait {
+                    notes.append("\(variable.name) has no effect: this build lacks the trait \(trait)")
+                    continue
+                }
                 if variable.isLenient, !spec.accepts(text) {
                     notes.append("\(variable.name) has no effect: \(PlainText.quoted(text)) is not \(spec.noun)")
                     continue
@@ -207,6 +211,11 @@ package struct SettingValues: Sendable {
     }
 
     private static func check(_ spec: SettingSpec, _ entry: Entry) throws(UserError) {
+        if let trait = spec.missingTrait {
+            let isDefaultStore: Bool = spec.name == StoreSettings.store.spec.name && entry.text == "memory"
+            if isDefaultStore || ["off", "false"].contains(entry.text) { return }
+            throw .notInThisBuild(location(of: spec.name, entry.origin), trait: trait)
+        }
         let texts = spec.isList ? parts(entry.text) : [entry.text]
         for text in texts where !spec.accepts(text) {
             let shown = spec.isSecret ? "the value" : PlainText.quoted(text)
@@ -225,18 +234,6 @@ package struct SettingValues: Sendable {
                 what: location(of: spec.name, entry.origin), why: "'off' cannot be combined with other values",
                 remedy: "remove either 'off' or the other values")
         }
-        guard case .later(let harmless) = spec.availability else { return }
-        for text in texts where !isHarmless(text, spec, harmless) {
-            let shown = spec.isSecret || texts.isEmpty ? "" : " \(text)"
-            throw .notInThisVersion(
-                location(of: spec.name, entry.origin) + shown,
-                remedy: "remove this setting")
-        }
-    }
-
-    private static func isHarmless(_ text: String, _ spec: SettingSpec, _ harmless: [String]) -> Bool {
-        text == spec.defaultText || harmless.contains(text)
-            || (spec.defaultText == "false" && ValueParser<Bool>.boolean.read(text) == false)
     }
 
     private static func location(of name: String, _ origin: SettingOrigin) -> String {

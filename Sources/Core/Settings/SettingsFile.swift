@@ -103,7 +103,7 @@ package struct SettingsFile: Sendable {
 
     /// The value as it would be written in a flag. A list of NAME=VALUE pairs may also be written as a mapping.
     private static func text(of value: YAMLValue, for spec: SettingSpec, location: String) throws(UserError) -> String {
-        let takesPairs = spec.placeholder?.contains("=") == true
+        let takesPairs = spec.placeholder.contains("=")
         var parts: [String] = []
         for item in items(value) {
             guard takesPairs, case .map(let entries) = item.content else {
@@ -140,7 +140,7 @@ package struct SettingsFile: Sendable {
                 what: location, why: "contains a nested list",
                 remedy: "use a flat list, and put IPv6 addresses in quotes")
         case .map:
-            let form = (spec.isList ? "a list of " : "") + (spec.placeholder ?? "true or false")
+            let form = (spec.isList ? "a list of " : "") + (spec.isBoolean ? spec.example : spec.placeholder)
             throw UserError(what: location, why: "does not take a mapping", remedy: "use \(form)")
         }
     }

@@ -39,6 +39,16 @@ package struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The subject and the reason without the remedy, for use in a longer message.
     package var summary: String { "\(what): \(why)" }
 
+    /// Returns the same error with other advice.
+    package func with(remedy: String) -> UserError { UserError(status, what: what, why: why, remedy: remedy) }
+
+    /// Returns the error for a feature that was left out of this build.
+    package static func notInThisBuild(_ what: String, trait: String) -> UserError {
+        UserError(
+            what: what, why: "needs the trait \(trait), which this build of regdns lacks",
+            remedy: "remove it, or use the default build")
+    }
+
     /// Returns the error for a feature that is reserved for a later version.
     package static func notInThisVersion(_ what: String, remedy: String) -> UserError {
         UserError(what: what, why: "is not available in this version", remedy: remedy)

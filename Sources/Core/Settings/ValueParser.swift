@@ -70,8 +70,12 @@ extension ValueParser where Value == IPNetwork {
 }
 
 extension ValueParser where Value == Duration {
+    /// A duration in Go syntax, or a plain number of seconds.
     package static let duration = ValueParser(
-        noun: "a duration", example: "a number with a unit, such as 30s, 1m30s, 500ms or 2h", read: DurationText.parse)
+        noun: "a duration", example: "seconds, or a number with a unit, such as 30s, 1m30s, 500ms or 2h"
+    ) { text in
+        DurationText.parse(text.allSatisfy { $0.isNumber || $0 == "." } ? text + "s" : text)
+    }
 }
 
 extension ValueParser where Value == Bool {

@@ -10,6 +10,9 @@ struct NameCompressor {
     /// The hashes in the order of their offsets, for rollback.
     private var written: [(hash: UInt64, offset: Int)] = []
 
+    /// Whether a name may point only to one with the same letter case.
+    var preservesCase = false
+
     /// The largest offset that fits in a 14-bit compression pointer.
     private static let maxOffset = 0x3fff
 
@@ -25,7 +28,7 @@ struct NameCompressor {
         let hashes = Self.suffixHashes(name, labelStarts: labelStarts)
         for (index, start) in labelStarts.enumerated() {
             let hash = hashes[index]
-            if let known = offsets[hash], Self.matches(name[start...], at: Int(known), in: message) {
+            if let known = offsets[hash], matches(name[start...], at: Int(known), in: message) {
                 if compress {
                     message.append(0xc0 | UInt8(truncatingIfNeeded: known >> 8))
                     message.append(UInt8(truncatingIfNeeded: known))
@@ -60,7 +63,7 @@ struct NameCompressor {
     }
 
     /// Returns whether the name at `offset` equals `suffix`. All pointers in `message` were written by this type.
-    private static func matches(_ suffix: ArraySlice<UInt8>, at offset: Int, in message: [UInt8]) -> Bool {
+    private func matches(_ suffix: ArraySlice<UInt8>, at offset: Int, in message: [UInt8]) -> Bool {
         var here = offset
         var left = suffix
         while here < message.count, let wanted = left.first {
@@ -77,7 +80,8 @@ struct NameCompressor {
             if octet == 0 { return true }
             let length = Int(octet) + 1
             guard here + length <= message.count, left.count >= length else { return false }
-            for (a, b) in zip(message[here..<(here + length)], left.prefix(length)) where folded(a) != folded(b) {
+            for (a, b) in zip(message[here..<(here + length)], left.prefix(length))
+            where preservesCase ? a != b : Self.folded(a) != Self.folded(b) {
                 return false
             }
             here += length

@@ -20,6 +20,9 @@ public struct ResponseWriter: Sendable {
     /// The number of records in each `MessageSection`.
     private var counts = [0, 0, 0]
 
+    /// Makes compression retain the letter case of all further names, as in a zone transfer (RFC 5936 §3.4).
+    package mutating func preserveCase() { names.preservesCase = true }
+
     /// Starts a message of at most `limit` octets. The limit is clamped to the range 512 to 65,535.
     ///
     /// The question keeps its letter case. EDNS options that do not fit with the header and question are dropped,
@@ -129,7 +132,7 @@ public struct ResponseWriter: Sendable {
     }
 
     private mutating func appendRDATA(_ rdata: [UInt8], type: RRType) {
-        guard let fields = RDATAForm.fields(of: type), RDATAForm.isSound(type: type, rdata: rdata) else {
+        guard let fields = RDATAForm.fields(of: type), RDATAForm.isWellFormed(type: type, rdata: rdata) else {
             octets.append(contentsOf: rdata)
             return
         }

@@ -192,7 +192,9 @@ public enum QueryParser {
                 guard left <= additionals, at &+ 1 == record.typeOffset, !query.hasEDNS else { return false }
                 guard readOPT(message, at: record.typeOffset, into: &query) else { return false }
             case .tsig:
-                guard left <= additionals, TransactionSignature.isSound(message, record: record) else { return false }
+                guard left <= additionals, TransactionSignature.isWellFormed(message, record: record) else {
+                    return false
+                }
                 signed = true
             default:
                 // Records in an update may have empty RDATA, whatever their type (RFC 2136 §2.4, §2.5).

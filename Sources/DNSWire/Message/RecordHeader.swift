@@ -32,14 +32,14 @@ struct RecordHeader {
 
     /// Returns whether the RDATA is valid for its type. Always true for unknown types.
     func hasWellFormedRDATA(in message: RawSpan) -> Bool {
-        RDATAForm.isSound(type: type, in: message, at: rdataOffset, end: end)
+        RDATAForm.isWellFormed(type: type, in: message, at: rdataOffset, end: end)
     }
 }
 
 /// Checks the structure of a TSIG record (RFC 8945 §4.2), without verifying the signature.
 enum TransactionSignature {
     /// Whether the record has TSIG's class and TTL, and a MAC and other data that fill the RDATA exactly.
-    static func isSound(_ message: RawSpan, record: RecordHeader) -> Bool {
+    static func isWellFormed(_ message: RawSpan, record: RecordHeader) -> Bool {
         guard record.rrClass == .any, record.ttl == 0 else { return false }
         let end = record.end
         guard let algorithmEnd = CompressedName.end(in: message, at: record.rdataOffset, limit: end) else {

@@ -55,7 +55,7 @@ extension RDATA {
     /// RDATA that is not valid for its type is returned unchanged.
     public static func canonical(type: RRType, _ rdata: [UInt8]) -> [UInt8] {
         guard let fields = RDATAForm.fields(of: type), RDATAForm.hasNames(fields),
-            RDATAForm.isSound(type: type, rdata: rdata)
+            RDATAForm.isWellFormed(type: type, rdata: rdata)
         else { return rdata }
         var result = rdata
         var at = 0
@@ -105,7 +105,7 @@ public struct SOAData: Hashable, Sendable {
 
     /// Reads uncompressed RDATA.
     public init(rdata: [UInt8]) throws(WireError) {
-        guard RDATAForm.isSound(type: .soa, rdata: rdata) else { throw .badRDATA(type: .soa, offset: 0) }
+        guard RDATAForm.isWellFormed(type: .soa, rdata: rdata) else { throw .badRDATA(type: .soa, offset: 0) }
         let octets = rdata.span.octets
         // The offset of the five 32-bit numbers that follow the two names.
         let numbers = rdata.count - 20
@@ -141,7 +141,7 @@ public struct SRVData: Hashable, Sendable {
 
     /// Reads uncompressed RDATA.
     public init(rdata: [UInt8]) throws(WireError) {
-        guard RDATAForm.isSound(type: .srv, rdata: rdata) else { throw .badRDATA(type: .srv, offset: 0) }
+        guard RDATAForm.isWellFormed(type: .srv, rdata: rdata) else { throw .badRDATA(type: .srv, offset: 0) }
         let octets = rdata.span.octets
         priority = octets.uint16(at: 0)
         weight = octets.uint16(at: 2)

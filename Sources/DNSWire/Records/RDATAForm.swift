@@ -7,7 +7,7 @@ enum RDATAForm {
     static func hasNames(_ fields: [RDATAField]) -> Bool { fields.contains { $0 == .name || $0 == .compressedName } }
 
     /// Returns whether the octets from `at` to `end` are valid RDATA for `type`. O(length).
-    static func isSound(
+    static func isWellFormed(
         type: RRType, in message: RawSpan, at: Int, end: Int, pointersAllowed: Bool = true
     ) -> Bool {
         guard let fields = fields(of: type) else { return true }
@@ -22,8 +22,8 @@ enum RDATAForm {
     }
 
     /// Returns whether `rdata` is valid, uncompressed RDATA for `type`. O(length).
-    static func isSound(type: RRType, rdata: [UInt8]) -> Bool {
-        isSound(type: type, in: rdata.span.octets, at: 0, end: rdata.count, pointersAllowed: false)
+    static func isWellFormed(type: RRType, rdata: [UInt8]) -> Bool {
+        isWellFormed(type: type, in: rdata.span.octets, at: 0, end: rdata.count, pointersAllowed: false)
     }
 
     /// Returns the RDATA from `at` to `end` with its names decompressed, or nil if it is not valid for `type`.
@@ -77,8 +77,8 @@ enum RDATAForm {
             return repeated(at: at, end: end) { stringEnd(in: message, at: $0, end: end) }
         case .quotedRest, .hexRest, .base64Rest, .base64OrNothing, .base64OrDash, .lowTypeBitmap: return end
         case .ports: return at < end ? end : nil
-        case .typeBitmap: return TypeBitmap.isSound(in: message, at: at, end: end) ? end : nil
-        case .serviceParameters: return ServiceParameters.isSound(in: message, at: at, end: end) ? end : nil
+        case .typeBitmap: return TypeBitmap.isWellFormed(in: message, at: at, end: end) ? end : nil
+        case .serviceParameters: return ServiceParameters.isWellFormed(in: message, at: at, end: end) ? end : nil
         case .location: return Location.end(in: message, at: at, end: end)
         case .addressPrefixes: return repeated(at: at, end: end) { AddressPrefix.end(in: message, at: $0, end: end) }
         case .addressSuffix: return AddressSuffix.end(in: message, at: at, end: end)

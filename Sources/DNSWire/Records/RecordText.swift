@@ -56,7 +56,7 @@ public enum RecordText {
     /// Formats RDATA as text with absolute names. Uses the generic format of RFC 3597 if the RDATA is invalid or has no
     /// type-specific text.
     public static func format(type: RRType, rdata: [UInt8]) -> String {
-        guard let fields = RDATAForm.fields(of: type), RDATAForm.isSound(type: type, rdata: rdata) else {
+        guard let fields = RDATAForm.fields(of: type), RDATAForm.isWellFormed(type: type, rdata: rdata) else {
             return formatGeneric(rdata)
         }
         let octets = rdata.span.octets
@@ -100,7 +100,7 @@ public enum RecordText {
                 field: "RDATA", value: TextToken(octets: digits[...]).text,
                 expected: "\(count) bytes in hexadecimal")
         }
-        guard RDATAForm.isSound(type: type, rdata: rdata) else {
+        guard RDATAForm.isWellFormed(type: type, rdata: rdata) else {
             throw RecordTextError(
                 field: "RDATA", value: TextToken(octets: digits[...]).text,
                 expected: "valid \(type) RDATA")

@@ -18,7 +18,7 @@ enum ServiceParameters {
 
     /// Returns whether the octets from `at` to `end` are complete parameters in key order. Values are not checked,
     /// because unknown ones must be accepted.
-    static func isSound(in message: RawSpan, at: Int, end: Int) -> Bool {
+    static func isWellFormed(in message: RawSpan, at: Int, end: Int) -> Bool {
         var here = at
         var previous = -1
         while here < end {
@@ -138,7 +138,8 @@ enum ServiceParameters {
 
     // MARK: - To text
 
-    /// Formats parameters that passed `isSound` in presentation format. Values are not validated against their keys.
+    /// Formats parameters that passed `isWellFormed` in presentation format.
+    /// Values are not validated against their keys.
     static func decode(_ octets: ArraySlice<UInt8>) -> String? {
         var parts: [String] = []
         var left = octets

@@ -1,7 +1,7 @@
 /// The NSEC type bitmap: a sequence of window number, length and bits, most significant first (RFC 4034 §4.1.2).
 package enum TypeBitmap {
     /// Returns whether the octets from `at` to `end` are windows of 1 to 32 octets each, in increasing order.
-    static func isSound(in message: RawSpan, at: Int, end: Int) -> Bool {
+    static func isWellFormed(in message: RawSpan, at: Int, end: Int) -> Bool {
         var here = at
         var previous = -1
         while here < end {

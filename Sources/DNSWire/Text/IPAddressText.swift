@@ -75,7 +75,16 @@ public enum IPAddressText {
 
     /// The dotted quad of an address in host byte order.
     public static func format(ipv4 address: UInt32) -> String {
-        "\(address >> 24).\(address >> 16 & 0xff).\(address >> 8 & 0xff).\(address & 0xff)"
+        var text: [UInt8] = []
+        text.reserveCapacity(16)
+        for shift in stride(from: 24, through: 0, by: -8) {
+            let byte: UInt8 = UInt8(truncatingIfNeeded: address >> UInt32(shift))
+            if byte >= 100 { text.append(UInt8(ascii: "0") + byte / 100) }
+            if byte >= 10 { text.append(UInt8(ascii: "0") + byte / 10 % 10) }
+            text.append(UInt8(ascii: "0") + byte % 10)
+            if shift > 0 { text.append(UInt8(ascii: ".")) }
+        }
+        return String(decoding: text, as: UTF8.self)
     }
 
     /// Formats an IPv6 address in lowercase, with the first longest run of two or more zero groups written as `::`. An

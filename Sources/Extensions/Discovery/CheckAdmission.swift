@@ -4,9 +4,9 @@ package import RegistryStore
 package typealias CheckAdmission =
     @Sendable ([HealthCheck], Registration, Namespace) throws(RegistryError) -> Registration
 
-extension CatalogReading {
+extension SourceReading {
     /// Returns the reading with the checks of its items admitted. An item whose checks are rejected becomes a warning.
-    func admittingChecks(with admit: CheckAdmission) -> CatalogReading {
+    func admittingChecks(with admit: CheckAdmission) -> SourceReading {
         // Without checks, the result shares its array with the source's copy.
         guard items.contains(where: { $0.registration.instance?.health?.checks.isEmpty == false }) else { return self }
         var reading = self
@@ -18,7 +18,7 @@ extension CatalogReading {
             }
             do {
                 let admitted = try admit(checks, item.registration, item.namespace)
-                reading.items.append(CatalogItem(namespace: item.namespace, registration: admitted))
+                reading.items.append(SourceItem(namespace: item.namespace, registration: admitted))
             } catch {
                 reading.warnings.append("skipped \(item.service)/\(item.id): \(error.shortText)")
             }

@@ -1,28 +1,20 @@
+package import FeatureAPI
 import Synchronization
 
 /// Tracks whether a source has been read and written to the registry once, by this node or by another one. Until then,
 /// a name that is missing from the registry may still exist in the source.
 package final class InitialLoad: Sendable {
-    /// The most advanced state among the other nodes that follow the source.
-    package enum PeerState: Comparable, Sendable {
-        /// No other node has listed the source.
-        case unread
-        /// A node has listed the source, and the registry may hold only part of the list.
-        case writing
-        case loaded
-    }
-
     private struct State {
         var isDone = false
         var isFirstCheck = true
     }
 
-    private let peers: @Sendable () -> PeerState
+    private let peers: @Sendable () -> SourceLoadState
     private let onDone: @Sendable () -> Void
     private let state = Mutex(State())
 
     /// - Parameter onDone: called once, before `isDone` becomes true.
-    package init(peers: @escaping @Sendable () -> PeerState, onDone: @escaping @Sendable () -> Void) {
+    package init(peers: @escaping @Sendable () -> SourceLoadState, onDone: @escaping @Sendable () -> Void) {
         self.peers = peers
         self.onDone = onDone
     }

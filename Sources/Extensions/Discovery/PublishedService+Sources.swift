@@ -1,10 +1,9 @@
-package import Catalogs
 import JSON
 import RegistryStore
 
 extension PublishedService {
     /// Converts a discovered registration. Returns nil if it has no instance.
-    package init?(_ item: CatalogItem) {
+    package init?(_ item: SourceItem) {
         guard let instance = item.registration.instance else { return nil }
         let colon = instance.endpoint.lastIndex(of: ":") ?? instance.endpoint.endIndex
         let host = instance.endpoint[..<colon]

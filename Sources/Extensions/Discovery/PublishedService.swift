@@ -1,5 +1,3 @@
-package import Catalogs
-
 /// An instance to write to a remote registry.
 package struct PublishedService: Hashable, Sendable {
     /// Identifies the instance in the remote registry.

@@ -2,10 +2,10 @@ import Basics
 import RegistryStore
 
 /// The state machine that tracks a discovery source (a *catalog*, such as Docker or Kubernetes) and decides what to
-/// write. It does no I/O: events, store errors, time and randomness are inputs. `CatalogFollower` drives it.
+/// write. It does no I/O: events, store errors, time and randomness are inputs. `SourceFollower` drives it.
 ///
-/// The *writer* is the node that writes the source's instances to the registry (see `CatalogScope`).
-struct CatalogCore: Sendable {
+/// The *writer* is the node that writes the source's instances to the registry (see `SourceScope`).
+struct SourceCore: Sendable {
     enum Phase: String, Sendable {
         /// The first listing has not arrived yet.
         case connecting
@@ -27,41 +27,41 @@ struct CatalogCore: Sendable {
 
     /// An instance that the store rejected. It is retried when it changes, or at `until` (monotonic milliseconds).
     private struct Rejection {
-        let item: CatalogItem
+        let item: SourceItem
         let reason: String
         let until: Int64
     }
 
-    let rules: CatalogRules
+    let rules: SourceRules
     private(set) var phase = Phase.connecting
     /// Why the source is unreachable; empty if it is connected.
     private(set) var problem = ""
     /// Why the store rejects writes; empty if it accepts them.
     var storeProblem = ""
     /// The registrations and warnings of each object of the source, by object ID.
-    private(set) var sourceObjects: [String: CatalogReading] = [:]
+    private(set) var sourceObjects: [String: SourceReading] = [:]
     /// Unix milliseconds; nil before the first list.
     private(set) var listedAt: Int64?
     /// The desired registrations; nil before the first listing.
-    private(set) var wanted: [CatalogKey: CatalogItem]?
+    private(set) var wanted: [SourceKey: SourceItem]?
     /// The IDs that several items had in the last full computation of `wanted`, and the IDs that they got instead.
-    private var contested: Set<CatalogKey> = []
+    private var contested: Set<SourceKey> = []
     /// Instances that changed in the source and have not been written yet.
-    private(set) var fresh: Set<CatalogKey> = []
-    /// Instances that the source does not list, but whose entries stay (`CatalogReading.retainedIDs`).
-    private var retained: Set<CatalogKey> = []
+    private(set) var fresh: Set<SourceKey> = []
+    /// Instances that the source does not list, but whose entries stay (`SourceReading.retainedIDs`).
+    private var retained: Set<SourceKey> = []
     /// Instances that left the list and may still be in the registry. Tracked only while this node is the writer.
-    private var removed: Set<CatalogKey> = []
+    private var removed: Set<SourceKey> = []
     /// Registrations whose IDs are in use by a client or another source.
-    private(set) var taken: [CatalogKey] = []
+    private(set) var taken: [SourceKey] = []
     private(set) var warnings: [String] = []
-    private var rejections: [CatalogKey: Rejection] = [:]
+    private var rejections: [SourceKey: Rejection] = [:]
     /// The delays between attempts to reconnect to the source.
     private var pauses: RetryBackoff
     private var connectedAt: Int64?
     /// When an established connection to the source was last lost.
     private var lostAt: Int64?
-    /// The current session. Each call of `CatalogSource.follow` is one session; `listedSession` produced the latest
+    /// The current session. Each call of `SourceFeed.follow` is one session; `listedSession` produced the latest
     /// listing.
     private var session = 0
     private var listedSession = 0
@@ -73,7 +73,7 @@ struct CatalogCore: Sendable {
     private var isClustered = false
     /// When the first of the current run of failed probes was sent.
     private var probesFailingSince: Int64?
-    /// Whether probes have been failing for `CatalogRules.breakTime`.
+    /// Whether probes have been failing for `SourceRules.breakTime`.
     private(set) var isUnreachable = false
     /// When this node last checked which nodes have the source.
     private var lastMemberCheck: Int64?
@@ -86,7 +86,7 @@ struct CatalogCore: Sendable {
     private var lastInSync: (catalogChanges: Int, eventCount: Int)?
     var counters = Counters()
 
-    init(_ rules: CatalogRules) {
+    init(_ rules: SourceRules) {
         self.rules = rules
         pauses = rules.pauses
     }
@@ -94,7 +94,7 @@ struct CatalogCore: Sendable {
     // MARK: The source
 
     /// Applies a full listing or a change from the source.
-    mutating func take(_ event: CatalogEvent<CatalogReading>, now: Moment) {
+    mutating func take(_ event: SourceEvent<SourceReading>, now: Moment) {
         switch event {
         case .all(let all):
             sourceObjects = all
@@ -110,13 +110,13 @@ struct CatalogCore: Sendable {
             guard wanted != nil else { return }
             let previous = sourceObjects[id]
             sourceObjects[id] = object
-            if updateWanted(from: previous ?? CatalogReading(), to: object ?? CatalogReading()) { return }
+            if updateWanted(from: previous ?? SourceReading(), to: object ?? SourceReading()) { return }
         }
         recomputeWanted()
     }
 
     /// Records that the source failed. Returns the retry delay in milliseconds.
-    mutating func lose(_ error: CatalogError, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
+    mutating func lose(_ error: SourceError, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
         let connectedTime = connectedAt.map { now.monotonic - $0 } ?? 0
         connectedAt = nil
         if phase == .connected { lostAt = now.monotonic }
@@ -168,7 +168,7 @@ struct CatalogCore: Sendable {
     /// Whether a difference would undo another node's writes: the list has been written before, and nothing that the
     /// source has reported since then explains one of the changes. This happens after a network partition, during which
     /// each side had a writer.
-    func undoesOtherWriter(_ difference: CatalogDifference) -> Bool {
+    func undoesOtherWriter(_ difference: SourceDifference) -> Bool {
         guard isClustered, writtenSession == listedSession else { return false }
         let retried = Set(taken).union(rejections.keys)
         return difference.changes.contains { change in
@@ -203,7 +203,7 @@ struct CatalogCore: Sendable {
 
     /// Applies the change of one object without visiting the others. Returns false, and changes nothing, if the result
     /// may depend on other objects.
-    private mutating func updateWanted(from old: CatalogReading, to new: CatalogReading) -> Bool {
+    private mutating func updateWanted(from old: SourceReading, to new: SourceReading) -> Bool {
         let (oldKeys, newKeys) = (Set(old.items.map(\.key)), Set(new.items.map(\.key)))
         guard old.warnings == new.warnings, old.retainedIDs == new.retainedIDs, newKeys.count == new.items.count,
             (wanted?.count ?? 0) + newKeys.count < rules.maxItems, !oldKeys.contains(where: contested.contains),
@@ -226,7 +226,7 @@ struct CatalogCore: Sendable {
     private mutating func recomputeWanted() {
         eventCount += 1
         let before = wanted ?? [:]
-        var items = [CatalogKey: (item: CatalogItem, object: String)](minimumCapacity: before.count)
+        var items = [SourceKey: (item: SourceItem, object: String)](minimumCapacity: before.count)
         contested = []
         var warnings: [String] = []
         var skipped = 0
@@ -258,7 +258,7 @@ struct CatalogCore: Sendable {
         for (key, item) in now where before[key] != item { fresh.insert(key) }
         wanted = now
         let wasRetained = retained
-        retained = Set(sourceObjects.values.lazy.flatMap(\.retainedIDs).map { CatalogKey(namespace: .default, id: $0) })
+        retained = Set(sourceObjects.values.lazy.flatMap(\.retainedIDs).map { SourceKey(namespace: .default, id: $0) })
         guard isWriter == true else { return }
         removed.formUnion(before.keys.lazy.filter { now[$0] == nil })
         removed.formUnion(wasRetained.subtracting(retained))
@@ -278,11 +278,11 @@ struct CatalogCore: Sendable {
 
     /// Returns the changes to write now.
     ///
-    /// - Parameter find: See `CatalogDifference.compare`.
+    /// - Parameter find: See `SourceDifference.compare`.
     func difference(
-        _ layout: KeyLayout, owned: [Entry], now: Int64, writesFullEntries: Bool = false, find: (CatalogItem) -> Entry?
-    ) -> CatalogDifference {
-        var difference = CatalogDifference(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
+        _ layout: KeyLayout, owned: [Entry], now: Int64, writesFullEntries: Bool = false, find: (SourceItem) -> Entry?
+    ) -> SourceDifference {
+        var difference = SourceDifference(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
         let refused = rejections.filter { key, rejection in rejection.until > now && wanted?[key] == rejection.item }
         difference.unknown = Set(sourceObjects.values.compactMap(\.unknown))
         difference.retainedIDs = retained
@@ -294,7 +294,7 @@ struct CatalogCore: Sendable {
 
     /// Records that the difference computed from the snapshot `earlier` has been written, except for rejected changes.
     mutating func settled(
-        _ difference: CatalogDifference, of earlier: CatalogCore, _ catalogChanges: Int, at time: Int64
+        _ difference: SourceDifference, of earlier: SourceCore, _ catalogChanges: Int, at time: Int64
     ) {
         lastInSync = difference.changes.isEmpty ? (catalogChanges, earlier.eventCount) : nil
         taken = difference.taken
@@ -308,14 +308,14 @@ struct CatalogCore: Sendable {
     }
 
     /// Records a successful write.
-    mutating func recordWrite(_ change: CatalogDifference.Change) {
+    mutating func recordWrite(_ change: SourceDifference.Change) {
         storeProblem = ""
         rejections[change.key] = nil
         if !change.isRenewal { counters.writes += 1 }
     }
 
     /// Records that the store rejected a change for a reason that an immediate retry cannot fix.
-    mutating func refused(_ item: CatalogItem?, _ key: CatalogKey, _ reason: String, now: Int64) {
+    mutating func refused(_ item: SourceItem?, _ key: SourceKey, _ reason: String, now: Int64) {
         counters.refusals += 1
         guard let item else { return }
         rejections[key] = Rejection(item: item, reason: reason, until: now + rules.rejectionRetryDelay)

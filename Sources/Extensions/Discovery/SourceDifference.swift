@@ -5,18 +5,18 @@ import RegistryStore
 ///
 /// An entry records its *witnesses*: the nodes that see the instance or, for a shared source, that source's name. The
 /// entry is deleted when its last witness no longer lists it.
-struct CatalogDifference {
+struct SourceDifference {
     /// The intents for one registration, which are applied together.
     struct Change {
         /// A first listing creates every instance and a renewal touches every entry, so the intents of these are built
         /// only when they are written.
         fileprivate enum Plan {
-            case create(CatalogItem, CatalogIntents)
-            case renew(Entry, CatalogIntents)
+            case create(SourceItem, SourceIntents)
+            case renew(Entry, SourceIntents)
             case apply([Intent])
         }
 
-        let key: CatalogKey
+        let key: SourceKey
         fileprivate let plan: Plan
         /// Whether the change only renews the lease.
         var isRenewal = false
@@ -33,24 +33,24 @@ struct CatalogDifference {
         }
     }
 
-    let rules: CatalogRules
-    private let builder: CatalogIntents
+    let rules: SourceRules
+    private let builder: SourceIntents
 
     /// Namespaces that the source cannot currently read. Nothing is deleted from them.
     var unknown: Set<Namespace> = []
     /// Registrations that are retained although the source does not list them.
-    var retainedIDs: Set<CatalogKey> = []
+    var retainedIDs: Set<SourceKey> = []
 
     private(set) var changes: [Change] = []
     /// Registrations that are skipped because a client or another source uses their IDs.
-    private(set) var taken: [CatalogKey] = []
+    private(set) var taken: [SourceKey] = []
 
     /// The maximum number of witnesses (nodes that see the instance) recorded in an entry. Further nodes only renew it.
     static let maxWitnesses = 3
 
-    init(rules: CatalogRules, layout: KeyLayout, writesFullEntries: Bool = false) {
+    init(rules: SourceRules, layout: KeyLayout, writesFullEntries: Bool = false) {
         self.rules = rules
-        builder = CatalogIntents(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
+        builder = SourceIntents(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
     }
 
     private var witness: String { rules.witness }
@@ -65,11 +65,11 @@ struct CatalogDifference {
     ///   - renews: Whether to renew leases.
     ///   - find: Looks up the entry with an item's ID or key when it is not in `owned`.
     mutating func compare(
-        _ wanted: [CatalogKey: CatalogItem]?, fresh: Set<CatalogKey>, refused: Set<CatalogKey>, owned: [Entry],
-        renews: Bool, find: (CatalogItem) -> Entry?
+        _ wanted: [SourceKey: SourceItem]?, fresh: Set<SourceKey>, refused: Set<SourceKey>, owned: [Entry],
+        renews: Bool, find: (SourceItem) -> Entry?
     ) {
-        var known = [CatalogKey: Entry](minimumCapacity: owned.count)
-        for entry in owned { if let key = entry.catalogKey { known[key] = entry } }
+        var known = [SourceKey: Entry](minimumCapacity: owned.count)
+        for entry in owned { if let key = entry.sourceKey { known[key] = entry } }
         guard let wanted else {
             if renews { for (key, entry) in known { renew(entry, key) } }
             return
@@ -77,7 +77,7 @@ struct CatalogDifference {
         for (key, item) in wanted {
             let entry = known.removeValue(forKey: key) ?? find(item)
             if refused.contains(key) {
-                if renews, let entry, entry.catalogOrigin?.source == rules.source { renew(entry, key) }
+                if renews, let entry, entry.sourceOrigin?.source == rules.source { renew(entry, key) }
                 continue
             }
             compare(item, key, with: entry, isFresh: fresh.contains(key), renews: renews)
@@ -89,20 +89,20 @@ struct CatalogDifference {
         for (key, entry) in known.sorted(by: { $0.key < $1.key }) {
             if !unknown.contains(key.namespace), !retainedIDs.contains(key) {
                 leave(entry, key)
-            } else if renews, entry.catalogOrigin != nil {
+            } else if renews, entry.sourceOrigin != nil {
                 renew(entry, key)
             }
         }
     }
 
     private mutating func compare(
-        _ item: CatalogItem, _ key: CatalogKey, with entry: Entry?, isFresh: Bool, renews: Bool
+        _ item: SourceItem, _ key: SourceKey, with entry: Entry?, isFresh: Bool, renews: Bool
     ) {
         guard let entry else {
             if item.registration.instance != nil { changes.append(Change(key: key, plan: .create(item, builder))) }
             return
         }
-        guard let origin = entry.catalogOrigin, origin.source == rules.source, let registration = entry.registration
+        guard let origin = entry.sourceOrigin, origin.source == rules.source, let registration = entry.registration
         else { return taken.append(key) }
         let others = origin.witnesses.filter { $0 != witness }
         let isKnown = others.count < origin.witnesses.count
@@ -120,7 +120,7 @@ struct CatalogDifference {
 
     /// Stores the results of checks that the source runs itself. The results of an instance that has check definitions
     /// belong to the node that runs those checks.
-    private mutating func storeResults(of item: CatalogItem, _ key: CatalogKey, in entry: Entry) {
+    private mutating func storeResults(of item: SourceItem, _ key: SourceKey, in entry: Entry) {
         let results = item.registration.instance?.health?.results ?? []
         var health = entry.health ?? InstanceHealth()
         guard health.checks.isEmpty, health.results != results, let registration = entry.registration else { return }
@@ -135,8 +135,8 @@ struct CatalogDifference {
     private func joined(_ others: [String]) -> [String] { [witness] + others.prefix(Self.maxWitnesses - 1) }
 
     /// Removes this witness from the entry, and deletes the entry if it was the last one.
-    private mutating func leave(_ entry: Entry, _ key: CatalogKey) {
-        let others = entry.catalogOrigin?.witnesses.filter { $0 != witness } ?? []
+    private mutating func leave(_ entry: Entry, _ key: SourceKey) {
+        let others = entry.sourceOrigin?.witnesses.filter { $0 != witness } ?? []
         if let registration = entry.registration, !others.isEmpty {
             return put(registration, key, witnesses: others, over: entry)
         }
@@ -145,31 +145,31 @@ struct CatalogDifference {
         changes.append(Change(key: key, plan: .apply([intent])))
     }
 
-    private mutating func put(_ registration: Registration, _ key: CatalogKey, witnesses: [String], over entry: Entry) {
+    private mutating func put(_ registration: Registration, _ key: SourceKey, witnesses: [String], over entry: Entry) {
         let intents = builder.put(registration, key, witnesses: witnesses, over: entry)
         if !intents.isEmpty { changes.append(Change(key: key, plan: .apply(intents))) }
     }
 
-    private mutating func renew(_ entry: Entry, _ key: CatalogKey) {
+    private mutating func renew(_ entry: Entry, _ key: SourceKey) {
         changes.append(Change(key: key, plan: .renew(entry, builder), isRenewal: true))
     }
 }
 
 /// Builds the intents that write and renew the entries of a source. All changes of a difference share one.
-private final class CatalogIntents: Sendable {
-    let rules: CatalogRules
+private final class SourceIntents: Sendable {
+    let rules: SourceRules
     private let layout: KeyLayout
     /// Whether the store accepts only one registration per batch and needs its value. Renewals then include the value
     /// too.
     private let writesFullEntries: Bool
 
-    init(rules: CatalogRules, layout: KeyLayout, writesFullEntries: Bool) {
+    init(rules: SourceRules, layout: KeyLayout, writesFullEntries: Bool) {
         self.rules = rules
         self.layout = layout
         self.writesFullEntries = writesFullEntries
     }
 
-    func put(_ registration: Registration, _ key: CatalogKey, witnesses: [String], over entry: Entry?) -> [Intent] {
+    func put(_ registration: Registration, _ key: SourceKey, witnesses: [String], over entry: Entry?) -> [Intent] {
         guard let instance = registration.instance else { return [] }
         let storeKey = layout.primaryKey(service: instance.service, id: key.id)
         var guarded: [Precondition] = [entry.map { .modRevision($0.modRevision) } ?? .absent]
@@ -179,7 +179,7 @@ private final class CatalogIntents: Sendable {
             intents.append(.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded))
             guarded = writesFullEntries ? [] : [.absent]
         }
-        let origin = CatalogOrigin(source: rules.source, witnesses: witnesses).text
+        let origin = SourceOrigin(source: rules.source, witnesses: witnesses).text
         intents.append(
             .put(
                 namespace: key.namespace, key: storeKey, value: .registration(registration.from(origin)),
@@ -196,7 +196,7 @@ private final class CatalogIntents: Sendable {
 }
 
 extension Entry {
-    fileprivate var catalogKey: CatalogKey? { instance.map { CatalogKey(namespace: namespace, id: $0.id) } }
+    fileprivate var sourceKey: SourceKey? { instance.map { SourceKey(namespace: namespace, id: $0.id) } }
 }
 
 extension InstanceAttributes {
@@ -222,7 +222,7 @@ extension Registration {
         return SkyDNSMessage.encode(withHealth(nil).from("")) == SkyDNSMessage.encode(other.withHealth(nil).from(""))
     }
 
-    /// Returns a copy whose instance has the given origin (`CatalogOrigin.text`).
+    /// Returns a copy whose instance has the given origin (`SourceOrigin.text`).
     fileprivate func from(_ origin: String) -> Registration {
         var copy = self
         copy.instance = instance.map {

@@ -2,9 +2,9 @@ package import RegistryStore
 
 /// A system that regdns discovers services from, such as Docker, Kubernetes or a directory of files.
 ///
-/// A source only reports what exists. `CatalogFollower` handles retries, writer election and registry updates for all
+/// A source only reports what exists. `SourceFollower` handles retries, writer election and registry updates for all
 /// sources.
-package protocol CatalogSource: Sendable {
+package protocol SourceFeed: Sendable {
     /// An object that the source lists, such as a container or a file's content.
     associatedtype SourceObject: Sendable
 
@@ -13,14 +13,14 @@ package protocol CatalogSource: Sendable {
     /// This is called again after every failure, and periodically to recover from missed events. Each call must report
     /// `.all` at least once. Changes during the listing must not be lost, so subscribe to events first. A source
     /// without events returns after its listing.
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError)
+    func follow(_ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void) async throws(SourceError)
 
     /// Returns the registrations for an object. This must be a pure function.
-    func read(_ sourceObject: SourceObject) -> CatalogReading
+    func read(_ sourceObject: SourceObject) -> SourceReading
 }
 
 /// A source that several nodes of a cluster follow while one of them writes.
-package protocol SharedCatalogSource: CatalogSource {
+package protocol SharedSourceFeed: SourceFeed {
     /// Sends a cheap request and returns whether the source responded in time. `follow` alone can take minutes to
     /// notice that packets are being dropped, because it waits for changes.
     func isReachable(within timeout: Duration) async -> Bool
@@ -32,19 +32,19 @@ package protocol SharedCatalogSource: CatalogSource {
     var lastListProgress: Int64? { get }
 }
 
-extension SharedCatalogSource {
+extension SharedSourceFeed {
     package func discardCache() {}
     package var lastListProgress: Int64? { nil }
 }
 
 /// An update from a source. Object IDs must be stable across restarts of the source and of regdns.
-package enum CatalogEvent<SourceObject: Sendable>: Sendable {
+package enum SourceEvent<SourceObject: Sendable>: Sendable {
     /// A full listing. Objects that are not in it have been removed.
     case all([String: SourceObject])
     /// An object was added or changed, or removed if nil.
     case one(String, SourceObject?)
 
-    func map<Other>(_ body: (SourceObject) -> Other) -> CatalogEvent<Other> {
+    func map<Other>(_ body: (SourceObject) -> Other) -> SourceEvent<Other> {
         switch self {
         case .all(let sourceObjects): .all(sourceObjects.mapValues(body))
         case .one(let id, let sourceObject): .one(id, sourceObject.map(body))
@@ -53,7 +53,7 @@ package enum CatalogEvent<SourceObject: Sendable>: Sendable {
 }
 
 /// A failure to list or watch a source.
-package struct CatalogError: Error, Hashable, Sendable {
+package struct SourceError: Error, Hashable, Sendable {
     /// The message, which is logged after the source's name.
     package let reason: String
     /// The minimum retry delay that the source requested, in milliseconds.
@@ -66,8 +66,8 @@ package struct CatalogError: Error, Hashable, Sendable {
 }
 
 /// The registrations and warnings derived from one object of a source.
-package struct CatalogReading: Hashable, Sendable {
-    package var items: [CatalogItem]
+package struct SourceReading: Hashable, Sendable {
+    package var items: [SourceItem]
     /// Complete log lines that say what was skipped and why.
     package var warnings: [String]
     /// A namespace whose registrations cannot be determined now. Its existing entries are retained.
@@ -79,7 +79,7 @@ package struct CatalogReading: Hashable, Sendable {
     package var retainedIDs: Set<String>
 
     package init(
-        items: [CatalogItem] = [], warnings: [String] = [], unknown: Namespace? = nil, retainedIDs: Set<String> = []
+        items: [SourceItem] = [], warnings: [String] = [], unknown: Namespace? = nil, retainedIDs: Set<String> = []
     ) {
         self.items = items
         self.warnings = warnings
@@ -88,13 +88,13 @@ package struct CatalogReading: Hashable, Sendable {
     }
 }
 
-extension CatalogReading {
+extension SourceReading {
     /// A reading with the items' IDs moved to `retainedIDs`: their entries stay, but none is created or changed.
-    package var retainingOnly: CatalogReading { CatalogReading(retainedIDs: retainedIDs.union(items.map(\.id))) }
+    package var retainingOnly: SourceReading { SourceReading(retainedIDs: retainedIDs.union(items.map(\.id))) }
 }
 
 /// A registration discovered from a source.
-package struct CatalogItem: Hashable, Sendable {
+package struct SourceItem: Hashable, Sendable {
     /// Items are boxed, because a source's readings and the follower's tables each hold all of them.
     private final class Storage: Sendable {
         let namespace: Namespace
@@ -109,7 +109,7 @@ package struct CatalogItem: Hashable, Sendable {
     private let storage: Storage
 
     package var namespace: Namespace { storage.namespace }
-    /// The registration. `CatalogFollower` sets the origin of its `instance`.
+    /// The registration. `SourceFollower` sets the origin of its `instance`.
     ///
     /// Its health has either check definitions, which the server runs, or the results of checks that the source runs.
     package var registration: Registration { storage.registration }
@@ -125,7 +125,7 @@ package struct CatalogItem: Hashable, Sendable {
     package init(
         namespace: Namespace = .default, service: String, id: String, endpointType: String = "tcp", endpoint: String,
         tags: [String] = [], status: String = "UP", metadata: [UInt8]? = nil, extra: [UInt8]? = nil,
-        dnsTTL: UInt32 = 0, beside neighbor: CatalogItem? = nil
+        dnsTTL: UInt32 = 0, beside neighbor: SourceItem? = nil
     ) {
         let other = neighbor?.registration.instance
         var (host, port) = (ServiceHost.none, 0)
@@ -139,19 +139,19 @@ package struct CatalogItem: Hashable, Sendable {
     }
 
     /// Returns a copy with the given check definitions or results.
-    package func withHealth(_ health: InstanceHealth) -> CatalogItem {
-        CatalogItem(namespace: namespace, registration: registration.withHealth(health))
+    package func withHealth(_ health: InstanceHealth) -> SourceItem {
+        SourceItem(namespace: namespace, registration: registration.withHealth(health))
     }
 
     /// Returns a copy with `mark` appended to its ID.
-    func marked(_ mark: String) -> CatalogItem? {
+    func marked(_ mark: String) -> SourceItem? {
         guard let instance = registration.instance else { return nil }
         var marked = registration
         marked.instance = InstanceAttributes(
             service: instance.service, id: instance.id + mark, tags: instance.tags, status: instance.ownerStatus,
             endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
             extra: instance.extra, origin: "")
-        return CatalogItem(namespace: namespace, registration: marked.withHealth(instance.health))
+        return SourceItem(namespace: namespace, registration: marked.withHealth(instance.health))
     }
 
     /// - Parameter registration: Must have an `instance`, or nothing is registered.
@@ -159,7 +159,7 @@ package struct CatalogItem: Hashable, Sendable {
         storage = Storage(namespace: namespace, registration: registration)
     }
 
-    package static func == (a: CatalogItem, b: CatalogItem) -> Bool {
+    package static func == (a: SourceItem, b: SourceItem) -> Bool {
         a.storage === b.storage || (a.namespace == b.namespace && a.registration == b.registration)
     }
 
@@ -175,15 +175,15 @@ package struct CatalogItem: Hashable, Sendable {
 
     package var service: String { registration.instance?.service ?? "" }
     package var id: String { registration.instance?.id ?? "" }
-    var key: CatalogKey { CatalogKey(namespace: namespace, id: id) }
+    var key: SourceKey { SourceKey(namespace: namespace, id: id) }
 }
 
 /// Identifies a registration independently of its store key.
-struct CatalogKey: Hashable, Comparable, Sendable {
+struct SourceKey: Hashable, Comparable, Sendable {
     let namespace: Namespace
     let id: String
 
-    static func < (a: CatalogKey, b: CatalogKey) -> Bool {
+    static func < (a: SourceKey, b: SourceKey) -> Bool {
         a.namespace == b.namespace ? a.id < b.id : a.namespace < b.namespace
     }
 }

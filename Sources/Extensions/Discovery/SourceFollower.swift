@@ -6,8 +6,8 @@ import Synchronization
 
 /// Follows one source and keeps the registry in sync with it. All entries from sources are written by this type.
 ///
-/// `CatalogCore` and `CatalogDifference` make the decisions; this type runs the timers and the I/O.
-package final class CatalogFollower: Sendable {
+/// `SourceCore` and `SourceDifference` make the decisions; this type runs the timers and the I/O.
+package final class SourceFollower: Sendable {
     /// The follower's clock and timer. Tests use virtual time.
     package struct Time: Sendable {
         let clock: RegistryClock
@@ -30,15 +30,15 @@ package final class CatalogFollower: Sendable {
         case finished
         /// The next full listing is due.
         case due
-        case lost(CatalogError)
+        case lost(SourceError)
     }
 
-    private typealias EventHandler = @Sendable (CatalogEvent<CatalogReading>) -> Void
+    private typealias EventHandler = @Sendable (SourceEvent<SourceReading>) -> Void
 
-    private let rules: CatalogRules
-    private let follow: @Sendable (@escaping EventHandler) async throws(CatalogError) -> Void
+    private let rules: SourceRules
+    private let follow: @Sendable (@escaping EventHandler) async throws(SourceError) -> Void
     /// Nil for a source that only this node can see.
-    private let shared: (any SharedCatalogSource)?
+    private let shared: (any SharedSourceFeed)?
     private let initialLoad: InitialLoad?
     private let registry: Registry
     private let writer: any RegistryWriter
@@ -46,8 +46,8 @@ package final class CatalogFollower: Sendable {
     private let members: @Sendable (Bool) -> [String]
     private let time: Time
     private let logger: Logger
-    private let core: Mutex<CatalogCore>
-    /// Whether startup can stop waiting for this source. See `CatalogStatus.isSettled`.
+    private let core: Mutex<SourceCore>
+    /// Whether startup can stop waiting for this source. See `SourceStatus.isSettled`.
     private let isSettled = Atomic<Bool>(false)
     /// When the registry first finished its initial sync; `Int64.min` before that.
     private let completeAt = Atomic<Int64>(.min)
@@ -73,17 +73,17 @@ package final class CatalogFollower: Sendable {
     ///     If none can, it returns the nodes that follow the source. It returns no nodes on a standalone server.
     ///   - initialLoad: Notified when the source has been loaded once; nil if nothing depends on that.
     ///   - admit: Prepares the registrations that have check definitions.
-    package init<Source: CatalogSource>(
-        _ source: Source, _ rules: CatalogRules, registry: Registry, writer: any RegistryWriter, time: Time,
+    package init<Source: SourceFeed>(
+        _ source: Source, _ rules: SourceRules, registry: Registry, writer: any RegistryWriter, time: Time,
         isComplete: @escaping @Sendable () -> Bool = { true },
         members: @escaping @Sendable (_ hasSource: Bool) -> [String] = { _ in [] },
         initialLoad: InitialLoad? = nil, admit: @escaping CheckAdmission = { _, registration, _ in registration },
         logger: Logger
     ) {
         self.rules = rules
-        shared = source as? any SharedCatalogSource
+        shared = source as? any SharedSourceFeed
         self.initialLoad = initialLoad
-        follow = { emit throws(CatalogError) in
+        follow = { emit throws(SourceError) in
             try await source.follow { event in emit(event.map { source.read($0).admittingChecks(with: admit) }) }
         }
         self.registry = registry
@@ -92,7 +92,7 @@ package final class CatalogFollower: Sendable {
         self.members = members
         self.time = time
         self.logger = logger
-        core = Mutex(CatalogCore(rules))
+        core = Mutex(SourceCore(rules))
         (wakeups, wakeup) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -116,17 +116,17 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    package var status: CatalogStatus {
+    package var status: SourceStatus {
         if isStalled { isSettled.store(true, ordering: .releasing) }
         let isSettled = isSettled.load(ordering: .acquiring)
         let entries = registry.entryCount(ownedBy: rules.witness, of: rules.source)
-        return CatalogStatus(
+        return SourceStatus(
             core.withLock { $0 }, entries: entries, isSettled: isSettled, awaitsInitialLoad: awaitsInitialLoad)
     }
 
     private var awaitsInitialLoad: Bool { initialLoad?.isDone == false }
 
-    /// Whether neither listing nor writing has made progress for `CatalogRules.startupStallTime`.
+    /// Whether neither listing nor writing has made progress for `SourceRules.startupStallTime`.
     private var isStalled: Bool {
         let completeAt = completeAt.load(ordering: .acquiring)
         guard completeAt != .min else { return false }
@@ -173,7 +173,7 @@ package final class CatalogFollower: Sendable {
         if hasOtherWriters { shared?.discardCache() }
         return await withTaskGroup(of: SessionEnd.self) { group in
             group.addTask {
-                do throws(CatalogError) {
+                do throws(SourceError) {
                     try await self.follow { self.take($0) }
                     return .finished
                 } catch {
@@ -223,7 +223,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    private func take(_ event: CatalogEvent<CatalogReading>) {
+    private func take(_ event: SourceEvent<SourceReading>) {
         let now = time.clock.now
         let (warnings, hasReconnected) = core.withLock { core in
             let known = Set(core.warnings)
@@ -285,7 +285,7 @@ package final class CatalogFollower: Sendable {
         // Nodes that share an external store learn about each other only from its entries.
         let trustsNewEntries = rules.scope == .node && core.withLock { $0.phase == .lost }
         initialLoad.check(trustsNewEntries: trustsNewEntries) {
-            registry.instances(namespace: .default).contains { $0.catalogOrigin?.source == rules.source }
+            registry.instances(namespace: .default).contains { $0.sourceOrigin?.source == rules.source }
         }
     }
 
@@ -333,16 +333,16 @@ package final class CatalogFollower: Sendable {
     }
 
     /// Returns the client registrations that the source's instances replace.
-    private func replaced(_ core: CatalogCore) -> [Entry] {
+    private func replaced(_ core: SourceCore) -> [Entry] {
         guard let replaces = rules.replaces, let wanted = core.wanted else { return [] }
         let isReplaced = replaces(Array(wanted.values))
         return registry.instances(namespace: .default).filter { entry in
-            entry.catalogOrigin == nil && entry.instance.map { isReplaced($0) } ?? false
+            entry.sourceOrigin == nil && entry.instance.map { isReplaced($0) } ?? false
         }
     }
 
     /// Returns the entry that has an item's ID or its store key.
-    private func find(_ item: CatalogItem) -> Entry? {
+    private func find(_ item: SourceItem) -> Entry? {
         registry.entry(namespace: item.namespace, id: item.id)
             ?? registry.entry(
                 namespace: item.namespace, key: registry.layout.primaryKey(service: item.service, id: item.id))
@@ -360,7 +360,7 @@ package final class CatalogFollower: Sendable {
     ///
     /// - Parameter size: The number of changes per batch. Retries use 1, so a change that keeps failing does not block
     ///   others.
-    private func write(_ difference: CatalogDifference, _ core: CatalogCore, size: Int) async -> Outcome {
+    private func write(_ difference: SourceDifference, _ core: SourceCore, size: Int) async -> Outcome {
         let size = writer.takesSingleWrites ? 1 : size
         var outcome = Outcome.done
         var rest = difference.changes[...]
@@ -376,7 +376,7 @@ package final class CatalogFollower: Sendable {
         return outcome
     }
 
-    private func apply(_ group: ArraySlice<CatalogDifference.Change>, _ core: CatalogCore) async -> Outcome {
+    private func apply(_ group: ArraySlice<SourceDifference.Change>, _ core: SourceCore) async -> Outcome {
         do throws(RegistryError) {
             try await writer.apply(group.flatMap(\.intents))
         } catch {
@@ -391,10 +391,10 @@ package final class CatalogFollower: Sendable {
 
     /// Handles a batch that the store rejected: as a conflict, as an outage, or by isolating the rejected changes.
     private func refuse(
-        _ group: ArraySlice<CatalogDifference.Change>, _ error: RegistryError, _ core: CatalogCore
+        _ group: ArraySlice<SourceDifference.Change>, _ error: RegistryError, _ core: SourceCore
     ) async -> Outcome {
         switch error {
-        case .preconditionFailed, .notFound, .unknownLease, .leaseExists, .compacted, .futureRevision:
+        case .preconditionFailed, .notFound, .unknownLease, .leaseExists, .compacted, .futureRevision, .denied:
             self.core.withLock { $0.counters.races += 1 }
             return .conflicted
         case .unavailable(let reason, _):

@@ -3,12 +3,12 @@ package import RegistryStore
 
 /// Settings for following a discovery source (a *catalog*) and for the lifetime of its entries. Times are in
 /// milliseconds.
-package struct CatalogRules: Sendable {
+package struct SourceRules: Sendable {
     /// The source's name, such as `files` or `docker`. It is stored in entries and shown to users.
     package var source: String
     /// This node's name in the cluster.
     package var node: String
-    package var scope: CatalogScope
+    package var scope: SourceScope
     /// Whether other nodes may follow the same source and write to the same external store without coordination.
     package var sharesStore = false
     /// How long an entry outlives the last node that renews it. While such a node runs, the entry stays even if the
@@ -30,13 +30,13 @@ package struct CatalogRules: Sendable {
     package var maxItems = 100_000
     /// Given the listing, returns a predicate for the client registrations that the source replaces. They are deleted
     /// after the source's own are written. Nil replaces nothing.
-    package var replaces: (@Sendable (_ listed: [CatalogItem]) -> @Sendable (InstanceAttributes) -> Bool)?
+    package var replaces: (@Sendable (_ listed: [SourceItem]) -> @Sendable (InstanceAttributes) -> Bool)?
     /// The delay before retrying a registration that the store rejected.
     package var rejectionRetryDelay: Int64 = 600_000
     /// The maximum number of changes per batch. External stores accept only small transactions.
     package var maxBatchSize = 32
 
-    package init(source: String, node: String, scope: CatalogScope = .node, lease: Int64) {
+    package init(source: String, node: String, scope: SourceScope = .node, lease: Int64) {
         self.source = source
         self.node = node
         self.scope = scope
@@ -44,6 +44,6 @@ package struct CatalogRules: Sendable {
         renewal = lease / 3
     }
 
-    /// The name that this node records in an entry to show that it sees the instance (see `CatalogScope.witness`).
+    /// The name that this node records in an entry to show that it sees the instance (see `SourceScope.witness`).
     var witness: String { scope.witness(node) }
 }

@@ -2,7 +2,7 @@ import Basics
 
 /// Determines which cluster node writes the instances of a discovery source (a *catalog*). Each node decides
 /// independently from the member list.
-package enum CatalogScope: Hashable, Sendable {
+package enum SourceScope: Hashable, Sendable {
     /// Each node has its own source, such as its Docker engine or files, and writes what it sees. An instance that
     /// several nodes see is one registration, which stays until none of them sees it.
     case node

@@ -1,7 +1,7 @@
 import RegistryStore
 
 /// The status of a discovery source (a *catalog*), for the status pages and metrics.
-package struct CatalogStatus: Sendable {
+package struct SourceStatus: Sendable {
     package var source: String
     /// `connecting`, `connected`, `lost`.
     package var state: String
@@ -27,8 +27,8 @@ package struct CatalogStatus: Sendable {
     package var awaitsInitialLoad: Bool
 }
 
-extension CatalogStatus {
-    init(_ core: CatalogCore, entries: Int, isSettled: Bool, awaitsInitialLoad: Bool = false) {
+extension SourceStatus {
+    init(_ core: SourceCore, entries: Int, isSettled: Bool, awaitsInitialLoad: Bool = false) {
         source = core.rules.source
         state = core.phase.rawValue
         problem = core.problem.isEmpty ? core.storeProblem : core.problem

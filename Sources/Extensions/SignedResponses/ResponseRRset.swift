@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -82,21 +83,6 @@ extension PlainRecord {
 }
 
 extension PlainRecord.Data {
-    /// The RDATA in wire format, without compression pointers.
-    var uncompressed: [UInt8] {
-        func bytes<Number: FixedWidthInteger>(_ numbers: Number...) -> [UInt8] {
-            numbers.flatMap { number in
-                stride(from: Number.bitWidth - 8, through: 0, by: -8).map { UInt8(truncatingIfNeeded: number >> $0) }
-            }
-        }
-        switch self {
-        case .ipv4(let address): return bytes(address)
-        case .ipv6(let high, let low): return bytes(high, low)
-        case .name(let data), .bytes(let data): return data
-        case .mx(let preference, let name): return bytes(preference) + name
-        case .srv(let priority, let weight, let port, let name): return bytes(priority, weight, port) + name
-        }
-    }
 
     /// The size of `uncompressed` in bytes.
     fileprivate var size: Int {

@@ -1,36 +1,20 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
-/// Why a response lacks a signature. It must then be discarded.
-enum MissingSignature {
-    /// The signature is not cached, and the calling thread may not sign.
-    case notCached(SlowQueryQueue.Priority)
-    case signingFailed
-}
-
 /// Decides which zone signs an RRset, and gets the signatures.
-extension Resolver {
+extension SignedComposer {
     /// Returns the zone with this number if it is signed online.
     func onlineZone(_ number: Int?) -> OnlineZone? {
-        number.flatMap { zones.zones[$0] }.flatMap { zones.signing?.onlineZone($0) }
+        number.flatMap { resolver.zones.zones[$0] }.flatMap(signing.onlineZone)
     }
 
     /// Returns the zone that is authoritative for the records of one type at a lowercased name. It is nil at and below
     /// a delegation, and below a DNAME. DS records belong to the parent zone (RFC 4035 §2.4).
     func authoritativeZone(of name: [UInt8], type: RRType) -> Int? {
-        if type == .ds, let parent = parentZone(ofApex: name) { return parent }
-        guard let number = zone(of: name), zones.zones[number]?.cut(above: name, types: [type], table) == nil else {
-            return nil
-        }
-        return number
-    }
-
-    /// Returns the zone directly above the apex of one of our zones or of a forward zone, if that parent is signed or
-    /// has a DS record for it. Returns nil for other names.
-    func parentZone(ofApex name: [UInt8]) -> Int? {
-        guard let number = TreeName.parent(of: name).flatMap(zone(of:)), number != zone(of: name),
-            let parent = zones.zones[number], parent.cut(above: name, types: [.ds], table) == nil,
-            zones.isSigned(number) || parent.find(name, table)?[.ds] != nil
+        if type == .ds, let parent = resolver.parentZone(ofApex: name) { return parent }
+        guard let number = resolver.zone(of: name),
+            resolver.zones.zones[number]?.cut(above: name, types: [type], resolver.table) == nil
         else { return nil }
         return number
     }
@@ -80,13 +64,13 @@ extension Resolver {
         // The aliases of a stored name have a limited number of targets.
         if isStored(lookup.question) || isStored(name) { return .stored }
         let isInvented =
-            !exists || lookup.isOpenEnded || coveringWildcard(name) != nil
+            !exists || lookup.isOpenEnded || resolver.coveringWildcard(name) != nil
             || TreeName.labels(of: name).dropFirst().contains { WildcardPattern.isWildcard(Array($0)) }
         return isInvented ? .synthesized : .stored
     }
 
     /// Whether a lowercased name is in the registry, a zone file or a hosts file.
     private func isStored(_ name: [UInt8]) -> Bool {
-        exactLocation(of: name) != nil || zones.hosts?.contains(name) == true
+        resolver.exactLocation(of: name) != nil || resolver.zones.hosts?.contains(name) == true
     }
 }

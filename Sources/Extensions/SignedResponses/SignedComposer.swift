@@ -1,8 +1,12 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
 /// Composes the responses that have signatures. This is the only step that signs, so it covers every source of records.
-extension Resolver {
+struct SignedComposer {
+    let resolver: Resolver
+    let signing: Signing
+
     /// A response with more additional RRsets gets none, because each needs a signature and few fit in a datagram.
     private static let maxAdditionalSets = 32
     /// The uncompressed size in bytes at which an RRset is sampled. It leaves room for signatures and aliases, and
@@ -15,11 +19,11 @@ extension Resolver {
     func composeSigned(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer? {
         guard hasSignedData(sections, lookup) else { return nil }
         var answer: ComposedAnswer?
-        if let policy = sections.policy, let routed = routedRecords(sections, policy: policy, &lookup) {
-            answer = composeAlternatives(sections, of: routed, policy: policy, &lookup)
+        if let policy = sections.policy, let chosen = resolver.policyCandidates(sections, policy: policy, &lookup) {
+            answer = composeAlternatives(sections, of: chosen, policy: policy, &lookup)
         } else {
             let response = signedResponse(sections, &lookup)
-            let rotates = configuration.roundRobin
+            let rotates = resolver.configuration.roundRobin
             answer = response.encoded(for: lookup, rotatesAnswers: rotates, rotatesOthers: rotates)
         }
         guard var answer else {
@@ -33,18 +37,19 @@ extension Resolver {
 
     /// Whether the response involves a signed zone, or has signatures from another server.
     private func hasSignedData(_ sections: Sections, _ lookup: Lookup) -> Bool {
-        if zone(of: lookup.question).map(zones.isSigned) == true { return true }
+        if resolver.zone(of: lookup.question).map(resolver.zones.isSigned) == true { return true }
         var previous: [UInt8] = []
         return (sections.answers + sections.authorities + sections.additionals).contains { record in
             defer { previous = record.owner }
             guard record.type != .rrsig, record.type != .ds else { return true }
-            return record.owner != previous && zone(of: TreeName.folded(record.owner)).map(zones.isSigned) == true
+            return record.owner != previous
+                && resolver.zone(of: TreeName.folded(record.owner)).map(resolver.zones.isSigned) == true
         }
     }
 
     private func signedResponse(_ sections: Sections, _ lookup: inout Lookup) -> SignedResponse {
         var sections = sections
-        if zones.hasPresignedZones { addPresignedRecords(to: &sections, &lookup) }
+        if resolver.zones.hasPresignedZones { addPresignedRecords(to: &sections, &lookup) }
         var response = SignedResponse(
             answers: answerSets(sections, &lookup), authorities: ResponseRRset.group(sections.authorities))
         addProof(of: sections.end, to: &response, &lookup)
@@ -57,7 +62,7 @@ extension Resolver {
         }
         if lookup.type == .any { shortenForAny(&response.answers, question: lookup.question) }
 
-        var additionals = ResponseRRset.group(deduplicated(sections.additionals, lookup))
+        var additionals = ResponseRRset.group(resolver.deduplicated(sections.additionals, lookup))
         additionals.removeAll { set in response.answers.contains { $0.type == set.type && $0.owner == set.owner } }
         // Glue is not signed, and a referral needs all of it.
         guard additionals.count <= Self.maxAdditionalSets || sections.answers.isEmpty else { return response }
@@ -69,10 +74,10 @@ extension Resolver {
 
     /// Groups the answers, aliases first, and samples a set that is too large for a message.
     private func answerSets(_ sections: Sections, _ lookup: inout Lookup) -> [ResponseRRset] {
-        let answers = deduplicated(sections.answers, lookup)
+        let answers = resolver.deduplicated(sections.answers, lookup)
         var sets = ResponseRRset.group(answers)
         if sections.unifiesTTL, answers.count > 1 {
-            let ttl = sets.reduce(configuration.ttl) { min($0, $1.ttl) }
+            let ttl = sets.reduce(resolver.configuration.ttl) { min($0, $1.ttl) }
             for index in sets.indices { sets[index].ttl = ttl }
         }
         for index in sets.indices where sets[index].signatures.isEmpty && sets[index].records.count > 1 {
@@ -102,11 +107,11 @@ extension Resolver {
     /// a number of them are drawn and signed in advance, and each query gets one of those. A response that is not
     /// cached serves only one query, so it has one selection.
     private func composeAlternatives(
-        _ sections: Sections, of routed: RoutedRecords, policy: RoutingPolicy, _ lookup: inout Lookup
+        _ sections: Sections, of chosen: PolicyCandidates, policy: RoutingPolicy, _ lookup: inout Lookup
     ) -> ComposedAnswer? {
-        lookup.notes?.noteSelection(among: routed.candidates, by: policy)
-        let candidates = policy.weighted ? routed.candidates.sorted { $0.weight > $1.weight } : routed.candidates
-        let plan = RoutingPlan(
+        lookup.notes?.noteSelection(among: chosen.candidates, by: policy)
+        let candidates = policy.weighted ? chosen.candidates.sorted { $0.weight > $1.weight } : chosen.candidates
+        let plan = SelectionPlan(
             weights: candidates.map { Double($0.weight) }, isWeighted: policy.weighted,
             limit: policy.maxAnswers ?? .max,
             additionals: candidates.map { _ in 0..<0 })
@@ -122,12 +127,12 @@ extension Resolver {
         for selection in selections.shuffled() where lookup.missingSignature == nil {
             if indices[selection] == nil {
                 var selected = sections
-                selected.answers = routed.aliases + selection.map { candidates[$0] }
-                selected.additionals = selection.compactMap { candidates[$0].target }.flatMap(routed.records(ofTarget:))
+                selected.answers = chosen.aliases + selection.map { candidates[$0] }
+                selected.additionals = selection.compactMap { candidates[$0].target }.flatMap(chosen.records(ofTarget:))
                 let response = signedResponse(selected, &lookup)
                 guard
                     let answer = response.encoded(
-                        for: lookup, rotatesAnswers: false, rotatesOthers: configuration.roundRobin)
+                        for: lookup, rotatesAnswers: false, rotatesOthers: resolver.configuration.roundRobin)
                 else { return nil }
                 room -= AnswerBlock.maxSize(of: answer)
                 guard room >= 0 else {

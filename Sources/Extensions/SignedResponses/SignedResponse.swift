@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -8,16 +9,6 @@ struct SignedResponse {
     var additionals: [ResponseRRset] = []
     /// Whether the response has a compact denial (RFC 9824).
     var isCompactDenial = false
-
-    /// Returns the lowercased name at which the CNAME chain from `question` ends.
-    func lastName(from question: [UInt8]) -> [UInt8] {
-        answers.reduce(question) { name, set in
-            guard set.type == .cname, TreeName.folded(set.owner) == name, let target = set.records.first?.target else {
-                return name
-            }
-            return TreeName.folded(target)
-        }
-    }
 
     /// Encodes the sets, each followed by its signatures. Returns nil if the answers do not fit in a message.
     ///
@@ -77,23 +68,12 @@ struct SignedResponse {
     }
 }
 
-/// Where the RRsets of an encoded response are. `SignedTable` is its packed form.
-struct SignedLayout: Sendable {
-    /// A set starts where the previous one ends. The numbers are record indices.
-    struct RRset: Sendable {
-        /// The end of the records, where the signatures start.
-        let dataEnd: Int
-        let end: Int
-        let rotates: Bool
+extension [PlainRecord] {
+    /// Returns the lowercased name at the end of the CNAME chain that starts at `name`.
+    func lastName(from name: [UInt8]) -> [UInt8] {
+        reduce(name) { name, record in
+            guard record.type == .cname, TreeName.folded(record.owner) == name else { return name }
+            return record.target.map(TreeName.folded) ?? name
+        }
     }
-
-    let sets: [RRset]
-    let isCompactDenial: Bool
-}
-
-/// What a `ComposedAnswer` with signatures stores in addition to its records, or instead of them.
-enum SignedContent: Sendable {
-    case rrsets(SignedLayout)
-    /// Complete responses, of which each query gets one. `draws` holds indices into them, which are equally likely.
-    case alternatives([ComposedAnswer], draws: [Int])
 }

@@ -1,3 +1,4 @@
+package import DNSServer
 package import DNSWire
 
 /// Signs RRsets and builds denial records for online DNSSEC signing. The `DNSSEC` module implements it.
@@ -65,7 +66,9 @@ package enum DenialMode: String, Sendable {
 package enum Denial: Hashable, Sendable {
     /// The name does not exist. `closestEncloser` is its longest existing ancestor; `compact` mode ignores it.
     /// An encloser at the apex gets the apex types only if `encloserTypes` has SOA, because SkyDNS omits them.
-    case noName(OwnerName, closestEncloser: OwnerName, encloserTypes: [RRType])
+    ///
+    /// `cachesEncloser` gives the encloser's record a form that resolvers retain together with the rest of the proof.
+    case noName(OwnerName, closestEncloser: OwnerName, encloserTypes: [RRType], cachesEncloser: Bool = false)
     /// The name exists but has no records of `type`. The signer removes `type` and CNAME from `types`.
     case noData(OwnerName, type: RRType, types: [RRType])
     /// The name is a delegation without a DS record. This also proves the NODATA response to a DS query.

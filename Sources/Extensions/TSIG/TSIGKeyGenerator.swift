@@ -1,18 +1,19 @@
+import CommandSupport
 import DNSWire
-import Settings
-import TSIG
+package import Settings
 
-extension KeygenCommand {
+/// `regdns keygen tsig`: generates a key for `--tsig-key-file`.
+package enum TSIGKeyGenerator {
     /// The name that `tsig-keygen` gives a key by default.
-    private static let defaultTSIGKeyName = "tsig-key"
+    private static let defaultName = "tsig-key"
 
-    func makeTSIGKey() throws {
-        guard let keyName = TSIGKeyFile.keyName(name ?? Self.defaultTSIGKeyName) else {
+    package static func run(name: String?, algorithm: String?, out: String?) throws(UserError) {
+        guard let keyName = TSIGKeyFile.keyName(name ?? Self.defaultName) else {
             throw UserError(
                 what: "keygen tsig", why: "'\(name ?? "")' is not a valid key name",
                 remedy: "use letters, digits, hyphens and dots, as in a domain name")
         }
-        guard let hmac = TSIGAlgorithm(rawValue: algorithm?.rawValue ?? TSIGAlgorithm.sha256.rawValue) else {
+        guard let hmac = TSIGAlgorithm(rawValue: algorithm ?? TSIGAlgorithm.sha256.rawValue) else {
             throw UserError(
                 what: "--algorithm", why: "is not a TSIG algorithm",
                 remedy: "use one of " + TSIGAlgorithm.allCases.map(\.rawValue).joined(separator: ", "))

@@ -86,10 +86,8 @@ package struct AccessConfiguration: Sendable {
 
     /// Returns a warning for each non-loopback listener that does not authenticate its clients.
     package static func openListenerWarnings(
-        _ listeners: KeyValuePairs<String, [SocketEndpoint]>, _ values: SettingValues
-    )
-        -> [String]
-    {
+        _ listeners: [(setting: String, endpoints: [SocketEndpoint])], _ values: SettingValues
+    ) -> [String] {
         let modes = values.list(AccessSettings.auth)
         let isTrusting = modes.contains("trusted")
         guard isTrusting || modes.contains("none") else { return [] }

@@ -35,7 +35,7 @@ extension AccessControl: EtcdAuthenticator {
         case .known(.operators): return .admitted(.operators)
         case .known(.user(let name)):
             guard let user = users?.user(name) else { return .refused }
-            return admitWithinQuota(Namespace(user.namespace), user.prefixes)
+            return admit(.keys(Namespace(user.namespace), prefixes: user.prefixes), within: Namespace(user.namespace))
         case .refused: return .refused
         case .busy: return .busy
         }
@@ -43,12 +43,16 @@ extension AccessControl: EtcdAuthenticator {
 
     private func admission(_ verdict: Deferred<AuthenticationVerdict>) -> EtcdAdmission {
         // Every authentication mode checks a token synchronously.
-        guard case .now(.namespace(let namespace)) = verdict else { return .refused }
-        return admitWithinQuota(namespace, [])
+        switch verdict {
+        case .now(.namespace(let namespace)): admit(.keys(namespace, prefixes: []), within: namespace)
+        case .now(.scoped(let namespace, let scope)): admit(.scoped(namespace, scope), within: namespace)
+        default: .refused
+        }
     }
 
-    private func admitWithinQuota(_ namespace: Namespace, _ prefixes: [[UInt8]]) -> EtcdAdmission {
+    /// Applies the namespace's quota.
+    private func admit(_ access: EtcdAccess, within namespace: Namespace) -> EtcdAdmission {
         if let quota = rules.quota, !quota.admits(namespace) { return .busy }
-        return .admitted(.keys(namespace, prefixes: prefixes))
+        return .admitted(access)
     }
 }

@@ -5,12 +5,14 @@ package import Logging
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
+package import ServiceLifecycle
 package import Settings
 import Synchronization
 
 /// Authenticates requests and applies the access settings: operators, trusted proxies and rate limits.
 ///
-/// SIGHUP reloads the key, token and user files. If a file is invalid, its previous version stays in use.
+/// SIGHUP reloads the key, token and user files. If a file is invalid, its previous version stays in use. Open requests
+/// end when a reload revokes their credentials, or when their token expires.
 package final class AccessControl: ServerPart {
     /// The authenticator that the HTTP routers use.
     package let authenticator: any Authenticator
@@ -21,12 +23,14 @@ package final class AccessControl: ServerPart {
     let users: UserDirectory?
     private let quota: RequestQuota
     private let proxies: ProxyList
+    private let clock: RegistryClock
     private let logger: Logger
     /// The errors from the last reload, one for each file whose previous version is still in use.
     private let reloadErrors = Mutex<[UserError]>([])
 
     package init(_ configuration: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
         self.configuration = configuration
+        self.clock = clock
         self.logger = logger
         let tokens = try configuration.tokens.map { files throws(UserError) in
             TokenAuthenticator(
@@ -68,8 +72,16 @@ package final class AccessControl: ServerPart {
         rules.requiresHTTPS = configuration.requiresHTTPS
         quota = RequestQuota(perSecond: configuration.requestsPerSecond, now: clock.monotonicMilliseconds)
         rules.quota = quota
+        if !configuration.isOpen || operatorToken != nil {
+            let secrets = RevocableSecrets(
+                operatorToken: operatorToken, users: users, tokens: tokens, authenticator: authenticator)
+            rules.openRequests = OpenRequests(
+                now: { Double(clock.unixMilliseconds()) / 1_000 }, validity: { secrets.validity(of: $0) })
+        }
         self.rules = rules
     }
+
+    package var openRequests: OpenRequests? { rules.openRequests }
 
     /// Whether credentials prove knowledge of a secret: a signed token, the operator token, or a user's password or
     /// session. Tokens of the modes `none` and `trusted` do not, because a web page can make them up.
@@ -79,7 +91,7 @@ package final class AccessControl: ServerPart {
         case .token(let token):
             if operatorToken?.matches(token) == true { return .now(true) }
             if case .known? = users?.identity(ofSession: token) { return .now(true) }
-            if case .now(.namespace)? = tokens?.authenticate(credentials) { return .now(true) }
+            if case .now(let verdict)? = tokens?.authenticate(credentials), verdict.isTenant { return .now(true) }
             return .now(false)
         case .password(let name, let password):
             guard let users else { return .now(false) }
@@ -91,6 +103,10 @@ package final class AccessControl: ServerPart {
     }
 
     // MARK: ServerPart
+
+    package var service: (any Service)? {
+        tokens == nil ? nil : openRequests.map { TokenExpiry(requests: $0, clock: clock) }
+    }
 
     package func prepare(_ change: SettingChange) -> SettingChange.Step? {
         let rateChanged = change.concerns(AccessSettings.namespaceRate.spec)
@@ -124,6 +140,7 @@ package final class AccessControl: ServerPart {
             users?.use(nil)
             errors.append(error)
         }
+        openRequests?.revalidate()
         for error in errors { logger.error("\(error.line); still using the previous version") }
         reloadErrors.withLock { $0 = errors }
     }
@@ -135,8 +152,39 @@ package final class AccessControl: ServerPart {
     }
 
     package func metrics() -> [MetricFamily] {
-        (tokens?.metrics() ?? []) + (users.map { AccessMetrics.users($0.counts) } ?? [])
-            + (quota.isOn ? AccessMetrics.quota(quota.counts) : [])
+        var families = tokens?.metrics() ?? []
+        if let counts = users?.counts {
+            families += [
+                .gauge("regdns_passwords_waiting", "Password checks that are running or queued.", counts.waiting),
+                .counter("regdns_passwords_refused_total", "Rejected passwords.", counts.refused),
+            ]
+        }
+        if let counts = openRequests?.counts {
+            families += [
+                .gauge(
+                    "regdns_credentials_open_requests",
+                    "Streams and waiting requests that depend on a token or a password.", counts.open),
+                .counter(
+                    "regdns_credentials_ended_requests_total",
+                    "Open requests that were ended because their credentials expired or were revoked.", counts.ended),
+            ]
+        }
+        if quota.isOn { families += quota.counts.families() }
+        return families
+    }
+}
+
+/// Ends the requests of expired tokens at the start of each second. Polling also notices a step of the clock.
+private struct TokenExpiry: Service {
+    let requests: OpenRequests
+    let clock: RegistryClock
+
+    func run() async {
+        await cancelWhenGracefulShutdown {
+            while (try? await Task.sleep(for: .milliseconds(1_000 - clock.unixMilliseconds() % 1_000))) != nil {
+                requests.endExpired()
+            }
+        }
     }
 }
 

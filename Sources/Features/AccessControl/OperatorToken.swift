@@ -18,6 +18,17 @@ final class OperatorToken: Authenticator {
         return token.count == text.utf8.count && token == SecretBytes(text.utf8)
     }
 
+    /// Valid until the token is replaced.
+    var unchanged: CredentialValidity {
+        let current = token.withLock { $0 }
+        return CredentialValidity { self.token.withLock { $0 == current } }
+    }
+
+    /// Returns nil if `text` is not the operator token.
+    func validity(of text: String) -> CredentialValidity? {
+        matches(text) ? CredentialValidity { self.matches(text) } : nil
+    }
+
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         guard case .token(let text) = credentials, matches(text) else { return .now(.notRecognised) }
         return .now(.operator)

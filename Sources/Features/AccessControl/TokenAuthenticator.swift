@@ -11,7 +11,7 @@ final class TokenAuthenticator: Authenticator {
         var keys: TokenKeys
         /// Incremented when the keys change, so that a token verified with the old keys is not cached afterwards.
         var generation = 0
-        var cache = TokenCache<Namespace>()
+        var cache = TokenCache<AuthenticationVerdict>()
         var refused = 0
     }
 
@@ -42,7 +42,7 @@ final class TokenAuthenticator: Authenticator {
 
     func metrics() -> [MetricFamily] {
         let (cache, refused) = state.withLock { ($0.cache.counts, $0.refused) }
-        return AccessMetrics.tokens(cache, refused: refused)
+        return cache.families() + [.counter("regdns_tokens_refused_total", "Requests with a rejected JWT.", refused)]
     }
 
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
@@ -69,10 +69,22 @@ final class TokenAuthenticator: Authenticator {
         }
     }
 
+    /// Returns the validity of a token that was just accepted, or nil if it is not in the cache.
+    func validity(of token: String) -> CredentialValidity? {
+        let hash = TokenHash(token)
+        let (expiry, generation) = state.withLock { ($0.cache.expiry(of: hash), $0.generation) }
+        guard let expiry else { return nil }
+        return CredentialValidity(expiry: expiry) { [self] in
+            guard Double(clock.unixMilliseconds()) / 1_000 < expiry else { return false }
+            if state.withLock({ $0.generation == generation }) { return true }
+            return check(token).isTenant
+        }
+    }
+
     private func check(_ token: String) -> AuthenticationVerdict {
         let hash = TokenHash(token)
         let now = Double(clock.unixMilliseconds()) / 1_000
-        if let cached = state.withLock({ $0.cache.content(of: hash, at: now) }) { return .namespace(cached) }
+        if let cached = state.withLock({ $0.cache.content(of: hash, at: now) }) { return cached }
         return verify(allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token, cachingAs: hash, at: now)
     }
 
@@ -83,10 +95,11 @@ final class TokenAuthenticator: Authenticator {
             // Verify the signature outside the lock, so that other requests are not blocked.
             let claims = try keys.claims(of: token, at: now, requiring: requirements)
             let namespace = Namespace(claims.namespace)
+            let verdict: AuthenticationVerdict = claims.scope.map { .scoped(namespace, $0) } ?? .namespace(namespace)
             state.withLock { state in
-                if state.generation == generation { state.cache.insert(namespace, until: claims.expiry, of: hash) }
+                if state.generation == generation { state.cache.insert(verdict, until: claims.expiry, of: hash) }
             }
-            return .namespace(namespace)
+            return verdict
         } catch {
             if error.mayBeAnotherKind {
                 logger.debug("token is not a JWT", metadata: ["reason": "\(error)"])

@@ -1,3 +1,4 @@
+import APISupport
 import Cryptography
 import Dispatch
 import Synchronization
@@ -71,6 +72,29 @@ final class UserDirectory: Sendable {
     func user(_ name: String) -> UserFile.User? { state.withLock { $0.users.users[name] } }
 
     var counts: (waiting: Int, refused: Int) { state.withLock { ($0.waiting, $0.refused) } }
+
+    // MARK: Open requests
+
+    /// A user's open requests last while the user's line in the file is unchanged.
+    func validity(ofUser name: String) -> CredentialValidity { validity(of: user(name), name) }
+
+    /// Returns nil if `token` is not a session token. Open requests outlive their session, because etcd clients do not
+    /// reopen a watch that fails, and every reload closes all sessions.
+    func validity(ofSession token: String) -> CredentialValidity? {
+        guard token.hasPrefix(Self.sessionPrefix) else { return nil }
+        let (hash, now) = (TokenHash(token), now())
+        let unchanged = operatorToken?.unchanged
+        let (identity, users) = state.withLock { ($0.sessions.content(of: hash, at: now), $0.users) }
+        switch identity {
+        case .user(let name): return validity(of: users.users[name], name)
+        case .operators: return unchanged
+        case nil: return .revoked
+        }
+    }
+
+    private func validity(of user: UserFile.User?, _ name: String) -> CredentialValidity {
+        CredentialValidity { user != nil && self.user(name) == user }
+    }
 
     // MARK: Passwords
 

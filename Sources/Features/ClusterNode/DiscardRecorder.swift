@@ -1,8 +1,7 @@
-import HTTPAdmin
+package import FeatureAPI
 import HTTPServer
 package import Logging
 package import Metrics
-package import Persistence
 package import RegistryStore
 package import ServerRuntime
 import Synchronization
@@ -12,18 +11,18 @@ package final class DiscardRecorder: ServerPart {
     private struct State {
         var discarded = 0
         /// Why the latest copy could not be saved; nil if it was.
-        var failure: DataDirectoryError?
+        var failure: (any Error)?
     }
 
     /// Nil without `--data-dir`.
-    private let directory: DataDirectory?
+    private let storage: (any LocalStorage)?
     private let logger: Logger
     private let state = Mutex(State())
     /// Held while a copy is written, so that status requests do not wait for the disk.
     private let saving = Mutex(())
 
-    package init(_ registry: Registry, directory: DataDirectory?, logger: Logger) {
-        self.directory = directory
+    package init(_ registry: Registry, storage: (any LocalStorage)?, logger: Logger) {
+        self.storage = storage
         self.logger = logger
         registry.setDiscardHandler { [weak self] entries in self?.record(entries) ?? false }
     }
@@ -31,8 +30,8 @@ package final class DiscardRecorder: ServerPart {
     /// Returns false if the entries must be kept because no copy could be saved.
     private func record(_ entries: [DurableEntry]) -> Bool {
         let copy: String?
-        do throws(DataDirectoryError) {
-            copy = try saving.withLock { (_) throws(DataDirectoryError) in try directory?.saveDiscarded(entries) }
+        do {
+            copy = try saving.withLock { _ in try storage?.saveDiscarded(entries) }
         } catch {
             let isNew = state.withLock { state in
                 defer { state.failure = error }
@@ -66,10 +65,10 @@ package final class DiscardRecorder: ServerPart {
 
     package func metrics() -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_replication_discarded_total", .counter,
-                help: "Entries discarded because a peer deleted them while this node was out of sync.",
-                value: state.withLock { $0.discarded })
+            .counter(
+                "regdns_replication_discarded_total",
+                "Entries discarded because a peer deleted them while this node was out of sync.",
+                state.withLock { $0.discarded })
         ]
     }
 }

@@ -1,4 +1,4 @@
-package import HTTPAdmin
+package import FeatureAPI
 import HTTPServer
 package import Memberlist
 import RegistryStore
@@ -63,8 +63,7 @@ package struct GossipControl: ClusterControl {
         guard service.phase == .joined else { throw .left }
         let name = NodeName(name)
         let view = try await view()
-        guard let member = view.members.first(where: { $0.name == name }) else { throw .unknownMember("\(name)") }
-        guard member.state == .dead || member.state == .left else {
+        if let member = view.members.first(where: { $0.name == name }), member.state != .dead, member.state != .left {
             throw .refused("\(name) is \(member.state); only a dead member can be forced to leave")
         }
         try await perform { node throws(GossipNodeError) in try await node.forceLeave(name) }
@@ -154,6 +153,7 @@ package struct GossipControl: ClusterControl {
         return sync
     }
 
+    package func declareComplete() async throws(ClusterError) { try service.declareComplete() }
     package func verify() async throws(ClusterError) -> ClusterVerification { try await data.verify() }
     package func preserves() async throws(ClusterError) -> Bool { try await data.preserves() }
     package func preserve(_ isOn: Bool) async throws(ClusterError) { try await data.preserve(isOn) }

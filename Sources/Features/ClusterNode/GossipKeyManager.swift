@@ -1,4 +1,4 @@
-package import HTTPAdmin
+package import FeatureAPI
 import Logging
 import Memberlist
 package import Replication

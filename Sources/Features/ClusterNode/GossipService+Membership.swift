@@ -1,5 +1,5 @@
 import DNSServer
-package import HTTPAdmin
+package import FeatureAPI
 import Logging
 import Memberlist
 import Replication

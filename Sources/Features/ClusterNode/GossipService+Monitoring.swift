@@ -1,4 +1,3 @@
-import DNSServer
 import Logging
 package import Memberlist
 package import Replication
@@ -58,9 +57,8 @@ extension GossipService {
                 // includes the peers that it found.
                 let isReady = notReady == nil
                 let view = try await node.view()
-                checkRevisionMarks(view)
+                checkRevisionMarkers(view)
                 monitor.take(view)
-                dns.setLacksEntries(replication.lacksRoom)
                 onSample()
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
                 try await follow(view)
@@ -71,14 +69,14 @@ extension GossipService {
         } while await pauseWatching()
     }
 
-    private func checkRevisionMarks(_ view: GossipSnapshot) {
-        let usage = RevisionMarkUsage(view.members, node: node.name, mark: revisionMark)
-        let before = monitor.replaceMarkUsage(with: usage)
-        takeRevisionLane(usage)
+    private func checkRevisionMarkers(_ view: GossipSnapshot) {
+        let usage = RevisionMarkerUsage(view.members, node: node.name, marker: revisionMarker)
+        let before = monitor.replaceMarkerUsage(with: usage)
+        takeRevisionTimeSlot(usage)
         if usage.isExhausted, !before.isExhausted {
             logger.warning(
                 "the cluster has reached its node limit; use fewer nodes, or --store etcd",
-                metadata: ["limit": "\(RevisionMark.all.count)"])
+                metadata: ["limit": "\(RevisionMarker.all.count)"])
         }
         for name in usage.sharers where !before.sharers.contains(name) {
             logger.warning("another node uses this node's etcd revision marker", metadata: ["member": "\(name)"])
@@ -113,7 +111,7 @@ package final class ClusterMonitor: Sendable {
         var undecryptable = [0]
         var size: ClusterSizeMonitor
         var isolation: IsolationMonitor
-        var markUsage = RevisionMarkUsage()
+        var markerUsage = RevisionMarkerUsage()
     }
 
     /// The number of samples in one minute.
@@ -148,11 +146,11 @@ package final class ClusterMonitor: Sendable {
         state.withLock { ($0.undecryptable.last ?? 0) > ($0.undecryptable.first ?? 0) }
     }
 
-    var markUsage: RevisionMarkUsage { state.withLock { $0.markUsage } }
+    var markerUsage: RevisionMarkerUsage { state.withLock { $0.markerUsage } }
 
     /// Records the latest usage of the revision markers and returns the previous one.
-    func replaceMarkUsage(with usage: RevisionMarkUsage) -> RevisionMarkUsage {
-        state.withLock { exchange(&$0.markUsage, with: usage) }
+    func replaceMarkerUsage(with usage: RevisionMarkerUsage) -> RevisionMarkerUsage {
+        state.withLock { exchange(&$0.markerUsage, with: usage) }
     }
 
     var isolation: IsolationMonitor.Problem? { state.withLock { $0.isolation.problem } }

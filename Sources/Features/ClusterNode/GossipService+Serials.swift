@@ -2,8 +2,8 @@ import Memberlist
 import Replication
 
 extension GossipService {
-    /// This node's marker (see `RevisionMark`). It is 0 until `chooseRevisionMark` has returned.
-    package var revisionMark: UInt8 { localTags.current.revisionMark }
+    /// This node's marker (see `RevisionMarker`). It is 0 until `chooseRevisionMarker` has returned.
+    package var revisionMarker: UInt8 { localTags.current.revisionMarker }
 
     /// Advertises this node's zone serials, which reach its peers within a second, and returns theirs. The values are
     /// opaque here. Each key identifies a process, so a peer that restarts has a new one.

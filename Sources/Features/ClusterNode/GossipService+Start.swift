@@ -1,21 +1,17 @@
-package import DNSServer
-package import NIOCore
-package import RegistryStore
+import DNSServer
+import FeatureAPI
+import RegistryStore
 import Replication
-package import ServerRuntime
-package import Settings
+import ServerRuntime
+import Settings
 
 extension GossipService {
-    /// Creates the gossip and replication services of a cluster node and binds their sockets. Returns nil for a
-    /// standalone node.
-    ///
-    /// - Parameter resolvers: The DNS servers that resolve the names of seeds.
-    package static func start(
-        _ configuration: ClusterConfiguration?, context: ServerContext, registry: Registry, view: DNSView,
-        protection: ResponseProtection, dataDirectory: String?,
-        resolvers: @escaping @Sendable () -> [SocketAddress], clock: RegistryClock
-    ) async throws(UserError) -> GossipService? {
-        guard let configuration else { return nil }
+    /// Creates the gossip and replication services of a cluster node and binds their sockets.
+    static func start(
+        _ configuration: ClusterConfiguration, in server: Server, dns: DNSServerService
+    ) async throws(UserError) -> GossipService {
+        let (context, registry, clock, view) = (server.context, server.registry, server.clock, dns.view)
+        let (plan, dataDirectory) = (server.plan, server.storage?.directory)
         let logs = context.logs
         let logger = logs.logger("replication")
         var environment = SyncEnvironment()
@@ -24,6 +20,10 @@ extension GossipService {
         var settings = configuration.replicatorSettings(
             node: context.node, knowsPeers: GossipFiles(dataDirectory)?.knowsPeers ?? false)
         settings.maxQueuedBytes = context.memory.scaled(settings.maxQueuedBytes, like: .sync, minimum: 512 << 10)
+        settings.initialGaps = CompletenessFile.initialGaps(
+            in: server.storage?.isNew == true ? nil : dataDirectory,
+            startsEmpty: registry.counts().entries == 0
+                && (settings.expectsPeers || configuration.minPeers > 0 || configuration.size > 1))
         let replication = ReplicationService(
             settings,
             registry: registry, clock: clock,
@@ -31,14 +31,15 @@ extension GossipService {
             markCurrent: { view.markCurrent(until: $0) })
         // Until the node has synchronised with its peers, it cannot know which names exist.
         view.setHasContent(replication.notReady == nil)
+        registry.completeness.set(.loading, to: replication.notReady != nil)
         let gossip = try await GossipService.start(
             GossipService.Dependencies(
                 configuration: configuration, sockets: context.sockets, registry: registry, replication: replication,
-                view: view, protection: protection,
-                dataDirectory: dataDirectory,
-                lookup: .system(servers: resolvers()), readiness: context.parts.readiness,
+                view: view, protection: dns.protection, dataDirectory: dataDirectory,
+                lookup: .system(servers: plan.resolvers()), readiness: context.parts.readiness,
                 clock: clock,
                 logger: logs.logger("gossip")))
+        gossip.recordInitialCompleteness()
         await context.connectionLimiter.manage(for: gossip.node.listener, "--gossip", usesReserve: true)
         return gossip
     }

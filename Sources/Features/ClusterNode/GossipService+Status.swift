@@ -1,7 +1,7 @@
-import HTTPAdmin
 import HTTPServer
 import Memberlist
 package import Metrics
+import RegistryStore
 import Replication
 package import ServerRuntime
 package import Settings
@@ -47,6 +47,7 @@ extension GossipService: ServerPart {
             (name: "gossip", value: boundAddress),
             (name: "members", value: counts.isEmpty ? "not known yet" : counts.joined(separator: ", ")),
             (name: "gossip_encryption", value: view?.keys.isEmpty ?? configuration.keys.isEmpty ? "off" : "on"),
+            (name: "completeness", value: completeness.gap?.name ?? "complete"),
         ]
     }
 
@@ -56,11 +57,14 @@ extension GossipService: ServerPart {
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
         if let problem = keyManager.problem { add(problem) }
-        for why in monitor.markUsage.problems { add(why) }
+        for why in monitor.markerUsage.problems { add(why) }
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
             add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
         }
         if let isolation = monitor.isolation { add(isolation.text) }
+        if completeness.gap == .neverSynced {
+            add("backups and zone transfers are refused: \(Completeness.Gap.neverSynced.explanation)")
+        }
         if monitor.isUndecryptableRising {
             add("cannot decrypt gossip from another node (see the log); use the same gossip key on all nodes")
         }
@@ -72,7 +76,7 @@ extension GossipService: ServerPart {
     }
 
     package func metrics() -> [MetricFamily] {
-        view.map { GossipMetrics.families($0) + monitor.markUsage.metrics } ?? []
+        view.map { $0.metrics + monitor.markerUsage.metrics } ?? []
     }
     package func add(to line: inout StartupLine) { line.gossip = boundAddress }
 }

@@ -1,5 +1,5 @@
-package import Catalogs
 import DNSServer
+package import FeatureAPI
 import Logging
 import Memberlist
 import RegistryStore
@@ -8,16 +8,18 @@ import ServerRuntime
 
 /// Advertises this node's tags (the key-value pairs in its gossip metadata) and reacts to those of its peers, for
 /// example by advancing the key epoch.
-extension GossipService: SourceCluster {
+extension GossipService: Cluster {
+    package var hasLeft: Bool { phase == .left }
+
     /// Advertises the HTTP port once the listener is bound.
     package func listening(_ http: [String]) {
         let port = http.first?.split(separator: ":").last.flatMap { Int($0) }
         localTags.change { $0.adminPort = port }
     }
 
-    /// Advertises the marker that identifies this node in etcd revisions (see `RevisionMark`).
-    package func advertise(revisionMark mark: UInt8) async {
-        localTags.change { $0.revisionMark = mark }
+    /// Advertises the marker that identifies this node in etcd revisions (see `RevisionMarker`).
+    package func advertise(revisionMarker marker: UInt8) async {
+        localTags.change { $0.revisionMarker = marker }
         do {
             try await advertiseTags()
         } catch {
@@ -49,10 +51,10 @@ extension GossipService: SourceCluster {
     }
 
     /// Returns the furthest state that any peer has reached in the initial load of a shared source.
-    package func peerLoadState(of source: String) -> InitialLoad.PeerState {
+    package func peerLoadState(of source: String) -> SourceLoadState {
         guard membership.phase == .joined, let view else { return .unread }
         let sourceID = GossipTags.short(source: source)
-        let states = peers(view).map { peer -> InitialLoad.PeerState in
+        let states = peers(view).map { peer -> SourceLoadState in
             let hasSource = peer.tags.hasSource(sourceID) == true
             // Older releases report only whether they have listed the source.
             if peer.tags.hasLoaded(sourceID) ?? hasSource { return .loaded }
@@ -72,6 +74,7 @@ extension GossipService: SourceCluster {
             tags.take(chain)
             tags.isReady = isReady
             tags.isFull = replication.lacksRoom
+            tags.hasNeverSynced = completeness.has(.neverSynced)
         }
         guard membership.phase == .joined, let update = localTags.takeUpdate() else { return }
         try await node.update(meta: update.meta)

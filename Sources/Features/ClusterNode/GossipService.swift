@@ -1,6 +1,6 @@
 import Basics
 package import DNSServer
-package import HTTPAdmin
+package import FeatureAPI
 package import HealthChecks
 package import Logging
 import Memberlist
@@ -50,6 +50,8 @@ package final class GossipService: Service {
     package let dns: DNSView
     let protection: ResponseProtection
     package let files: GossipFiles?
+    /// Nil without a data directory.
+    let completenessFile: CompletenessFile?
     /// Discovers peers and joins them.
     let joiner: GossipJoiner
     let localTags: LocalTags
@@ -67,7 +69,7 @@ package final class GossipService: Service {
         // Changes replicated before this node has chosen its revision marker also need revisions that clients can
         // resume from. A persisted registry continues its existing sequence.
         if dependencies.dataDirectory == nil {
-            dependencies.registry.beginRevisions(at: dependencies.clock.unixMilliseconds(), mark: 0)
+            dependencies.registry.beginRevisions(at: dependencies.clock.unixMilliseconds(), marker: 0)
         }
         let files = GossipFiles(dependencies.dataDirectory)
         var chain = try await dependencies.configuration.keys.chain(
@@ -96,6 +98,7 @@ package final class GossipService: Service {
     private init(_ dependencies: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?) {
         self.node = node
         self.files = files
+        completenessFile = dependencies.dataDirectory.map { CompletenessFile($0, logger: dependencies.logger) }
         configuration = dependencies.configuration
         keyManager = GossipKeyManager(dependencies.configuration.keys)
         replication = dependencies.replication
@@ -152,6 +155,7 @@ package final class GossipService: Service {
                 group.addTask { await self.updateNodeMembership(on: updates) }
                 group.addTask { await self.replication.run(on: self.node) }
                 group.addTask { await self.openDNS() }
+                group.addTask { await self.followCompleteness() }
             }
         }
     }
@@ -163,6 +167,7 @@ package final class GossipService: Service {
             await waitUntilReady()
             guard !Task.isCancelled else { return }
             names.serve()
+            completeness.set(.loading, to: false)
             dns.setHasContent(true)
         }
     }

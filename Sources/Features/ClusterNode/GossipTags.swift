@@ -17,12 +17,14 @@ struct GossipTags: Hashable, Sendable {
     var isReady = false
     /// Whether the replicated state does not fit in this node's memory.
     var isFull = false
+    /// Whether this node started empty and has never synced with a peer.
+    var hasNeverSynced = false
     /// The shortened fingerprints of the gossip keys, with the primary key first.
     var keys: [String] = []
     /// The key epoch, or nil if there is no passphrase.
     var epoch: UInt32?
     /// The marker embedded in the revisions and lease IDs that this node gives to etcd clients. It is 0 until chosen.
-    var revisionMark: UInt8 = 0
+    var revisionMarker: UInt8 = 0
     /// For each shared source, by short name, whether this node currently has access to it.
     var sources: [String: Bool] = [:]
     /// For the sources whose initial load is tracked: whether this node knows that it is complete.
@@ -61,9 +63,10 @@ struct GossipTags: Hashable, Sendable {
         tags[Self.healthChecksTag] = "2"
         tags[ReplicationTags.readyTag] = isReady ? "1" : "0"
         if isFull { tags[ReplicationTags.fullTag] = "1" }
+        if hasNeverSynced { tags[ReplicationTags.neverSyncedTag] = "1" }
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
-        if revisionMark != 0 { tags["m"] = "\(revisionMark)" }
+        if revisionMarker != 0 { tags["m"] = "\(revisionMarker)" }
         tags["z"] = zoneSerials
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
         for (tag, flags) in [("s", sources), ("sl", loadedSources)] where !flags.isEmpty {
@@ -116,12 +119,12 @@ package struct PeerTags: Sendable {
     var confirmsFailures: Bool { tags?[GossipTags.healthChecksTag].flatMap { Int($0) } ?? 0 >= 2 }
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
-    package var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }
+    package var revisionMarker: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     var zoneSerials: String? { tags?["z"] }
     /// The origin ID of the peer's process, in hexadecimal.
     var origin: String { tags?["o"] ?? "" }
     /// Whether the peer is an older release that mistakes other nodes' revisions for its own.
-    var mistakesRevisions: Bool { isRegdns && revisionMark == .max && tags?[GossipTags.commonRevisionsTag] == nil }
+    var mistakesRevisions: Bool { isRegdns && revisionMarker == .max && tags?[GossipTags.commonRevisionsTag] == nil }
     /// Returns whether the peer has access to a shared source, or nil if it is not configured with that source.
     func hasSource(_ short: String) -> Bool? { flag(of: short, in: "s") }
     /// Whether the peer knows that the source has been loaded once; nil if it does not report that.

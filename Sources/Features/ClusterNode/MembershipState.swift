@@ -1,4 +1,4 @@
-package import HTTPAdmin
+package import FeatureAPI
 import Synchronization
 
 /// Tracks whether this node is a member of its cluster, and serialises requests to leave and rejoin.

@@ -1,4 +1,4 @@
-package import HTTPAdmin
+package import FeatureAPI
 import HTTPServer
 package import Metrics
 package import RegistryStore
@@ -53,7 +53,7 @@ package struct ReplicationPart: ReplicationControl, ServerPart {
 
     package var statusFields: [StatusField] { service.status.statusFields }
     package var degradations: [Degradation] { service.status.degradations }
-    package func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
+    package func metrics() -> [MetricFamily] { service.status.metrics }
 }
 
 extension GossipService {

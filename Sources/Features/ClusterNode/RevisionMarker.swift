@@ -10,7 +10,7 @@ package import Settings
 /// client that moves from such a node is refused with a greater revision, and one that moves to it is refused by that
 /// release's own rule. The exception is an old node with the highest marker: it mistakes our revisions for its own, so
 /// a client that moves to it waits forever. `regdns status` warns about this.
-enum RevisionMark {
+enum RevisionMarker {
     /// All markers that fit in a revision. 0 is reserved for standalone nodes.
     static let all: ClosedRange<UInt8> = 1...255
 
@@ -31,8 +31,8 @@ enum RevisionMark {
         _ preferred: UInt8, live: [UInt8], dead: [UInt8] = [], random: inout some RandomNumberGenerator
     ) -> UInt8 {
         var weights: [UInt8: Int] = [:]
-        for mark in live { weights[mark, default: 0] += dead.count + 1 }
-        for mark in dead { weights[mark, default: 0] += 1 }
+        for marker in live { weights[marker, default: 0] += dead.count + 1 }
+        for marker in dead { weights[marker, default: 0] += 1 }
         let least = all.map { weights[$0] ?? 0 }.min()
         let candidates = all.filter { weights[$0] ?? 0 == least }
         return candidates.contains(preferred) ? preferred : candidates.randomElement(using: &random) ?? preferred
@@ -55,7 +55,7 @@ extension GossipService {
     /// such a member learns of the other and chooses again.
     ///
     /// - Throws: If another node has this node's name.
-    package func chooseRevisionMark() async throws(UserError) -> UInt8 {
+    package func chooseRevisionMarker() async throws(UserError) -> UInt8 {
         if replication.notReady != nil { await runWithTimeout { [joiner] in _ = try? await joiner.step() } }
         do throws(UserError) {
             try await checkNameConflict(isStartupCheck: true)
@@ -63,36 +63,36 @@ extension GossipService {
             await node.shutdown()
             throw error
         }
-        var mark = RevisionMark.preferred(of: replication.registry.node)
+        var marker = RevisionMarker.preferred(of: replication.registry.node)
         for _ in 0..<Self.maxAttempts {
-            mark = await leastUsedMark(preferring: mark)
-            await advertise(revisionMark: mark)
+            marker = await leastUsedMarker(preferring: marker)
+            await advertise(revisionMarker: marker)
             let confirmingPeers = await others().filter { !$0.state.isDeadOrLeft }.prefix(Self.confirmingPeers).map(
                 \.address)
             guard !confirmingPeers.isEmpty else { break }
             await runWithTimeout { [node] in _ = try? await node.exchange(with: confirmingPeers) }
-            if await leastUsedMark(preferring: mark) == mark { break }
+            if await leastUsedMarker(preferring: marker) == marker { break }
         }
         if let view = try? await node.view() {
-            takeRevisionLane(RevisionMarkUsage(view.members, node: node.name, mark: mark))
+            takeRevisionTimeSlot(RevisionMarkerUsage(view.members, node: node.name, marker: marker))
         }
-        return mark
+        return marker
     }
 
-    /// Restricts this node's revisions while it shares its marker. The lane stays when the other holders disappear,
-    /// because they may only be behind a network partition.
-    func takeRevisionLane(_ usage: RevisionMarkUsage) {
-        if let lane = usage.lane { replication.registry.setRevisionLane(lane) }
+    /// Restricts this node's revisions while it shares its marker. The time slot stays when the other holders
+    /// disappear, because they may only be behind a network partition.
+    func takeRevisionTimeSlot(_ usage: RevisionMarkerUsage) {
+        if let timeSlot = usage.timeSlot { replication.registry.setRevisionTimeSlot(timeSlot) }
     }
 
-    private func leastUsedMark(preferring mark: UInt8) async -> UInt8 {
+    private func leastUsedMarker(preferring marker: UInt8) async -> UInt8 {
         let members = await others()
-        func marks(where isWanted: (NodeState) -> Bool) -> [UInt8] {
-            members.filter { isWanted($0.state) }.compactMap { PeerTags($0).revisionMark }
+        func markers(where isWanted: (NodeState) -> Bool) -> [UInt8] {
+            members.filter { isWanted($0.state) }.compactMap { PeerTags($0).revisionMarker }
         }
         var random = SystemRandomNumberGenerator()
-        return RevisionMark.leastUsed(
-            mark, live: marks { !$0.isDeadOrLeft }, dead: marks { $0 == .dead }, random: &random)
+        return RevisionMarker.leastUsed(
+            marker, live: markers { !$0.isDeadOrLeft }, dead: markers { $0 == .dead }, random: &random)
     }
 
     /// Returns the other members, ordered by name.

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import HealthChecks
 import JSON
@@ -60,6 +61,7 @@ extension ConsulAPI {
     private func setMaintenance(
         _ request: ConsulRequest, of holder: CheckHolder, id: String, name: String
     ) async throws(APIError) -> HTTPResponse {
+        try ScopedAccess.require { access throws(RegistryError) in try Self.check(holder, access) }
         guard let text = request.value("enable") else {
             throw APIError(.badRequest, "Missing value for enable", detail: "expected true or false")
         }
@@ -100,7 +102,7 @@ extension ConsulAPI {
         var (holder, subject) = (CheckHolder.node(agent.node), changes.agentNode.checkSubject)
         if let service {
             let storeID = ServiceRecord.storeID(node: agent.node, id: service)
-            try await changes.seek(storeID, in: namespace)
+            try await changes.fetchMissing(storeID, in: namespace)
             guard let record = changes.record(ofService: storeID, in: namespace) else {
                 let error = changes.unknown(storeID: storeID, in: namespace)
                 guard error.status == .notFound else { throw error }
@@ -176,6 +178,11 @@ extension ConsulAPI {
     func set(
         _ status: Check.Status, _ output: String, ofCheck id: String, _ request: ConsulRequest
     ) async throws(APIError) -> HTTPResponse {
+        try ScopedAccess.require { access throws(RegistryError) in
+            // A heartbeat may need no write, and that of a discovered container does not pass through the writer.
+            if let holder = inventory.holder(ofCheck: id, in: request.namespace) { try Self.check(holder, access) }
+            if id.hasPrefix("service:") { try access.check(instanceID: String(id.trimmingPrefix("service:"))) }
+        }
         // The TTL check of a discovered container has the ID that Registrator would give it in Consul.
         if id.hasPrefix("service:"), let state = HealthState(rawValue: status.rawValue),
             checks.running.report(

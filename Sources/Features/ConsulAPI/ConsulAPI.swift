@@ -12,6 +12,7 @@ package struct ConsulAPI: Sendable {
     let agent: ConsulAgent
     let changes: ConsulChanges
     let catalog: ConsulCatalog
+    let indexMemory: IndexMemory
     let keys: KeyValues
     let sessions: SessionMonitor
     let index: ChangeIndex
@@ -37,13 +38,14 @@ package struct ConsulAPI: Sendable {
     ///   - running: The server's checks, to which the agent adds its own.
     ///   - membership: The status of other nodes. The default is that of a standalone node.
     ///   - consistentReads: Required for `?consistent` when the registry mirrors an etcd cluster.
+    ///   - cache: The server's cache. Without it, the API has one of its own.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, dialect: any APIDialect,
         requiresTokens: Bool, supportsConditionalWrites: Bool = true, maxWaiting: Int = 16_384,
         checkSigner: CheckSigner? = nil, running: RunningChecks = RunningChecks(),
         membership: NodeMembership? = nil, clock: RegistryClock = .system,
-        consistentReads: ConsistentReads? = nil, memory: MemoryPlan = .unlimited,
+        consistentReads: ConsistentReads? = nil, memory: MemoryPlan = .unlimited, cache: ResponseCache? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips
@@ -53,11 +55,18 @@ package struct ConsulAPI: Sendable {
         changes = ConsulChanges(
             registry: registry, writer: writer, agent: agent,
             registrants: CheckRegistrants(node: agent.node, sign: checkSigner), clock: clock)
-        catalog = ConsulCatalog(registry: registry, agent: agent)
+        let cache: ResponseCache =
+            cache ?? ResponseCache(registry: registry, maxBytes: memory.bytes(for: .consulResponses))
+        indexMemory = IndexMemory(
+            limit: memory.bytes(for: .consulResponses) / 2, metricPrefix: "regdns_consul_", of: "Consul API")
+        catalog = ConsulCatalog(
+            registry: registry, agent: agent,
+            summaries: LazyIndex(CatalogSummary(registry), of: registry, in: indexMemory), cache: cache)
         keys = KeyValues(
             registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites, clock: clock)
         index = ChangeIndex(
-            registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites, memory: memory)
+            registry: registry, maxWaiting: maxWaiting, sharesRevisions: !writer.takesSingleWrites, memory: memory,
+            cache: cache)
         self.membership = membership ?? .standalone(agent.node)
         memberMonitor = MemberMonitor(changes: changes, membership: self.membership, cluster: agent.environment.cluster)
         agent.members.onChange { [weak index] in index?.membersChanged() }
@@ -77,19 +86,36 @@ package struct ConsulAPI: Sendable {
         addAgentRoutes(to: &routes)
         addMemberRoutes(to: &routes)
         addKeyRoutes(to: &routes)
+        routes.declare("ConsulTransaction", reading: .list)
+        routes.declare(
+            "ConsulAgentService", "ConsulAgentSelf", "ConsulLeader", "ConsulPeers", "ConsulRaftConfiguration",
+            "ConsulListDatacenters", reading: .oneEntry())
+        let listsKeys: @Sendable (HTTPCall) -> Bool = { call in
+            let options = QueryOptions(items: call.query.flatMap(URLText.queryItems) ?? [], headers: call.headers)
+            return options.has("recurse") || options.has("keys")
+        }
+        routes.declare("ConsulGetKey", reading: .oneEntry(isList: listsKeys))
         // Unknown `/v1` paths get Consul's error format rather than the listener's.
         ConsulPath.addFallback(to: &routes, dialect: dialect)
     }
 
+    /// - Parameter isCached: Whether `ChangeIndex.cachedResponse` may replace `handle`.
     func add(
-        _ method: RequestMethod, _ pattern: String, _ name: String, to routes: inout RouteTable<Operation>,
+        _ method: RequestMethod, _ pattern: String, _ name: String, isCached: Bool = false,
+        to routes: inout RouteTable<Operation>,
         _ handle: @escaping Handler
     ) {
         let operation = Operation("Consul\(name)", access: .tenant, dialect: dialect) { invocation in
             agent.members.markInUse()
+            let request: ConsulRequest
+            do throws(APIError) {
+                request = try ConsulRequest(invocation, datacenter: agent.datacenter)
+            } catch {
+                return .now(.failure(error))
+            }
+            if isCached, let response = index.cachedResponse(to: request) { return .now(.success(response)) }
             let work: @Sendable () async -> Operation.Outcome = {
                 do throws(APIError) {
-                    let request = try ConsulRequest(invocation, datacenter: agent.datacenter)
                     try writer.checkContent(failing: "The registry is not ready")
                     try await consistentReads?.catchUp(for: request, at: pattern)
                     return .success(try await handle(request))

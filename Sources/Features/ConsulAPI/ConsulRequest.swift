@@ -35,6 +35,7 @@ struct ConsulRequest: Sendable {
         hasUncleanKey = endpoint.cleansPath && ConsulPath.cleanedTarget(of: call) != nil
         if hasUncleanKey, !endpoint.hasKey { throw ConsulPath.notClean }
         if endpoint.hasNamespaces { try options.checkEnterpriseOptions() }
+        if endpoint.hasPeers { try options.checkPeering() }
         if endpoint.hasConsistency { try options.checkConsistency() }
         waitTime = endpoint.hasWait ? try options.waitTime() : .zero
         wait = endpoint.hasWait ? try options.index().map { [waitTime] in Wait(index: $0, time: waitTime) } : nil
@@ -51,15 +52,24 @@ struct ConsulRequest: Sendable {
     /// The first path parameter: a service, node, check, session or key.
     var name: String { invocation.parameters[0] }
 
-    /// Identifies the query: its namespace, path and those parameters that affect the content, but not its token or
-    /// index.
-    var cacheKey: [[UInt8]] {
-        let others: Set = [
-            "index", "wait", "token", "dc", "stale", "consistent", "cached", "near", "leader", "max_stale",
-        ]
-        let items = items.filter { !others.contains($0.name) }
-        return [Array(namespace.text.utf8), Array(invocation.call.path.utf8)]
-            + items.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
+    /// Identifies the query: its namespace, scope, path and those parameters that affect the content, but not its token
+    /// or index.
+    var queryKey: ResponseKey { key(ignoring: "cached") }
+
+    /// Clients with `?cached` have their own responses, so that `X-Cache` refers to their requests.
+    var cacheKey: ResponseKey { key(ignoring: nil) }
+
+    private static let optionsWithoutContent: [String] = [
+        "index", "wait", "token", "dc", "stale", "consistent", "near", "leader", "max_stale",
+    ]
+
+    private func key(ignoring ignored: String?) -> ResponseKey {
+        var parts: [String] = [String(invocation.call.path)]
+        for item in items where item.name != ignored && !Self.optionsWithoutContent.contains(item.name) {
+            parts += [item.name, item.value]
+        }
+        // `?pretty` and `?near=` change the body afterwards.
+        return ResponseKey(parts, of: invocation.call, in: namespace, mayCompress: !has("pretty") && !has("near"))
     }
 
     static func check(datacenter: String?, is expected: String) throws(APIError) {

@@ -1,4 +1,4 @@
-package import Catalogs
+package import Discovery
 import NIOHTTP1
 package import Settings
 
@@ -37,7 +37,7 @@ package struct ConsulDiscovery: DiscoverySource {
     package func makeSource(_ context: SourceContext) -> RunningSource {
         let servers = RegistryServers(
             addresses, headers: token.map { ["X-Consul-Token": $0] } ?? [:],
-            maxConcurrentRequests: ConsulCatalog.maxConcurrentRequests, logger: context.logger)
-        return context.makeMirror(ConsulCatalog(servers, clock: context.clock), name: "consul", addresses: addresses)
+            maxConcurrentRequests: ConsulFeed.maxConcurrentRequests, logger: context.logger)
+        return context.makeMirror(ConsulFeed(servers, clock: context.clock), name: "consul", addresses: addresses)
     }
 }

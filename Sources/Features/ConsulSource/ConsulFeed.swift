@@ -1,11 +1,11 @@
-import Catalogs
+import Discovery
 import HTTPClient
 import RegistryStore
 import Synchronization
 
 /// A discovery source (a *catalog*) that mirrors the services of an external Consul cluster. It uses one blocking query
 /// for the service names and one for each service.
-final class ConsulCatalog: SharedCatalogSource {
+final class ConsulFeed: SharedSourceFeed {
     typealias SourceObject = RetainingList<ConsulInstance>.Element
 
     fileprivate struct State: Sendable {
@@ -27,9 +27,9 @@ final class ConsulCatalog: SharedCatalogSource {
         self.clock = clock
     }
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
-        try await servers.follow { server throws(CatalogError) in
-            do throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void) async throws(SourceError) {
+        try await servers.follow { server throws(SourceError) in
+            do throws(SourceError) {
                 try await ConsulSession(server, maxConcurrentRequests: Self.maxConcurrentRequests) { changes in
                     let now = self.clock.monotonicMilliseconds()
                     let sourceObjects = self.state.withLock { $0.take(changes, now: now) }
@@ -48,15 +48,14 @@ final class ConsulCatalog: SharedCatalogSource {
         return isReachable
     }
 
-    func read(_ sourceObject: SourceObject) -> CatalogReading {
-        sourceObject.reading { instance in CatalogReading(items: instance.item.map { [$0] } ?? []) }
+    func read(_ sourceObject: SourceObject) -> SourceReading {
+        sourceObject.reading { instance in SourceReading(items: instance.item.map { [$0] } ?? []) }
     }
 }
 
-extension ConsulCatalog.State {
+extension ConsulFeed.State {
     /// Applies an update and returns all instances, or nil if nothing changed.
-    fileprivate mutating func take(_ changes: ConsulSession.Update, now: Int64) -> [String: ConsulCatalog.SourceObject]?
-    {
+    fileprivate mutating func take(_ changes: ConsulSession.Update, now: Int64) -> [String: ConsulFeed.SourceObject]? {
         func byID(_ instances: some Sequence<ConsulInstance>) -> [String: ConsulInstance] {
             Dictionary(instances.map { ($0.id, $0) }) { _, last in last }
         }

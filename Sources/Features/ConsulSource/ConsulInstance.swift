@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import JSON
 import RegistryStore
 
@@ -11,7 +11,7 @@ struct ConsulInstance: Hashable, Sendable {
     let id: String
     /// Nil for an instance that the remote Consul itself mirrors from another registry. Importing it could create a
     /// loop in which it could never be removed.
-    let item: CatalogItem?
+    let item: SourceItem?
 
     /// Whether an element of the health API is a remote regdns node itself, which is not mirrored. Unlike Consul,
     /// regdns does not store its `consul` service, so the index is always 1.
@@ -31,28 +31,33 @@ struct ConsulInstance: Hashable, Sendable {
         id = "\(String(decoding: encodedNode, as: UTF8.self)):\(serviceID)"
         var metadata: [(String, JSONValue)] = []
         if case .object(let fields)? = body.member("Meta") { metadata = fields }
-        guard !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {
+        guard !metadata.contains(where: { $0.0 == SourceOrigin.mirrorMark }) else {
             item = nil
             return
         }
-        metadata.append((CatalogOrigin.mirrorMark, .string("consul")))
+        metadata.append((SourceOrigin.mirrorMark, .string("consul")))
 
-        var address = body.member("Address")?.stringValue ?? ""
-        if address.isEmpty { address = node.member("Address")?.stringValue ?? "" }
+        var address = body.text("Address")
+        if address.isEmpty { address = node.text("Address") }
         if address.contains(":"), !address.hasPrefix("[") { address = "[\(address)]" }
         let port = body.member("Port")?.int64Value ?? 0
-        let checks = value.member("Checks")?.arrayValue ?? []
+        let checks = value.elements("Checks")
         let health = checks.compactMap { $0.member("Status")?.stringValue }
         let isCritical = health.contains { $0 != "passing" && $0 != "warning" }
-        let plain = CatalogItem(
-            service: service, id: id, endpoint: port == 0 ? address : "\(address):\(port)",
-            tags: (body.member("Tags")?.arrayValue ?? []).compactMap(\.stringValue), status: isCritical ? "DOWN" : "UP",
-            metadata: JSONValue.object(metadata).serialized())
+        let tags = body.strings("Tags")
+        let metadataText = JSONValue.object(metadata).serialized()
+        let usedBytes = (tags + [service, id, address, address]).reduce(metadataText.count) {
+            $0 + $1.utf8.count + RegistryLimits.tagOverheadBytes
+        }
+        let plain = SourceItem(
+            service: service, id: id, endpoint: port == 0 ? address : "\(address):\(port)", tags: tags,
+            status: isCritical ? "DOWN" : "UP", metadata: metadataText,
+            extra: ConsulFields(service: body, node: node, checks: checks).extra(besides: usedBytes))
         let weight = body.member("Weights")?.member(health.contains("warning") ? "Warning" : "Passing")?.int64Value
         var registration = plain.registration
         registration.weight = weight.map { Int(min(max($0, 0), 65_535)) } ?? 1
         let intervals = checks.compactMap { $0.member("Interval")?.stringValue.flatMap(DurationText.parse) }
-        registration.ttl = intervals.filter { $0 > .zero }.min().map(CatalogItem.dnsTTL) ?? 0
-        item = CatalogItem(registration: registration)
+        registration.ttl = intervals.filter { $0 > .zero }.min().map(SourceItem.dnsTTL) ?? 0
+        item = SourceItem(registration: registration)
     }
 }

@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 import HTTPClient
 import JSON
 import NIOHTTP1
@@ -74,7 +74,7 @@ final class ConsulSession {
     }
 
     /// Runs until the server fails, or the task is cancelled.
-    func run() async throws(CatalogError) {
+    func run() async throws(SourceError) {
         do {
             try await withThrowingTaskGroup(of: Event.self) { group in
                 defer { group.cancelAll() }
@@ -87,7 +87,7 @@ final class ConsulSession {
                 }
             }
         } catch {
-            throw error as? CatalogError ?? server.sourceError("cannot be watched: \(error)")
+            throw error as? SourceError ?? server.sourceError("cannot be watched: \(error)")
         }
     }
 
@@ -111,7 +111,7 @@ final class ConsulSession {
             isFirst = false
             changes = [:]
         case .expiryDue:
-            // An empty update lets `ConsulCatalog` drop instances that have been missing for too long.
+            // An empty update lets `ConsulFeed` drop instances that have been missing for too long.
             if !isFirst { emit(.some([:])) }
             wait(for: .expiryDue, Self.expiryInterval, &group)
         }
@@ -180,7 +180,7 @@ final class ConsulSession {
 
     private static func fetch(
         _ server: RegistryServers.Server, _ path: String, _ cursor: QueryCursor, waitSeconds: Int
-    ) async throws(CatalogError) -> (JSONValue, QueryCursor) {
+    ) async throws(SourceError) -> (JSONValue, QueryCursor) {
         try await RegistryServers.pause(cursor.pause)
         let query = cursor.index > 0 ? "?index=\(cursor.index)&wait=\(waitSeconds)s" : ""
         // Consul adds up to 1/16 of the wait time as jitter.

@@ -1,5 +1,7 @@
 import ArgumentParser
 import Basics
+import CommandSupport
+import DNSClient
 import DNSWire
 import HTTPClient
 import JSON
@@ -40,10 +42,9 @@ struct CacheCommand: AsyncParsableCommand {
             guard let count = result.member("flushed")?.int64Value else {
                 throw api.unexpected(reply, "has no 'flushed' field")
             }
-            guard client.format == .table else { return StandardStreams.print(result.line) }
             let flushed = result.member("name")?.stringValue ?? "."
             let scope = flushed == "." ? "" : " at or below \(flushed)"
-            StandardStreams.print(PlainText.oneLine("flushed \(count) cached response\(count == 1 ? "" : "s")\(scope)"))
+            client.format.print(["flushed \(count) cached response\(count == 1 ? "" : "s")\(scope)"], json: result)
         }
 
         private static func domainName(_ text: String) throws(UserError) -> DomainName {

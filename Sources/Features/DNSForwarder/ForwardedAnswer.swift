@@ -19,6 +19,8 @@ struct ForwardedAnswer: Sendable {
     /// The indices of the trailing address records in the answer section, which differ only in RDATA.
     private let addresses: Range<Int>
     let rcode: RCODE
+    /// Whether this is NXDOMAIN or NODATA with an SOA.
+    let isNegative: Bool
     /// The shortest TTL in seconds. 0 means that the response must not be cached.
     let lifetime: UInt32
 
@@ -30,6 +32,8 @@ struct ForwardedAnswer: Sendable {
         var lower: UInt32 = 0
         /// The default is seven days (RFC 8767 §4).
         var upper: UInt32 = 604_800
+        /// The maximum for negative responses, at most `upper`.
+        var negative: UInt32 = 604_800
 
         func clamp(_ ttl: UInt32) -> UInt32 { min(max(ttl, lower), upper) }
     }
@@ -41,6 +45,7 @@ struct ForwardedAnswer: Sendable {
         let flags = Self.storedFlags(message.flags, preservesAA: preservesAA)
         var writer = ResponseWriter(limit: 0xffff, id: 0, flags: flags, rcode: message.rcode, question: question)
         var shortest = UInt32.max
+        isNegative = relevant.kind == .negative
         for var record in relevant.answers {
             record.ttl = ttlLimits.clamp(record.ttl)
             shortest = min(shortest, record.ttl)
@@ -49,7 +54,7 @@ struct ForwardedAnswer: Sendable {
         for var record in relevant.authorities {
             // The SOA minimum limits the TTL of a negative response and its proofs (RFC 2308 §5).
             if record.type == .soa { record.ttl = min(record.ttl, (try? SOAData(rdata: record.rdata))?.minimum ?? 0) }
-            record.ttl = min(record.ttl, ttlLimits.upper)
+            record.ttl = min(record.ttl, isNegative ? ttlLimits.negative : ttlLimits.upper)
             shortest = min(shortest, record.ttl)
             guard writer.append(.authority, record) else { return nil }
         }
@@ -80,6 +85,7 @@ struct ForwardedAnswer: Sendable {
         answerCount = response.answerCount
         addresses = answerCount - response.addressCount..<answerCount
         rcode = response.rcode
+        isNegative = records.count > answerCount
         var bytes = Array(response.packet.prefix(records.last?.end ?? 0))
         let flags = Self.storedFlags(MessageFlags(rawValue: bytes.uint16(at: 2)), preservesAA: preservesAA)
         // The header: ID, flags, NSCOUNT and ARCOUNT.
@@ -93,7 +99,7 @@ struct ForwardedAnswer: Sendable {
             // The minimum is the last field of the SOA.
             let ttl =
                 index < answerCount
-                ? ttlLimits.clamp(received) : min(received, bytes.uint32(at: record.end - 4), ttlLimits.upper)
+                ? ttlLimits.clamp(received) : min(received, bytes.uint32(at: record.end - 4), ttlLimits.negative)
             bytes.put(ttl: ttl, at: record.ttl)
             shortest = min(shortest, ttl)
         }

@@ -15,6 +15,8 @@ extension Forwarder {
             var resolution: Resolution?
             /// The upstream query to start.
             var flight: Flight?
+            /// A copy of that query for another server.
+            var probe: Flight?
         }
 
         /// The callers waiting for a query: the one that started it and those that joined.
@@ -32,21 +34,21 @@ extension Forwarder {
 
         var cache: ResponseCache
         private(set) var routes: RouteTable
+        /// The zone of the query that was dropped last, or the root for the default upstreams.
+        private(set) var lastDroppedZone = OwnerName.root
+        private var stubRoutes = StubRoutes()
         private var flights: [Flight.Key: Waiters] = [:]
-        private var coalescedWaiters = 0
+        private var slots: UpstreamSlots
         private var generation = 0
         private var counters = ForwarderCounters()
-        private let maxInFlight: Int
-        private let maxWaiters: Int
         private let staleTimeout: TimeAmount
         private let sharedCache: ForwardCache
         private let random: ForwarderRandom
 
         init(_ configuration: ForwarderConfiguration, _ sharedCache: ForwardCache, random: ForwarderRandom) {
             cache = ResponseCache(configuration, sharedCache)
-            routes = RouteTable(configuration.upstreams, holdDown: configuration.holdDown)
-            maxInFlight = configuration.maxInFlight
-            maxWaiters = configuration.maxWaiters
+            routes = RouteTable(configuration.upstreams)
+            slots = UpstreamSlots(limit: configuration.maxInFlight, maxWaiters: configuration.maxWaiters)
             staleTimeout = TimeAmount(configuration.staleResponseTimeout)
             self.sharedCache = sharedCache
             self.random = random
@@ -95,7 +97,9 @@ extension Forwarder {
             }
             counters.queries += 1
             if case .answer(_, .stale, _) = resolution { counters.cacheStale += 1 } else { counters.cacheHits += 1 }
-            return Admission(resolution: resolution, flight: mayPrefetch ? prefetch(request, now: now) : nil)
+            var admission = (mayPrefetch ? prefetch(request, now: now) : nil) ?? Admission()
+            admission.resolution = resolution
+            return admission
         }
 
         /// Returns the origin of the result that `immediateResult` would return.
@@ -136,49 +140,73 @@ extension Forwarder {
             }
             counters.queries += 1
             let key = Flight.Key(question: request.key, zone: zone, generation: generation)
+            let route = if let zone { stubRoutes.route(for: zone, now: now) } else { routes.route(for: request.key) }
             if let index = flights.index(forKey: key) {
-                guard coalescedWaiters < maxWaiters else { return reject(key, now: now) }
+                guard slots.addWaiter(to: route) else { return reject(key, on: route, now: now) }
                 flights.values[index].others.append(waiter)
-                coalescedWaiters += 1
                 counters.coalesced += 1
                 return Admission()
             }
-            guard flights.count < maxInFlight else { return reject(key, now: now) }
+            guard let grant = slots.acquire(for: route) else { return reject(key, on: route, now: now) }
             flights[key] = Waiters(first: waiter)
-            return Admission(flight: makeFlight(key, request, now: now))
+            return start(key, request, on: route, grant, now: now)
         }
 
-        /// Starts refreshing a popular response that expires soon. Prefetches leave half of the capacity to clients.
-        private mutating func prefetch(_ request: ForwardRequest, now: Int64) -> Flight? {
-            guard flights.count < maxInFlight / 2, cache.claimPrefetch(of: request.key, now: now) else { return nil }
+        /// Starts refreshing a popular response that expires soon.
+        private mutating func prefetch(_ request: ForwardRequest, now: Int64) -> Admission? {
+            let route = routes.route(for: request.key)
+            guard slots.hasRoomForPrefetch(on: route), cache.claimPrefetch(of: request.key, now: now) else {
+                return nil
+            }
             let key = Flight.Key(question: request.key, zone: nil, generation: generation)
-            guard flights[key] == nil else { return nil }
+            guard flights[key] == nil, let grant = slots.acquire(for: route) else { return nil }
             flights[key] = Waiters()
             counters.prefetches += 1
-            return makeFlight(key, request, now: now)
+            return start(key, request, on: route, grant, now: now)
         }
 
-        private func makeFlight(_ key: Flight.Key, _ request: ForwardRequest, now: Int64) -> Flight {
-            if let zone = key.zone {
-                // The health of stub zone servers is not tracked across queries.
-                let servers = zone.servers.map { UpstreamServer(.plain($0), holdDown: .zero) }
-                let start = Int(random.next() % UInt64(max(1, servers.count)))
-                return Flight(
-                    key: key, request: request, servers: UpstreamRoute.rotated(servers, start: start),
-                    limits: routes.limits,
-                    ttlLimits: ForwardedAnswer.TTLLimits(), staleTimeout: nil)
-            }
-            let route = routes.route(for: request.key)
-            var servers = route.nextOrder(now: now, random: random)
-            if request.specialName == .siteLocal, !route.overridesNameRules { servers.removeAll { !$0.isPrivateUse } }
+        private mutating func start(
+            _ key: Flight.Key, _ request: ForwardRequest, on route: UpstreamRoute, _ grant: UpstreamSlots.Grant,
+            now: Int64
+        ) -> Admission {
+            let isCached = key.zone == nil
+            let isPrivate = isCached && request.specialName == .siteLocal && !route.overridesNameRules
+            var order = route.nextOrder(isPrivate: isPrivate, now: now, random: random)
+            // Hedging can double the load, which would make a backlog worse.
+            if order.hedgedCount > 0, route.share.count > slots.limit / 4 { order.hedgedCount = 0 }
+            let flight = Flight(
+                key: key, request: request, route: route, grant: grant, order: order, limits: routes.limits,
+                ttlLimits: isCached ? cache.ttlLimits : .init(),
+                staleTimeout: isCached && cache.hasFallback(for: request.key, now: now) ? staleTimeout : nil)
+            guard let server = order.probed else { return Admission(flight: flight) }
+            return Admission(flight: flight, probe: probe(.copy, request, to: server, on: route, stubZone: key.zone))
+        }
+
+        /// Returns a probe to start, unless its route has used up its share.
+        mutating func probe(
+            _ kind: Flight.Probe, _ request: ForwardRequest, to server: UpstreamServer, on route: UpstreamRoute,
+            stubZone: StubZone?
+        ) -> Flight? {
+            guard let grant = slots.acquire(for: route) else { return nil }
+            counters.probes += 1
+            let key = Flight.Key(question: request.key, zone: stubZone, generation: -counters.probes)
+            flights[key] = Waiters()
             return Flight(
-                key: key, request: request, servers: servers, limits: routes.limits, ttlLimits: cache.ttlLimits,
-                staleTimeout: cache.hasFallback(for: request.key, now: now) ? staleTimeout : nil)
+                key: key, request: request, route: route, grant: grant, order: UpstreamOrder([server]),
+                limits: routes.limits.forProbe, probe: kind)
         }
 
-        /// Returns the result for a query that is rejected because too many are in flight.
-        private mutating func reject(_ key: Flight.Key, now: Int64) -> Admission {
+        /// Forgets the routes that are no longer in use, and returns those of the remaining stub zones.
+        mutating func pruneRoutes(now: Int64) -> [(zone: StubZone, route: UpstreamRoute)] {
+            slots.prune()
+            stubRoutes.removeExpired(now: now)
+            return stubRoutes.all
+        }
+
+        /// Returns the result for a query that is rejected because its route has too many in flight.
+        private mutating func reject(_ key: Flight.Key, on route: UpstreamRoute, now: Int64) -> Admission {
             counters.dropped += 1
+            lastDroppedZone = route.zone ?? .root
             let fallback = fallback(for: key, clients: 1, now: now)
             return Admission(resolution: fallback ?? .failed(.servFail, .other))
         }
@@ -192,9 +220,12 @@ extension Forwarder {
         ) -> (Resolution, Waiters) {
             let key = flight.key
             let waiters = flights.removeValue(forKey: key) ?? Waiters()
-            coalescedWaiters -= waiters.others.count
+            slots.release(flight.route)
+            slots.removeWaiters(waiters.others.count, from: flight.route)
+            guard flight.probe == nil else { return (result, waiters) }
             counters.add(attempts)
-            let isCacheable = key.zone == nil && key.generation == generation
+            if attempts.isDropped { lastDroppedZone = flight.route.zone ?? .root }
+            let isCacheable = key.zone == nil && key.generation == generation && !attempts.isDropped
             switch result {
             case .answer(let answer, _, let server):
                 if isCacheable { cache.store(answer, from: server, for: key.question, now: now) }
@@ -214,7 +245,7 @@ extension Forwarder {
             else { return nil }
             if key.generation == generation { cache.postponeRefresh(of: key.question, now: now) }
             flights[key] = Waiters()
-            coalescedWaiters -= waiters.others.count
+            slots.removeWaiters(waiters.others.count, from: flight.route)
             return (fallback, waiters)
         }
 

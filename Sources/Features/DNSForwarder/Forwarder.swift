@@ -20,6 +20,8 @@ package final class Forwarder: QueryForwarder {
     package let outbox = DatagramOutbox()
     /// The TCP, TLS and HTTPS connections to the upstreams. The forwarder's owner sets the CAs that they trust.
     package let connections: UpstreamConnections
+    package let maxInFlight: Int
+    let loopProbes: LoopProbes = LoopProbes()
     /// A millisecond clock that keeps running during system sleep, so that cached responses still expire.
     private let now: @Sendable () -> Int64
     private let state: Mutex<State>
@@ -36,6 +38,7 @@ package final class Forwarder: QueryForwarder {
         clock: RegistryClock = .system, random: ForwarderRandom = .system
     ) {
         now = clock.monotonicMilliseconds
+        maxInFlight = configuration.maxInFlight
         connections = UpstreamConnections(group: group)
         sharedCache = ForwardCache(ndots: configuration.ndots)
         state = Mutex(State(configuration, sharedCache, random: random))
@@ -80,7 +83,12 @@ package final class Forwarder: QueryForwarder {
         let time = now()
         let admission = state.withLock { $0.immediateResult(request, mayPrefetch: request.recursionDesired, now: time) }
         if let flight = admission?.flight { start(flight) }
+        if let probe = admission?.probe { start(probe) }
         return admission?.resolution?.outcome(for: request)
+    }
+
+    package func interceptLoopProbe(_ query: [UInt8], from client: IPAddress) -> Bool {
+        loopProbes.intercept(query, from: client)
     }
 
     package func origin(of request: ForwardRequest) -> ForwardOrigin? {
@@ -123,14 +131,35 @@ package final class Forwarder: QueryForwarder {
     package var counters: ForwarderCounters { state.withLock { $0.snapshot() } }
 
     /// The statistics of the default upstreams in configuration order, followed by those of the forward zones' servers.
-    package var upstreamStatistics: [UpstreamStatistics] {
-        let time = now()
-        return state.withLock { $0.routes.statistics(now: time) }
-    }
+    package var upstreamStatistics: [UpstreamStatistics] { state.withLock { $0.routes }.statistics() }
+
+    /// The zone of the query that was dropped last, or the root for the default upstreams.
+    var lastDroppedZone: OwnerName { state.withLock { $0.lastDroppedZone } }
 
     /// The upstreams that did not respond to their last query, in the order of `upstreamStatistics`.
     package var unresponsiveUpstreams: [UpstreamAddress] {
         upstreamStatistics.filter { $0.health == .unresponsive }.map(\.address)
+    }
+
+    /// Sends the probes that are due to the servers that are down or suspect, so that their health is known even if no
+    /// client sends a query. Call it about once a second.
+    func probeUpstreams() {
+        let time = now()
+        let (routes, stubs) = state.withLock { ($0.routes, $0.pruneRoutes(now: time)) }
+        for route in routes.all { probeServers(of: route, stubZone: nil, now: time) }
+        for (zone, route) in stubs { probeServers(of: route, stubZone: zone, now: time) }
+    }
+
+    private func probeServers(of route: UpstreamRoute, stubZone: StubZone?, now: Int64) {
+        for server in route.servers where server.claim(.randomName, now: now) {
+            // Resolvers deny names under unknown top-level domains from their cache, even while they are offline.
+            let domain = route.zone.flatMap { $0.isRoot ? nil : $0.description } ?? "example.com."
+            let label = String(UInt64.random(in: .min ... .max), radix: 36)
+            guard let name = (try? DomainName("\(label).\(domain)")) ?? (try? DomainName(domain)) else { continue }
+            let request = ForwardRequest(lookup: name, type: .a)
+            let probe = state.withLock { $0.probe(.randomName, request, to: server, on: route, stubZone: stubZone) }
+            if let probe { start(probe) }
+        }
     }
 
     // MARK: - Queries in flight
@@ -139,6 +168,7 @@ package final class Forwarder: QueryForwarder {
         let time = now()
         let admission = state.withLock { $0.admit(request, in: zone, waiter: waiter, now: time) }
         if let flight = admission.flight { start(flight) }
+        if let probe = admission.probe { start(probe) }
         if let resolution = admission.resolution { waiter(resolution) }
     }
 

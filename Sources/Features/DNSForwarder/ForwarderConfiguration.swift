@@ -9,8 +9,6 @@ package struct ForwarderConfiguration: Sendable {
     /// How long clients wait before they get a stale response. The upstream query continues (the client response timer
     /// of RFC 8767 §5).
     package var staleResponseTimeout: Duration = .milliseconds(1800)
-    /// How long an unresponsive or refusing server is tried last.
-    package var holdDown: Duration = .seconds(10)
     /// Address queries for names with fewer labels than this are not forwarded and get NXDOMAIN.
     package var ndots = 2
 
@@ -22,6 +20,8 @@ package struct ForwarderConfiguration: Sendable {
     package var cacheMinTTL: Duration = .zero
     /// The maximum TTL of cached responses, including negative ones (RFC 2308 §5).
     package var cacheMaxTTL: Duration = .seconds(3600)
+    /// The maximum TTL of NXDOMAIN and NODATA responses, if it is lower than `cacheMaxTTL`.
+    package var cacheMaxNegativeTTL: Duration?
     /// How long after expiry a response may be served if no upstream responds (RFC 8767). Zero disables this.
     package var serveStale: Duration = .seconds(86_400)
     /// The TTL of stale records, and how long they are served before upstream is tried again (RFC 8767 §5).
@@ -33,17 +33,18 @@ package struct ForwarderConfiguration: Sendable {
     /// Whether popular responses are refreshed shortly before they expire.
     package var prefetches = true
 
-    /// The maximum number of distinct queries in flight, and of UDP sockets. Further queries get SERVFAIL and count as
-    /// dropped.
-    package var maxInFlight = 512
-    /// The maximum number of clients waiting on coalesced queries. Further queries get SERVFAIL and count as dropped.
-    package var maxWaiters = 10_000
+    /// The maximum number of distinct queries in flight, and of UDP sockets. `UpstreamSlots` divides them among the
+    /// routes. Further queries get SERVFAIL and count as dropped.
+    package var maxInFlight = 4096
+    /// The maximum number of clients waiting on coalesced queries, of which one route gets at most half. Further
+    /// queries get SERVFAIL and count as dropped.
+    package var maxWaiters = 8_000
 
     /// The taps that receive upstream queries for logging.
-    package var taps: [QueryTap] = []
+    package var taps: [QueryRecorderFactory] = []
 
     /// Creates a configuration with the defaults of `regdns serve`.
-    package init(upstreams: [SocketAddress], policy: ForwardPolicy = .random) {
+    package init(upstreams: [SocketAddress], policy: ForwardPolicy = .fastest) {
         self.upstreams = Upstreams(servers: upstreams.map { .plain($0) }, policy: policy)
     }
 }

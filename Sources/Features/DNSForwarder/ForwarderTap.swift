@@ -1,24 +1,25 @@
 import Basics
-package import DNSClient
-package import NIOCore
+import DNSClient
+import DNSServer
+import NIOCore
 import RegistryStore
 import Synchronization
 
 /// Passes upstream queries and their responses to the query taps.
-package final class ForwarderTap: Sendable {
+final class ForwarderTap: Sendable {
     /// Locked because upstream queries run concurrently. The hot path never takes this lock.
-    private let rings: Mutex<[TapRing]>
+    private let rings: Mutex<[any QueryRecorder]>
 
     /// Returns nil if there are no taps.
-    package init?(_ taps: [QueryTap]) {
+    init?(_ taps: [QueryRecorderFactory]) {
         guard !taps.isEmpty else { return nil }
-        rings = Mutex(taps.map { $0.makeRing() })
+        rings = Mutex(taps.map { $0() })
     }
 
     /// Records that a query is being sent.
     ///
     /// - Returns: A closure to call with the response, or with an empty array if there is none.
-    package func recordQuery(
+    func recordQuery(
         _ query: [UInt8], _ server: SocketAddress?, _ transport: DNSTransport
     ) -> @Sendable (_ answer: [UInt8]) -> Void {
         let queryTime = SystemTime.unixNanoseconds()

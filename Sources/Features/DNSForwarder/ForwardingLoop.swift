@@ -38,7 +38,7 @@ final class ForwardingLoop {
             self.forwarder = forwarder
             self.index = index
             round = UpstreamRound(
-                servers: flight.servers, limits: flight.limits, isTCPClient: flight.request.transport == .tcp,
+                flight.order, limits: flight.limits, isTCPClient: flight.request.transport == .tcp,
                 isStubZone: flight.key.zone != nil, now: now)
             staleAt = flight.staleTimeout.map { now + $0 } ?? .distantFuture
         }
@@ -87,6 +87,9 @@ final class ForwardingLoop {
     /// No timer is due before this time. Nearly all queries finish long before their timer, so scanning the few in
     /// flight when this time passes is cheaper than maintaining a heap.
     private var nextTimer = NIODeadline.distantFuture
+    /// The next scan waits until this time. With thousands of queries to a dead server, a timer is always due.
+    private var nextScan = NIODeadline.distantPast
+    private static let scanPausePerQuery = TimeAmount.microseconds(10)
 
     init(_ environment: Environment, thread: ForwardingThread, poller: Poller) {
         self.environment = environment
@@ -100,7 +103,7 @@ final class ForwardingLoop {
         var messages: [ForwardingThread.Message] = []
         var readable: [UpstreamSockets.Slot] = []
         while true {
-            sockets.wait(until: thread.prepareToSleep() ? nextTimer : .distantPast, readable: &readable)
+            sockets.wait(until: thread.prepareToSleep() ? max(nextTimer, nextScan) : .distantPast, readable: &readable)
             thread.takeMessages(into: &messages)
             // There are two batches, so that the responses to clients do not wait for new upstream queries.
             environment.outbox.batch {
@@ -128,9 +131,21 @@ final class ForwardingLoop {
 
     private func start(_ flight: Flight, for forwarder: Forwarder) {
         let now = NIODeadline.now()
+        if queries.count >= environment.maxSockets, !makeRoom(for: flight, now: now) {
+            return forwarder.finish(flight, with: .failed(.servFail, .other), AttemptCounters(isDropped: true))
+        }
         let query = ActiveQuery(flight, forwarder, index: queries.count, now: now)
         queries.append(query)
         advance(query, now: now)
+    }
+
+    /// Drops a query of the route from which `flight` has taken its slot. Returns false if there is none.
+    private func makeRoom(for flight: Flight, now: NIODeadline) -> Bool {
+        guard case .taken(let route) = flight.grant, let query = queries.last(where: { $0.flight.route === route })
+        else { return false }
+        query.round.counters.isDropped = true
+        finish(query, with: .failed(.servFail, .other), now: now)
+        return true
     }
 
     /// Carries out the steps of a query until it must wait or has finished.
@@ -142,14 +157,14 @@ final class ForwardingLoop {
                 query.wakeAt = time
                 nextTimer = min(nextTimer, time, query.staleAt)
                 return
-            case .finish(let result): return finish(query, with: result)
+            case .finish(let result): return finish(query, with: result, now: now)
             }
         }
     }
 
-    private func finish(_ query: ActiveQuery, with result: Resolution) {
+    private func finish(_ query: ActiveQuery, with result: Resolution, now: NIODeadline) {
         while let exchange = query.exchanges.last {
-            if query.round.attempts[exchange.attempt].status == .overdue { recordTimeout(of: exchange) }
+            if query.round.attempts[exchange.attempt].status == .overdue { recordOverdue(exchange, now: now) }
             close(exchange, response: [])
         }
         queries.swapAt(query.index, queries.count - 1)
@@ -160,7 +175,8 @@ final class ForwardingLoop {
 
     private func fireTimers() {
         let now = NIODeadline.now()
-        guard now >= nextTimer else { return }
+        guard now >= nextTimer, now >= nextScan else { return }
+        nextScan = now + Self.scanPausePerQuery * queries.count
         nextTimer = .distantFuture
         // The loop iterates over a copy, and advancing a query never finishes another one.
         for query in queries {
@@ -187,11 +203,11 @@ final class ForwardingLoop {
         let message = UpstreamQuery(query.flight.request, id: id, edns: edns)
         let exchange = Exchange(query, attempt: index, message: message, sentAt: now)
         query.exchanges.append(exchange)
-        exchange.server.recordQuery()
+        if query.flight.probe == nil { exchange.server.recordQuery() }
         exchange.tap = environment.tap?.recordQuery(
             message.bytes, address.socketAddress, attempt.usesStream ? .tcp : .udp)
         guard !attempt.usesStream, case .plain(let socketAddress) = address else { return sendOverStream(exchange) }
-        if sockets.isExhausted { abandonOverdueExchange(for: query) }
+        if sockets.isExhausted { abandonOverdueExchange(for: query, now: now) }
         do {
             let slot = try sockets.send(message.bytes, to: socketAddress)
             exchange.channel = .socket(slot)
@@ -216,14 +232,15 @@ final class ForwardingLoop {
 
     /// Frees a socket for `query` by closing an overdue attempt of its own, or of a query that has another socket.
     /// There are as many sockets as queries may be in flight, so one of the two exists.
-    private func abandonOverdueExchange(for query: ActiveQuery) {
-        for other in queries where other === query || other.exchanges.count(where: \.hasSocket) > 1 {
-            let overdue = other.exchanges.first { $0.hasSocket && other.round.attempts[$0.attempt].status == .overdue }
-            guard let overdue else { continue }
-            recordTimeout(of: overdue)
-            other.round.abandon(attempt: overdue.attempt)
-            return close(overdue, response: [])
+    private func abandonOverdueExchange(for query: ActiveQuery, now: NIODeadline) {
+        func overdue(of query: ActiveQuery) -> Exchange? {
+            query.exchanges.first { $0.hasSocket && query.round.attempts[$0.attempt].status == .overdue }
         }
+        let other = { self.queries.first { $0.exchanges.count > 1 && $0.exchanges.count(where: \.hasSocket) > 1 } }
+        guard let exchange = overdue(of: query) ?? other().flatMap(overdue) else { return }
+        recordOverdue(exchange, now: now)
+        exchange.query.round.abandon(attempt: exchange.attempt)
+        close(exchange, response: [])
     }
 
     // MARK: Receiving
@@ -278,19 +295,24 @@ final class ForwardingLoop {
         case .noResponse(let failure): recordNoResponse(failure, of: exchange)
         default:
             exchange.server.recordResponse(
-                sentAt: exchange.sentAt, receivedAt: now, failure: reply.failure, now: environment.now())
+                sentAt: exchange.sentAt, receivedAt: now, failure: reply.failure, probe: exchange.query.flight.probe,
+                now: environment.now())
         }
         close(exchange, response: response)
         exchange.query.round.handle(reply, attempt: exchange.attempt)
     }
 
-    private func recordTimeout(of exchange: Exchange) {
+    /// Records an overdue attempt that is closed without a response.
+    private func recordOverdue(_ exchange: Exchange, now: NIODeadline) {
+        let attempt = exchange.query.round.attempts[exchange.attempt]
+        guard now >= attempt.timesOutAt else { return exchange.server.recordOvertaken(since: attempt.startedAt) }
         recordNoResponse(exchange.mismatches == 0 ? .timeout : .onlyMismatches, of: exchange)
     }
 
     private func recordNoResponse(_ failure: UpstreamFailure, of exchange: Exchange) {
         let start = exchange.query.round.attempts[exchange.attempt].startedAt
-        exchange.server.recordNoResponse(failure, since: start, now: environment.now())
+        exchange.server.recordNoResponse(
+            failure, since: start, probe: exchange.query.flight.probe, now: environment.now())
     }
 
     /// Releases an exchange's socket or cancels its request. `response` is empty if there was none.

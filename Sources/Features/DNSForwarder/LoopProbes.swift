@@ -1,4 +1,5 @@
-package import DNSWire
+import DNSServer
+import DNSWire
 import NIOCore
 import Synchronization
 
@@ -6,20 +7,18 @@ import Synchronization
 /// this server then receives a query for that name, the upstream leads back here.
 ///
 /// Thread-safe. While no probe is in flight, `intercept` costs one atomic load.
-package final class LoopProbes: Sendable {
+final class LoopProbes: Sendable {
     private struct Probe {
         /// The lowercased name in wire format.
         let name: [UInt8]
-        var returnedFrom: ClientAddress?
+        var returnedFrom: IPAddress?
     }
 
     private let isProbing = Atomic(false)
     private let probes = Mutex<[Probe]>([])
 
-    package init() {}
-
     /// Starts watching for `name`. The caller limits the number of probes, and calls `end` for each.
-    package func begin(_ name: DomainName) {
+    func begin(_ name: DomainName) {
         probes.withLock { probes in
             probes.append(Probe(name: name.folded.wire))
             isProbing.store(true, ordering: .releasing)
@@ -27,9 +26,9 @@ package final class LoopProbes: Sendable {
     }
 
     /// Stops watching for `name`. Returns the IP address of the client that sent it back, or nil if none did.
-    package func end(_ name: DomainName) -> String? {
+    func end(_ name: DomainName) -> String? {
         let wire = name.folded.wire
-        let client: ClientAddress? = probes.withLock { probes in
+        let client: IPAddress? = probes.withLock { probes in
             guard let index = probes.firstIndex(where: { $0.name == wire }) else { return nil }
             isProbing.store(probes.count > 1, ordering: .releasing)
             return probes.remove(at: index).returnedFrom
@@ -40,10 +39,10 @@ package final class LoopProbes: Sendable {
     }
 
     /// Returns true if the message `query` is a probe that has come back. It must then not be forwarded again.
-    package func intercept(_ query: [UInt8], from client: ClientAddress) -> Bool {
+    func intercept(_ query: [UInt8], from client: IPAddress) -> Bool {
         guard isProbing.load(ordering: .acquiring) else { return false }
         // Resolvers may randomize the letter case. Length bytes are below 64, so lowercasing does not change them.
-        let question = query.dropFirst(WireFormat.headerSize).lazy.map { $0 &- 65 < 26 ? $0 | 0x20 : $0 }
+        let question = query.dropFirst(QueryParser.nameOffset).lazy.map { $0 &- 65 < 26 ? $0 | 0x20 : $0 }
         return probes.withLock { probes in
             guard let index = probes.firstIndex(where: { question.starts(with: $0.name) }) else { return false }
             if probes[index].returnedFrom == nil { probes[index].returnedFrom = client }

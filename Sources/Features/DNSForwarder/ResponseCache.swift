@@ -63,9 +63,12 @@ struct ResponseCache {
     /// Applies new cache settings, except for the byte limit, and drops the responses that exceed a lower maximum TTL.
     mutating func use(_ configuration: ForwarderConfiguration) {
         let maxTTL = configuration.cacheMaxTTL.ttlSeconds
-        if maxTTL < ttlLimits.upper { removeAll { _, answer in answer?.lifetime ?? 0 > maxTTL } }
+        let negativeTTL = min(maxTTL, configuration.cacheMaxNegativeTTL?.ttlSeconds ?? .max)
+        if maxTTL < ttlLimits.upper || negativeTTL < ttlLimits.negative {
+            removeAll { _, answer in answer?.lifetime ?? 0 > (answer?.isNegative == true ? negativeTTL : maxTTL) }
+        }
         self.configuration = configuration
-        ttlLimits = ForwardedAnswer.TTLLimits(lower: configuration.cacheMinTTL.ttlSeconds, upper: maxTTL)
+        ttlLimits = .init(lower: configuration.cacheMinTTL.ttlSeconds, upper: maxTTL, negative: negativeTTL)
         entries.setCapacity(configuration.cacheSize)
     }
 

@@ -8,38 +8,28 @@ struct RouteTable: Sendable {
     /// The servers that cause a forwarding loop.
     let excluded: Set<UpstreamAddress>
     let limits: UpstreamRound.Limits
-    private let holdDown: Duration
-    /// All configured servers. Routes that list the same address share its health and statistics.
-    private let servers: [UpstreamAddress: UpstreamServer]
+    /// The configured servers of each zone, and under nil the default ones. Routes do not share a server's health,
+    /// because it may be down for only one zone.
+    private let servers: [OwnerName?: [UpstreamAddress: UpstreamServer]]
     private let defaultRoute: UpstreamRoute
     private let zones: [OwnerName: UpstreamRoute]
     /// The distinct label counts of the zones, longest first. A match tries only these.
     private let depths: [Int]
 
-    init(_ upstreams: Upstreams, holdDown: Duration) {
-        self.init(upstreams, excluding: [], holdDown: holdDown, previous: nil)
-    }
-
     /// Servers that are also in `previous` retain their health and statistics.
-    init(_ upstreams: Upstreams, excluding excluded: Set<UpstreamAddress>, replacing previous: RouteTable) {
-        self.init(upstreams, excluding: excluded, holdDown: previous.holdDown, previous: previous)
-    }
-
-    private init(
-        _ upstreams: Upstreams, excluding excluded: Set<UpstreamAddress>, holdDown: Duration, previous: RouteTable?
-    ) {
-        var servers: [UpstreamAddress: UpstreamServer] = [:]
-        for address in upstreams.servers + upstreams.zones.values.joined() where servers[address] == nil {
-            servers[address] = previous?.servers[address] ?? UpstreamServer(address, holdDown: holdDown)
-        }
+    init(_ upstreams: Upstreams, excluding excluded: Set<UpstreamAddress> = [], replacing previous: RouteTable? = nil) {
+        var servers: [OwnerName?: [UpstreamAddress: UpstreamServer]] = [:]
         func makeRoute(_ zone: OwnerName?, _ addresses: [UpstreamAddress], replacing old: UpstreamRoute?)
             -> UpstreamRoute
         {
+            var own: [UpstreamAddress: UpstreamServer] = [:]
+            for address in addresses { own[address] = previous?.servers[zone]?[address] ?? UpstreamServer(address) }
+            servers[zone] = own
             // A zone's servers may loop only for the names that they do not know, and nothing else knows the rest.
             let usable = addresses.filter { !excluded.contains($0) }
             // An empty list usually means that the network is down, which is when the cache is most useful.
             return UpstreamRoute(
-                zone: zone, servers: (usable.isEmpty && zone != nil ? addresses : usable).compactMap { servers[$0] },
+                zone: zone, servers: (usable.isEmpty && zone != nil ? addresses : usable).compactMap { own[$0] },
                 cacheSource: addresses.isEmpty ? old?.cacheSource ?? [] : addresses, policy: upstreams.policy)
         }
         var zones: [OwnerName: UpstreamRoute] = [:]
@@ -51,10 +41,11 @@ struct RouteTable: Sendable {
         limits = UpstreamRound.Limits(upstreams)
         self.upstreams = upstreams
         self.excluded = excluded
-        self.holdDown = holdDown
         self.servers = servers
         self.zones = zones
     }
+
+    var all: [UpstreamRoute] { [defaultRoute] + zones.values }
 
     /// Returns the route for a query. Does not allocate if there are no forward zones.
     func route(for key: QuestionKey) -> UpstreamRoute {
@@ -79,21 +70,23 @@ struct RouteTable: Sendable {
     }
 
     /// Returns the statistics of the default servers, followed by those of each zone's servers.
-    func statistics(now: Int64) -> [UpstreamStatistics] {
+    func statistics() -> [UpstreamStatistics] {
         var result: [UpstreamStatistics] = []
         var indices: [UpstreamAddress: Int] = [:]
-        func index(of address: UpstreamAddress) -> Int {
-            if let index = indices[address] { return index }
-            var statistics = servers[address]?.statistics(now: now) ?? UpstreamStatistics(address: address)
-            if excluded.contains(address) { statistics.health = .looping }
-            indices[address] = result.count
-            result.append(statistics)
-            return result.count - 1
+        func add(_ addresses: [UpstreamAddress], of zone: OwnerName?) {
+            var remaining = servers[zone] ?? [:]
+            for address in addresses {
+                guard let server = remaining.removeValue(forKey: address) else { continue }
+                let index = indices[address] ?? result.count
+                indices[address] = index
+                if index == result.count { result.append(UpstreamStatistics(address: address)) }
+                result[index].add(server.statistics)
+                if excluded.contains(address) { result[index].health = .looping }
+                if let zone { result[index].zones.append(zone) } else { result[index].isDefault = true }
+            }
         }
-        for index in upstreams.servers.map(index) { result[index].isDefault = true }
-        for (apex, addresses) in upstreams.zones.sorted(by: { $0.key < $1.key }) {
-            for index in Set(addresses.map(index)) { result[index].zones.append(apex) }
-        }
+        add(upstreams.servers, of: nil)
+        for (apex, addresses) in upstreams.zones.sorted(by: { $0.key < $1.key }) { add(addresses, of: apex) }
         return result
     }
 }

@@ -10,17 +10,26 @@ import NIOCore
 /// By default each server is tried once, and there is one extra attempt. It goes immediately to the first server that
 /// returns SERVFAIL, or else at the end to the first that has not responded. If `attempts` is set, the servers are
 /// instead tried in order that many times, skipping those that rejected the query.
+///
+/// A server that is down gets no time to itself, and is skipped once a server that is up has returned an error.
 struct UpstreamRound {
     /// The timeouts and the number of attempts, as in `Upstreams`.
     struct Limits: Sendable {
         let attemptTimeout: TimeAmount
-        let totalTimeout: TimeAmount
-        let attempts: Int?
+        private(set) var totalTimeout: TimeAmount
+        private(set) var attempts: Int?
 
         init(_ upstreams: Upstreams) {
             attemptTimeout = TimeAmount(upstreams.queryTimeout)
             totalTimeout = TimeAmount(upstreams.totalTimeout)
             attempts = upstreams.attempts
+        }
+
+        /// A probe has the time that a client would wait for the first of two servers.
+        var forProbe: Limits {
+            var limits = self
+            (limits.totalTimeout, limits.attempts) = (min(attemptTimeout, .milliseconds(1500)), nil)
+            return limits
         }
     }
 
@@ -41,6 +50,8 @@ struct UpstreamRound {
         /// The index in `servers`.
         let server: Int
         let startedAt: NIODeadline
+        /// The end of its share of the time. The next attempt may start earlier.
+        let timesOutAt: NIODeadline
         /// Whether the message goes over a TCP, TLS or HTTPS connection, and not over UDP.
         var usesStream: Bool
         /// Whether the attempt continues over UDP if TCP fails.
@@ -57,9 +68,12 @@ struct UpstreamRound {
         case send(attempt: Int)
         /// Call `next` again at this time, or after the next call of `handle`.
         case wait(until: NIODeadline)
-        /// The query has ended. Attempts that are still overdue have timed out.
+        /// The query has ended. Attempts that are still overdue have timed out or were overtaken.
         case finish(Resolution)
     }
+
+    /// A hedged attempt is overdue after twice the server's usual latency plus this.
+    private static let hedgeMargin = TimeAmount.milliseconds(30)
 
     /// The servers in the order to try them.
     let servers: [UpstreamServer]
@@ -67,6 +81,8 @@ struct UpstreamRound {
     let deadline: NIODeadline
     private(set) var attempts: [Attempt] = []
     var counters = AttemptCounters()
+    private let awaitedCount: Int
+    private let hedgedCount: Int
     private let attemptTimeout: TimeAmount
     private let isTCPClient: Bool
     private let isStubZone: Bool
@@ -81,8 +97,10 @@ struct UpstreamRound {
     private var answer: Resolution?
     private var lastError: (rcode: RCODE, reason: ExtendedErrorCode?)?
 
-    init(servers: [UpstreamServer], limits: Limits, isTCPClient: Bool, isStubZone: Bool = false, now: NIODeadline) {
-        self.servers = servers
+    init(_ order: UpstreamOrder, limits: Limits, isTCPClient: Bool, isStubZone: Bool = false, now: NIODeadline) {
+        servers = order.servers
+        awaitedCount = order.awaitedCount
+        hedgedCount = order.hedgedCount
         self.isTCPClient = isTCPClient
         self.isStubZone = isStubZone
         deadline = now + limits.totalTimeout
@@ -93,22 +111,27 @@ struct UpstreamRound {
 
     /// Returns the next step. Do not call it again after `finish`.
     mutating func next(now: NIODeadline) -> Step {
-        if let answer { return finish(answer) }
+        if let answer { return finish(answer, now: now) }
         if now >= overdueAt, attempts.last?.status == .waiting { attempts[attempts.count - 1].status = .overdue }
-        guard now < deadline else { return finish(nil) }
+        guard now < deadline else { return finish(nil, now: now) }
         if let attempt = resend.take() {
             counters.sent += 1
             return .send(attempt: attempt)
         }
         if attempts.last?.status == .waiting { return .wait(until: overdueAt) }
         guard let server = nextServer() else {
-            return attempts.contains { $0.isOpen } ? .wait(until: deadline) : finish(nil)
+            return attempts.contains { $0.isOpen && !isSkipped($0.server) }
+                ? .wait(until: deadline) : finish(nil, now: now)
         }
         let attemptsLeft = 1 + plannedCount - startedCount + (hasExtraAttempt ? 1 : 0)
-        overdueAt = now + min(attemptTimeout, .nanoseconds((deadline - now).nanoseconds / Int64(attemptsLeft)))
+        let timesOutAt = now + min(attemptTimeout, .nanoseconds((deadline - now).nanoseconds / Int64(attemptsLeft)))
+        overdueAt = server < awaitedCount ? timesOutAt : now
+        if server < hedgedCount, !attempts.contains(where: { $0.server == server }) {
+            overdueAt = min(timesOutAt, now + .microseconds(2 * servers[server].standing.latency) + Self.hedgeMargin)
+        }
         counters.sent += 1
         if !attempts.isEmpty { counters.retries += 1 }
-        attempts.append(makeAttempt(at: server, now: now))
+        attempts.append(makeAttempt(at: server, now: now, timesOutAt: timesOutAt))
         return .send(attempt: attempts.count - 1)
     }
 
@@ -155,17 +178,25 @@ struct UpstreamRound {
         if lastError?.rcode != .servFail { lastError = (rcode, reason) }
     }
 
+    /// Whether a server is down, and one that is up has responded with an error.
+    private func isSkipped(_ server: Int) -> Bool {
+        server >= awaitedCount
+            && attempts.contains { $0.server < awaitedCount && ($0.status == .failed || $0.status == .rejected) }
+    }
+
     private mutating func nextServer() -> Int? {
-        if hasExtraAttempt, let failed = attempts.first(where: { $0.status == .failed }) {
+        if hasExtraAttempt, let failed = attempts.first(where: { $0.status == .failed && $0.server < awaitedCount }) {
             hasExtraAttempt = false
             return failed.server
         }
         while startedCount < plannedCount {
             let server = startedCount % servers.count
             startedCount += 1
+            if isSkipped(server) { continue }
             if !attempts.contains(where: { $0.server == server && $0.status == .rejected }) { return server }
         }
-        guard hasExtraAttempt, let silent = attempts.first(where: { $0.status != .rejected }) else { return nil }
+        guard hasExtraAttempt, let silent = attempts.first(where: { $0.status != .rejected && !isSkipped($0.server) })
+        else { return nil }
         hasExtraAttempt = false
         return silent.server
     }
@@ -173,8 +204,9 @@ struct UpstreamRound {
     /// An encrypted server is only ever queried over its own transport. Any other is queried over UDP first, except
     /// that a stub zone's server gets the client's transport, as in SkyDNS. A retry uses TCP if there is a reason to
     /// think that only TCP works.
-    private func makeAttempt(at server: Int, now: NIODeadline) -> Attempt {
-        var attempt = Attempt(server: server, startedAt: now, usesStream: servers[server].address.isEncrypted)
+    private func makeAttempt(at server: Int, now: NIODeadline, timesOutAt: NIODeadline) -> Attempt {
+        var attempt = Attempt(
+            server: server, startedAt: now, timesOutAt: timesOutAt, usesStream: servers[server].address.isEncrypted)
         let previous = attempts.last { $0.server == server }
         guard !attempt.usesStream, previous?.usesStream != true else { return attempt }
         attempt.fallsBackToUDP = isTCPClient && (previous == nil ? isStubZone : previous?.status == .overdue)
@@ -182,8 +214,8 @@ struct UpstreamRound {
         return attempt
     }
 
-    private mutating func finish(_ answer: Resolution?) -> Step {
-        for attempt in attempts where attempt.status == .overdue { counters.timeouts += 1 }
+    private mutating func finish(_ answer: Resolution?, now: NIODeadline) -> Step {
+        for attempt in attempts where attempt.status == .overdue && now >= attempt.timesOutAt { counters.timeouts += 1 }
         if let answer { return .finish(answer) }
         if let lastError { return .finish(.failed(lastError.rcode, lastError.reason)) }
         let isNetworkError = counters.timeouts == 0 && counters.networkErrors > 0

@@ -7,10 +7,12 @@ package struct UpstreamStatistics: Hashable, Sendable {
     package enum Health: String, CaseIterable, Sendable {
         /// The server responded to its last query, or has not been queried yet.
         case healthy
-        /// The last query timed out or could not be sent. The server is tried last for a while.
+        /// The last query timed out or could not be sent.
         case unresponsive
         /// The server responds with REFUSED, and has not recently given any other response.
         case refusing
+        /// The server returns SERVFAIL or another error for every query, including a probe.
+        case failing
         /// The server forwards queries back to this one, and is not used.
         case looping
     }
@@ -21,8 +23,6 @@ package struct UpstreamStatistics: Hashable, Sendable {
     /// The forward zones that use the server, ordered by name.
     package var zones: [OwnerName] = []
     package var health = Health.healthy
-    /// Whether the server failed recently and is tried last. Unlike `health`, this expires without a new query.
-    package var isHeldDown = false
     /// The moving average of the response time, or nil before the first response.
     package var smoothedLatency: Duration?
     /// The total response time of `latencyCount` responses.
@@ -35,6 +35,16 @@ package struct UpstreamStatistics: Hashable, Sendable {
     package var errors: [UpstreamFailure.Kind: Int] = [:]
     /// The most recent failure, even if the server has recovered.
     package var lastError: UpstreamFailure?
+
+    /// Adds the statistics of the same server on another route. It counts as down if it is down on any.
+    mutating func add(_ other: UpstreamStatistics) {
+        if health == .healthy { (health, lastError) = (other.health, other.lastError ?? lastError) }
+        smoothedLatency = smoothedLatency ?? other.smoothedLatency
+        latencySum += other.latencySum
+        latencyCount += other.latencyCount
+        queries += other.queries
+        errors.merge(other.errors, uniquingKeysWith: +)
+    }
 
     package init(address: UpstreamAddress) { self.address = address }
 }

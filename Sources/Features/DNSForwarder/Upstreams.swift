@@ -1,8 +1,10 @@
 package import DNSClient
 package import DNSWire
 
-/// The order in which upstreams are tried. Recently unresponsive servers always come last.
+/// The order in which upstreams are tried. Servers that are down always come last.
 package enum ForwardPolicy: String, CaseIterable, Sendable {
+    /// By latency. The next server is also queried if the first takes longer than usual.
+    case fastest
     /// A new random order for every query.
     case random
     /// Each query starts at the next server.

@@ -1,4 +1,3 @@
-import Basics
 import DNSServer
 import DNSWire
 
@@ -6,7 +5,7 @@ import DNSWire
 ///
 /// An invalid address skips its line, and an invalid name skips only that name. The parser reuses its buffers, so it
 /// allocates nothing per line, and lines can have any length.
-struct HostsParser {
+struct HostsParser: HostsFileParser {
     /// What the next field of the current line is.
     private enum Expectation {
         case address
@@ -16,30 +15,25 @@ struct HostsParser {
         case nothing
     }
 
-    /// The maximum number of invalid entries that are reported individually.
-    static let maxWarnings = 10
     /// Longer fields are cut off. They are too long for a name in any case.
     private static let maxFieldBytes = 300
 
-    private let path: String
     private var builder: HostsIndex.Builder
     private var line = 1
     private var expectation = Expectation.address
     private var field: [UInt8] = []
-    /// The current name in wire format.
-    private var name: [UInt8] = []
+    private var name = HostName()
     /// The latest IPv6 address, because parsing one allocates and blocklists repeat it on every line.
     private var lastIPv6: (text: [UInt8], address: HostsAddress)?
-    private var invalidCount = 0
-    private var warnings: [String] = []
+    private var skipped: SkippedEntries
+    private var hasValidEntry = false
 
     /// - Parameter byteCount: The size of the file, if it is known.
     init(path: String, byteCount: Int = 0, maxNames: Int = HostsIndex.Builder.defaultMaxNames) {
-        self.path = path
+        skipped = SkippedEntries(path: path)
         builder = HostsIndex.Builder(path: path, byteCount: byteCount, maxNames: maxNames)
     }
 
-    /// Parses the next chunk of UTF-8 text with LF line endings. A chunk may end anywhere.
     mutating func parse(_ text: [UInt8]) {
         var (start, position) = (0, 0)
         while position < text.count {
@@ -58,10 +52,8 @@ struct HostsParser {
 
     consuming func finish() -> HostsFile {
         handleDelimiter(UInt8(ascii: "\n"))
-        let unreported = invalidCount - warnings.count
-        if unreported > 0 { warnings.append("\(path): skipped \(unreported) more invalid entries") }
-        let (invalidCount, warnings) = (invalidCount, warnings)
-        return HostsFile(index: builder.finish(), invalidCount: invalidCount, warnings: warnings)
+        let (skipped, hasValidEntry) = (skipped, hasValidEntry)
+        return HostsFile(indexes: [builder.finish()], skipped: skipped, hasValidEntry: hasValidEntry)
     }
 
     // MARK: Fields
@@ -80,7 +72,7 @@ struct HostsParser {
         if !field.isEmpty { finishField() }
         guard byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "#") else { return }
         if case .firstName(let address) = expectation {
-            warn("'\(address)' has no host name", expected: Self.lineFormat)
+            skipped.add(ArraySlice(address.description.utf8), line: line, "has no host name", expected: Self.lineFormat)
         }
         expectation = byte == UInt8(ascii: "#") ? .nothing : .address
         if byte == UInt8(ascii: "\n") { line += 1 }
@@ -115,13 +107,14 @@ struct HostsParser {
     // MARK: Names
 
     private mutating func addName(with address: HostsAddress) {
-        if let expected = encodeName() {
+        if let expected = name.encode(field[...]) {
             // Widely used blocklists start with the line `0.0.0.0 0.0.0.0`.
             guard IPAddressText.ipv4(field[...]).map(HostsAddress.init(ipv4:)) != address else { return }
             return warnAboutField("is not a valid host name", expected: expected)
         }
         do {
-            try builder.add(name, address: address, line: line)
+            try builder.add(name.wire, address: address, line: line)
+            hasValidEntry = true
         } catch {
             let limit =
                 switch error {
@@ -132,61 +125,11 @@ struct HostsParser {
         }
     }
 
-    /// Converts the field to a lowercased wire-format name.
-    ///
-    /// - Returns: What was expected if the name is invalid, and otherwise nil.
-    private mutating func encodeName() -> String? {
-        let count = field.last == UInt8(ascii: ".") ? field.count - 1 : field.count
-        guard count <= 253 else { return "at most 253 characters" }
-        // Each dot, and one more at the start, becomes the length of the label that follows it.
-        name.removeAll(keepingCapacity: true)
-        name.append(0)
-        name.append(contentsOf: field)
-        if count == field.count { name.append(UInt8(ascii: ".")) }
-        var (labelStart, position, isNumeric) = (0, 1, true)
-        while position < name.count {
-            // The literals are `.`, the letters, `-` and `_`, and the digits.
-            let byte = name[position]
-            if byte == 0x2E {
-                let length = position - labelStart - 1
-                guard length >= 1, length <= 63 else { return "1 to 63 characters between dots" }
-                name[labelStart] = UInt8(length)
-                labelStart = position
-                if position < name.count - 1 { isNumeric = true }
-            } else if (byte | 0x20) &- 0x61 < 26 {
-                name[position] = byte | 0x20
-                isNumeric = false
-            } else if byte == 0x2D || byte == 0x5F {
-                isNumeric = false
-            } else if byte &- 0x30 >= 10 {
-                return Self.expectation(insteadOf: byte)
-            }
-            position += 1
-        }
-        name[labelStart] = 0
-        return isNumeric ? "one address per line, and names that do not end in a number" : nil
-    }
-
-    private static func expectation(insteadOf byte: UInt8) -> String {
-        switch byte {
-        case UInt8(ascii: "*"): "an exact name, because hosts files have no wildcards"
-        case 0x80...: "ASCII characters, with international names in their xn-- form"
-        default: "letters, digits, hyphens, underscores and dots, with spaces between names"
-        }
-    }
-
     // MARK: Warnings
 
     private static let lineFormat = "an address followed by names, such as '192.168.1.10 nas.home.arpa'"
 
     private mutating func warnAboutField(_ problem: String, expected: String) {
-        guard warnings.count < Self.maxWarnings else { return invalidCount += 1 }
-        warn("\(PlainText.quoted(String(decoding: field, as: UTF8.self))) \(problem)", expected: expected)
-    }
-
-    private mutating func warn(_ problem: String, expected: String) {
-        invalidCount += 1
-        guard warnings.count < Self.maxWarnings else { return }
-        warnings.append(PlainText.oneLine("\(path):\(line): \(problem) and is skipped; expected \(expected)"))
+        skipped.add(field[...], line: line, problem, expected: expected)
     }
 }

@@ -1,8 +1,8 @@
 import Basics
 import DNSServer
 import DNSWire
-import DNSZones
 package import Settings
+import SignedResponses
 
 /// The values of `DNSSECSettings`, and the zones that keys may belong to.
 package struct DNSSECConfiguration: Sendable {
@@ -15,16 +15,22 @@ package struct DNSSECConfiguration: Sendable {
     let isFromStore: Bool
     /// The flag or variable that names the keys, for error messages.
     private let location: String
-    private let domains: [OwnerName]
-    private let zoneFiles: ZoneLocations
+    let domains: [OwnerName]
+    private let values: SettingValues
+    /// Returns the apexes of the zone files that some settings name.
+    let zoneFileApexes: @Sendable (SettingValues) -> Set<OwnerName>
 
-    package init(_ values: SettingValues) throws(UserError) {
+    init(
+        _ values: SettingValues, domains: [OwnerName],
+        zoneFileApexes: @escaping @Sendable (SettingValues) -> Set<OwnerName>
+    ) {
         paths = values.list(DNSSECSettings.key)
         denialMode = values.withSkyDNSDenialDefault().value(DNSSECSettings.denial).flatMap(DenialMode.init) ?? .compact
         isFromStore = values.hasStoredDNSSECKey
         location = values.location(of: DNSSECSettings.key.spec.name)
-        domains = try DNSConfiguration(values).servedDomains
-        zoneFiles = try ZoneLocations(values)
+        self.domains = domains
+        self.values = values
+        self.zoneFileApexes = zoneFileApexes
     }
 
     /// Warnings about settings that have no effect.
@@ -48,7 +54,7 @@ package struct DNSSECConfiguration: Sendable {
         for path in paths {
             let key = try KeyPair.read(path, location: location)
             // Reading zone files is slow, so it happens only for a key that needs it.
-            if !served.contains(key.dnskey.zone) { served.formUnion(zoneFiles.apexes()) }
+            if !served.contains(key.dnskey.zone) { served.formUnion(zoneFileApexes(values)) }
             try checkZone(of: key, served: served)
             let others = ring.keys[key.dnskey.zone] ?? []
             if let same = others.first(where: { $0.dnskey == key.dnskey }) {

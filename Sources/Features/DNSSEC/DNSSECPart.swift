@@ -1,11 +1,12 @@
 import Basics
-package import DNSServer
+import DNSServer
 import DNSWire
 import Logging
 package import Metrics
 package import ServerRuntime
 import ServiceLifecycle
 package import Settings
+package import SignedResponses
 import Synchronization
 
 /// Loads the DNSSEC keys at startup and on SIGHUP, and follows their timing metadata.
@@ -77,7 +78,8 @@ package final class DNSSECPart: Service, ServerPart {
     }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
-        let next = try DNSSECConfiguration(change.values)
+        let current = state.withLock { $0.configuration }
+        let next = DNSSECConfiguration(change.values, domains: current.domains, zoneFileApexes: current.zoneFileApexes)
         guard change.concerns(DNSSECSettings.key.spec, DNSSECSettings.denial.spec) else {
             // The next reload checks the keys against the current zone files.
             return { self.state.withLock { $0.configuration = next } }

@@ -1,24 +1,26 @@
-package import DNSWire
-package import RegistryStore
-import Synchronization
+import DNSServer
+import DNSWire
+import RegistryStore
 
 /// What a dynamic update needs to know about a name, other than its dynamic records
 /// (`Registry.dynamicRecords(at:in:)`).
-package struct NameContents: Sendable {
+struct NameContents: Sendable {
     /// The tenant that the name's dynamic records belong to.
-    package let tenant: Namespace
+    let tenant: Namespace
     /// The apex of the closest zone that contains the name, or nil if there is none.
-    package let zone: OwnerName?
+    let zone: OwnerName?
     /// Whether dynamic records at the name would be served. They are in our zones and at reverse names, but not at or
     /// below a delegation, below a DNAME, in `localhost`, in the Consul domain or at the aliases of `--local`.
-    package let servesDynamicRecords: Bool
-    /// The canonical RDATA that a query returns from the zone file and from registrations, by type. Zone file wildcards
+    let servesDynamicRecords: Bool
+    /// The canonical RDATA that a query returns from the zone file, hosts files and registrations, by type. Wildcards
     /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME.
-    package let otherRRsets: [RRType: Set<[UInt8]>]
+    let otherRRsets: [RRType: Set<[UInt8]>]
     /// Whether this is the name of a service that has instances, even if none of them resolves now.
-    package let isService: Bool
-    /// Whether the name has a label that acts as a SkyDNS wildcard. Dynamic records would hide what it matches.
-    package let isQueryWildcard: Bool
+    let isService: Bool
+    /// Whether the name has the label `any` as a SkyDNS wildcard. Dynamic records would hide what it matches.
+    let isQueryWildcard: Bool
+    /// Whether a hosts file overrides the name's records of a type.
+    let isOverriddenByHosts: @Sendable (RRType) -> Bool
 }
 
 extension DNSView {
@@ -26,36 +28,30 @@ extension DNSView {
     private static let registrationTypes: [RRType] = [.a, .aaaa, .srv, .txt, .mx, .ptr, .ns, .soa]
 
     /// Returns the tenant that the dynamic records at a name belong to.
-    package func tenant(ofRecordsAt name: OwnerName) -> Namespace { domains.tenant(ofRecordsAt: name.wire) }
+    func tenant(ofRecordsAt name: OwnerName) -> Namespace { domains.tenant(ofRecordsAt: name.wire) }
 
-    /// Describes a name, or returns nil if the registry or the name's zone file has not been loaded. It composes one
+    /// Describes a name, or returns nil if the registry is incomplete or the zone file is not loaded. It composes one
     /// response per type, so do not call it on a UDP thread or an event loop.
     ///
     /// - Parameter includesRRsets: False composes nothing and leaves `otherRRsets` empty.
-    package func contents(at name: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool = true) -> NameContents? {
-        updateReader.withLock { reader in
-            if reader == nil { reader = epochs.register() }
-            guard let reader else { return nil }
-            epochs.enter(reader)
-            defer { epochs.leave(reader) }
-            return readContents(at: name, deadlines: deadlines, includesRRsets: includesRRsets)
-        }
+    func contents(at name: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool = true) -> NameContents? {
+        withEpoch { readContents(at: name, deadlines: deadlines, includesRRsets: includesRRsets) }
     }
 
     private func readContents(at owner: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool) -> NameContents? {
         let (base, name, now) = (base, owner.wire, clock.monotonicMilliseconds())
         var lookup = Lookup(
-            question: name, type: .cname, client: ClientAddress(octets: []), tenant: domains.tenant(ofQuestion: name),
+            question: name, type: .cname, client: IPAddress.unspecified, tenant: domains.tenant(ofQuestion: name),
             deadlines: deadlines, now: now, unixSeconds: clock.unixMilliseconds() / 1000)
         // An update is authorized by its key, so it sees what its tenant's own clients see.
-        lookup.caller = AnswerNotes(
-            name, domains: domains, derivedNames: names.derivedNames,
-            tenant: domains.owner(of: name) ?? Domains.defaultTenant)
+        lookup.caller = Caller(tenant: domains.owner(of: name) ?? Domains.defaultTenant, client: lookup.client)
         lookup.flags.isRecursionDesired = false
         var resolver = resolver(base, &lookup)
         resolver.isForUpdate = true
-        let zone = resolver.zone(of: name).flatMap { base.zones.zones[$0] }
-        guard base.hasContent, isRegistryCurrent(now: now), zone?.authority.isKnown != false else { return nil }
+        let zone = resolver.servedZone(of: name)
+        guard base.hasContent, !lacksEntries, isRegistryCurrent(now: now), zone?.authority.isKnown != false else {
+            return nil
+        }
         var rrsets: [RRType: Set<[UInt8]>] = [:]
         let file = zone?.find(name, table)
         let fileTypes = (file?.types ?? []).filter { !Self.registrationTypes.contains($0) }
@@ -67,19 +63,34 @@ extension DNSView {
                 rrsets[record.type, default: []].insert(RDATA.canonical(type: record.type, record.data.uncompressed))
             }
         }
+        for type in [RRType.a, .aaaa, .ptr] where includesRRsets {
+            guard let listed = base.zones.hostsAnswer(for: name, types: [type], table), listed.isOverride else {
+                continue
+            }
+            let data = Set(listed.records.map { RDATA.canonical(type: type, $0.data.uncompressed) })
+            rrsets[type] = data.isEmpty ? nil : data
+        }
+        let hasAny = TreeName.labels(of: name).dropLast(zone.map { TreeName.labelCount($0.authority.apex) } ?? 0)
+            .contains { $0.elementsEqual("any".utf8) }
         let isServed =
             zone.map { zone in
-                zone.authority.scheme == nil && zone.presigned == nil && zone.cut(above: name, table) == nil
+                zone.authority.scheme == nil && !zone.isPresigned && zone.cut(above: name, table) == nil
                     && !resolver.isLocalAlias(name)
                     && (zone.authority.apex != Localhost.name || zone.authority.isDomain)
-            } ?? ReverseName.isReverse(name)
+            } ?? (ReverseName.isReverse(name) && !TreeName.hasWildcardLabel(name))
         return NameContents(
             tenant: tenant(ofRecordsAt: owner), zone: zone.flatMap { try? OwnerName(wire: $0.authority.apex) },
             servesDynamicRecords: isServed, otherRRsets: rrsets,
             isService: read { $0.tree.reserved.isHeld(Reservation(.service, name)) },
-            isQueryWildcard: zone.map { resolver.isQueryWildcard(name, in: $0, &lookup) } ?? false)
+            isQueryWildcard: hasAny && zone.map { resolver.isQueryWildcard(name, in: $0, &lookup) } == true,
+            isOverriddenByHosts: { [table] in base.zones.hostsAnswer(for: name, types: [$0], table)?.isOverride == true
+            })
     }
 
-    /// The number of dynamic records in the view.
-    package var dynamicRecordCount: Int { read { $0.tree.dynamic.recordCount } }
+    /// Sets whether any key may send updates. Their clients look up the NS records of the zone.
+    func setAllowsUpdates(_ isAllowed: Bool) {
+        guard base.zones.authoritySettings.allowsUpdates != isAllowed else { return }
+        changeAuthority(rebuilding: true) { $0.allowsUpdates = isAllowed }
+    }
+
 }

@@ -3,7 +3,8 @@ import RegistryStore
 
 /// The data at one name while an update is evaluated. It reads no clock and no store.
 ///
-/// *Other data* comes from zone files and registrations. Prerequisites see it, but operations never change it.
+/// *Other data* comes from zone files, hosts files and registrations. Prerequisites see it, but operations never
+/// change it.
 struct NameState {
     /// The canonical RDATA of each type.
     typealias RRsets = [RRType: Set<[UInt8]>]
@@ -30,6 +31,7 @@ struct NameState {
     /// Whether a service has the name. It has no other data while all its instances are unhealthy or drained.
     private let isService: Bool
     private let other: RRsets
+    private let isOverriddenByHosts: (RRType) -> Bool
     /// The dynamic records by type and canonical RDATA. No inner dictionary is empty.
     private var current: [RRType: [[UInt8]: DynamicRecord]] = [:]
     private let stored: [RRType: [[UInt8]: DynamicRecord]]
@@ -37,11 +39,15 @@ struct NameState {
     private var latest: [RRType: DynamicRecord] = [:]
     private var unseen: [DynamicRecord] = []
 
-    init(_ name: OwnerName, isApex: Bool, isService: Bool, records: [DynamicRecord], other: RRsets) {
+    init(
+        _ name: OwnerName, isApex: Bool, isService: Bool, records: [DynamicRecord], other: RRsets,
+        isOverriddenByHosts: @escaping (RRType) -> Bool = { _ in false }
+    ) {
         self.name = name
         self.isApex = isApex
         self.isService = isService
         self.other = other
+        self.isOverriddenByHosts = isOverriddenByHosts
         for record in records { current[record.type, default: [:]][record.canonicalData] = record }
         stored = current
     }
@@ -102,8 +108,13 @@ struct NameState {
         let (type, data) = (record.type, record.canonicalData)
         // A record that was here before the other data can still be renewed.
         if stored[type]?[data] == nil {
+            if isOverriddenByHosts(type) { throw .prohibited("a hosts file overrides the \(type) records of \(name)") }
             if let taken = other.keys.first(where: { Self.conflicts(type, with: $0) }) { throw conflict(with: taken) }
-            if isService, Self.conflicts(type, with: .srv) { throw .prohibited("\(name) is the name of a service") }
+            // The target of a service binding follows its priority, and is the root if it means the owner itself.
+            let namesOtherHost = (type == .https || type == .svcb) && data.dropFirst(2).first != 0
+            if isService, namesOtherHost || Self.conflicts(type, with: .srv) {
+                throw .prohibited("\(name) is the name of a service")
+            }
         }
         // A CNAME and other types exclude each other, and the later addition is ignored (RFC 2136 §3.4.2.2). Concurrent
         // updates on two nodes can leave both. The CNAME is then hidden, and must not block the other types.
@@ -127,7 +138,7 @@ struct NameState {
     private func isDeletable(_ type: RRType) -> Bool { !isApex || type != .soa && type != .ns }
 
     private func conflict(with type: RRType) -> UpdateRejection {
-        .prohibited("\(name) has \(type) records from a registration or a zone file, which updates cannot change")
+        .prohibited("\(name) has \(type) records from a registration or a file, which updates cannot change")
     }
 
     private func record(

@@ -1,18 +1,23 @@
 import DNSServer
 import DNSWire
 import Logging
+import Metrics
 import RegistryStore
 import Synchronization
 import TSIG
 
 /// Authenticates update messages, responds to them, and counts and logs their results.
 final class UpdateHandler: MessageHandler {
-    struct Counts {
+    struct Counts: MetricSet {
+        static let metricPrefix: String = "regdns_update_"
+        private static let records: MetricDescriptor = .counter(
+            "records", "Records that dynamic updates added or removed.", by: "change")
+
         /// The responses to updates that were unsigned or had a valid signature, including replays.
         var responses: [RCODE: Int] = [:]
-        var replays = 0
-        var written = 0
-        var removed = 0
+        @Metric(.counter("replays", "Repeated updates that got their first result.")) var replays = 0
+        @Metric(records["added"]) var written = 0
+        @Metric(records["removed"]) var removed = 0
     }
 
     /// The most records that one log line lists.
@@ -106,5 +111,24 @@ final class UpdateHandler: MessageHandler {
         var items = records.prefix(maxLoggedRecords).map { "\($0.owner) \($0.type)" }.sorted()
         if records.count > items.count { items.append("\(records.count - items.count) more") }
         return .string(items.isEmpty ? "none" : items.joined(separator: ", "))
+    }
+}
+
+extension HandlerRequest {
+    /// Like `emptyResponse(_:extended:)`, with `text` as the extended error's EXTRA-TEXT (RFC 8914 §2). The text is
+    /// omitted if the response would exceed `maxSize` bytes.
+    fileprivate func emptyResponse(_ rcode: RCODE, extended: ExtendedErrorCode?, text: String?, maxSize: Int) -> [UInt8]
+    {
+        var response = emptyResponse(rcode, extended: extended)
+        // The additional section is empty unless the client uses EDNS.
+        guard let text, extended != nil, response[11] == 1, response.count + text.utf8.count <= maxSize else {
+            return response
+        }
+        // The response ends with RDLENGTH and the option's code, length and error code, of two bytes each.
+        for (offset, length) in [(response.count - 8, 6 + text.utf8.count), (response.count - 4, 2 + text.utf8.count)] {
+            response[offset] = UInt8(truncatingIfNeeded: length >> 8)
+            response[offset + 1] = UInt8(truncatingIfNeeded: length)
+        }
+        return response + text.utf8
     }
 }

@@ -51,6 +51,11 @@ struct UpdateMessage: Sendable {
         return (prerequisites.map(\.name) + operations.map(\.name)).filter { seen.insert($0).inserted }
     }
 
+    /// Whether a prerequisite compares the zone's SOA record, and with it the serial.
+    var comparesSerial: Bool {
+        prerequisites.contains { if case .rrsetEquals(.soa, _) = $0.condition { true } else { false } }
+    }
+
     private struct RRsetName: Hashable {
         let name: OwnerName
         let type: RRType

@@ -27,10 +27,15 @@ struct UpdateProcessor: Sendable {
     let writer: any RegistryWriter
     let log: UpdateLog
     let clock: RegistryClock
+    private let publishSerial: SerialPublisher?
     private let contents: NameLookup
     private let semaphore = AsyncSemaphore(1)
 
-    init(writer: any RegistryWriter, log: UpdateLog, clock: RegistryClock, contents: @escaping NameLookup) {
+    init(
+        writer: any RegistryWriter, log: UpdateLog, clock: RegistryClock, publishSerial: SerialPublisher? = nil,
+        contents: @escaping NameLookup
+    ) {
+        self.publishSerial = publishSerial
         self.writer = writer
         self.log = log
         self.clock = clock
@@ -67,6 +72,7 @@ struct UpdateProcessor: Sendable {
             let tenant = try authorize(message, key: session.keyName, policy)
             // With the built-in store, the semaphore alone orders this node's updates.
             let versions = log.registry.isMirror ? message.names.map { ($0, log.version(of: $0)) } : []
+            if message.comparesSerial, await publishSerial?(message.zone) == false { throw .notReady }
             let states = try read(message, in: tenant)
             let isCurrent = versions.allSatisfy { name, version in version.matches(states[name]?.storedRecords ?? []) }
             guard isCurrent || attempt >= Self.maxCatchUpAttempts else { continue }
@@ -126,12 +132,12 @@ struct UpdateProcessor: Sendable {
                 throw .prohibited("\(name) is delegated, aliased, reserved or in a pre-signed zone")
             }
             if contents.isQueryWildcard, additions.contains(name) {
-                throw .prohibited("\(name) has the label '*' or 'any', which is a wildcard for registrations")
+                throw .prohibited("\(name) has the label 'any', which is a wildcard for registrations")
             }
             states[name] = NameState(
                 name, isApex: name == message.zone, isService: contents.isService,
                 records: log.registry.dynamicRecords(at: name, in: tenant),
-                other: contents.otherRRsets)
+                other: contents.otherRRsets, isOverriddenByHosts: contents.isOverriddenByHosts)
         }
         return states
     }

@@ -1,17 +1,15 @@
-package import DNSWire
+import DNSServer
+import DNSWire
 
-/// Finds the conflicts between signed zone files and the registry, for reporting.
+/// Finds the conflicts between zone files and the registry, for reporting.
 extension DNSView {
     /// Whether the registry supplies the names of a zone. Its file then cannot be served as a pre-signed zone.
-    package func isRegistryZone(_ apex: OwnerName) -> Bool {
+    func isRegistryZone(_ apex: OwnerName) -> Bool {
         domains.isDomain(apex.wire) || configuration.nameScheme(of: apex.wire) != nil
     }
 
-    /// Whether `--dnssec-key` has a key for a zone.
-    package func hasSigningKey(for apex: OwnerName) -> Bool { base.zones.signing?.hasKey(for: apex.wire) == true }
-
     /// Returns a registered name that a pre-signed zone hides, or an ancestor of one.
-    package func hiddenName(in zone: ServedZone) -> OwnerName? {
+    func hiddenName(in zone: ServedZone) -> OwnerName? {
         let (zones, apex) = (base.zones, zone.authority.apex)
         let number = zones.number(of: apex, table)
         func search(_ node: NameNode, _ tree: inout ViewTree) -> [UInt8]? {
@@ -28,4 +26,20 @@ extension DNSView {
         let found = readTree { tree in table.find(apex).flatMap { search($0, &tree) } }
         return found.flatMap { try? OwnerName(wire: $0) }
     }
+
+    /// Returns a name that has both a CNAME in `zone` and a registration, if there is one.
+    func conflict(of zone: ServedZone) -> OwnerName? {
+        let aliases = zone.aliases
+        for start in stride(from: 0, to: aliases.count, by: Self.namesPerLock) {
+            let part = aliases[start..<min(start + Self.namesPerLock, aliases.count)]
+            let found = readTree { tree in
+                part.first { name in tree.exactNode(of: name).map { !tree[$0].leaf.isEmpty } ?? false }
+            }
+            if let found { return try? OwnerName(wire: found) }
+        }
+        return nil
+    }
+
+    /// The number of names checked per acquisition of the lock.
+    private static let namesPerLock = 256
 }

@@ -2,6 +2,7 @@ import Basics
 import DNSServer
 import DNSWire
 import Settings
+import SignedResponses
 
 /// A problem with a signed zone file that does not prevent serving it.
 struct SignedFileProblem: Sendable, CustomStringConvertible {

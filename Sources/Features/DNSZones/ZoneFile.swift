@@ -2,6 +2,7 @@ import DNSServer
 import DNSWire
 import Files
 import Settings
+import SignedResponses
 
 /// A zone that has been parsed and prepared for serving.
 struct ZoneFile: Sendable {
@@ -20,7 +21,7 @@ struct ZoneFile: Sendable {
         hasUnusedSignatures = view.isRegistryZone(zone.origin) && zone.isSigned
         var zone = zone
         if hasUnusedSignatures { zone.removeSignatures() }
-        served = view.prepare(zone)
+        served = view.prepare(zone, signatures: zone.presigned)
     }
 }
 

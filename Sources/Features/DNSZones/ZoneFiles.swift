@@ -7,6 +7,7 @@ package import Metrics
 package import ServerRuntime
 import ServiceLifecycle
 package import Settings
+import SignedResponses
 import Synchronization
 
 /// Loads the zone files of `--zones` and `--zone` at startup, and reloads them when they change or on SIGHUP.

@@ -2,6 +2,7 @@ import Basics
 import DNSServer
 import DNSWire
 import Settings
+import SignedResponses
 
 /// Decides which zones to serve, given the results of reading the zone files.
 ///

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import RegistryStore
 
@@ -27,6 +28,7 @@ extension DashboardAPI {
 
     func key(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let key = KeyText.unescape(pageRequest.untrimmed("key"))
+        try ScopedAccess.require { access throws(RegistryError) in try access.checkRead(KeyRange(key: key, end: [])) }
         let (keys, error) = await tenantKeys(pageRequest.namespace)
         let item = keys.item(key)
         if item == nil, let error { throw error }

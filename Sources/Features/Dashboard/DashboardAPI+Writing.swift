@@ -6,6 +6,7 @@ import RegistryStore
 /// The handlers for forms that register, change, drain and deregister instances.
 extension DashboardAPI {
     private func requireWriteAccess(_ pageRequest: PageRequest) throws(APIError) {
+        try ScopedAccess.require { access throws(RegistryError) in try access.checkIsWritable() }
         guard !pageRequest.mayWrite else { return }
         throw APIError(
             .forbidden, "Read-only access",
@@ -60,6 +61,7 @@ extension DashboardAPI {
         guard let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self) else {
             throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
         }
+        try ScopedAccess.require { access throws(RegistryError) in try access.check(instance: instance.entry) }
         return instance
     }
 

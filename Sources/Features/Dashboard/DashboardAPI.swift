@@ -1,4 +1,5 @@
 package import APISupport
+package import FeatureAPI
 package import HTTPServer
 import JSON
 package import RegistryStore
@@ -13,13 +14,22 @@ package struct DashboardAPI: Sendable {
     /// The number of recent changes shown next to the service list.
     private static let recentChangeRows = 14
 
+    /// The pages that are open to scoped tokens (see `ScopedOperations`).
+    private static let scopedPages: Set<Link.Destination> = [
+        .services, .service, .instance, .keys, .key, .records, .changes, .resolve, .cluster, .sources, .events,
+        .register, .change,
+    ]
+
     let registry: Registry
     let api: InternalDispatcher
     let statusEditors: [any InstanceStatusEditor]
     private let dialect: DashboardDialect
     private let serviceNames: @Sendable (String, Namespace) -> [String]
     private let times: RevisionTimes
-    private let traffic: @Sendable () -> [TrafficSample]
+    private let serviceIndex: LazyIndex<ServiceIndex>
+    /// Exports the metrics of `serviceIndex`.
+    let indexMemory: IndexMemory
+    private let traffic: @Sendable () -> [QueryRate.Traffic]
     let externalKeys: @Sendable () async throws(Failure) -> Registry?
 
     /// - Parameters:
@@ -29,12 +39,14 @@ package struct DashboardAPI: Sendable {
     ///   - times: Maps revisions to times.
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
+    ///   - maxIndexBytes: The limit on the memory for the summaries of services.
     package init(
         registry: Registry, api: InternalDispatcher, statusEditors: [any InstanceStatusEditor],
         dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
-        times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] },
-        externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil }
+        times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [QueryRate.Traffic] = { [] },
+        externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil },
+        maxIndexBytes: Int = .max
     ) {
         self.registry = registry
         self.api = api
@@ -42,6 +54,8 @@ package struct DashboardAPI: Sendable {
         self.dialect = dialect
         self.serviceNames = serviceNames
         self.times = times
+        indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_dashboard_", of: "dashboard")
+        serviceIndex = LazyIndex(ServiceIndex(registry), of: registry, in: indexMemory)
         self.traffic = traffic
         self.externalKeys = externalKeys
     }
@@ -81,7 +95,10 @@ package struct DashboardAPI: Sendable {
         ) {
             let requiresTokens = dialect.requiresTokens
             let operation = Operation("Dashboard", access: .tenant, dialect: dialect) { (invocation) throws(APIError) in
-                try await handle(PageRequest(invocation, requiresTokens: requiresTokens))
+                try ScopedAccess.require { _ throws(RegistryError) in
+                    guard Self.scopedPages.contains(destination) else { throw .needsUnscopedToken("this page") }
+                }
+                return try await handle(PageRequest(invocation, requiresTokens: requiresTokens))
             }
             // These two pages show why the node is not ready.
             let isOperational = destination == .cluster || destination == .sources
@@ -140,7 +157,7 @@ package struct DashboardAPI: Sendable {
 
     private func services(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let filter = ListFilter(pageRequest)
-        let list = await ServiceList(registry, namespaces(pageRequest), filter)
+        let list = try await ServiceList(registry, serviceIndex, namespaces(pageRequest), filter)
         let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
         let content = ServicesPage(
             pageRequest: pageRequest, filter: filter,

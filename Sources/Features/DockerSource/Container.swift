@@ -40,7 +40,7 @@ struct Container: Hashable, Sendable {
         self.id = id
         self.name = String(name.drop { $0 == "/" })
         image = config.text("Image")
-        environment = config.member("Env")?.arrayValue?.compactMap(\.stringValue) ?? []
+        environment = config.strings("Env")
         labels = config.fields("Labels").compactMapValues(\.stringValue)
         do throws(TagTemplate.Problem) {
             (commonTags, tagProblem) = (try tags.text(for: json), nil)
@@ -77,9 +77,6 @@ struct Container: Hashable, Sendable {
 }
 
 extension JSONValue {
-    /// Returns the string field `name`, or an empty string.
-    func text(_ name: String) -> String { member(name)?.stringValue ?? "" }
-
     /// Returns the object field `name` as a dictionary with case-sensitive keys.
     func fields(_ name: String) -> [String: JSONValue] {
         guard case .object(let fields)? = member(name) else { return [:] }

@@ -1,8 +1,7 @@
 import Basics
-import Catalogs
+import Discovery
 import HTTPClient
 import HealthChecks
-import Publishing
 import RegistryStore
 
 /// A container's validated `SERVICE_CHECK_*` variables. They have Consul's defaults, because Registrator passes them to

@@ -1,6 +1,5 @@
-import Catalogs
+import Discovery
 package import HealthChecks
-import Publishing
 package import RegistryStore
 import Synchronization
 
@@ -55,7 +54,7 @@ package final class ContainerChecks: Sendable {
     ///
     /// - Parameter predatesStartup: Whether the container was running before this process started. If so, its checks
     ///   start with the health that the registry has.
-    func setChecks(from items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
+    func setChecks(from items: [SourceItem], of container: String, predatesStartup: Bool = false) {
         state.withLock { state in
             let before = state.definitions[container] ?? [:]
             var (found, warnings): ([String: ServiceCheck], [String]) = ([:], [])

@@ -1,5 +1,5 @@
 import Basics
-package import Catalogs
+package import Discovery
 package import RegistryStore
 
 /// Maps containers to registrations by Registrator's rules. Each option names the matching Registrator flag.
@@ -34,7 +34,7 @@ package struct ContainerRules: Hashable, Sendable {
     /// Whether a container that is registered at its own IPv4 address gets a second instance for its IPv6 address.
     package var registersBothFamilies = true
     /// The DNS TTL of the instances, in seconds. A shorter health check interval overrides it.
-    var dnsTTL = CatalogItem.defaultDNSTTL
+    var dnsTTL = SourceItem.defaultDNSTTL
     /// The prefix of these flags' names, for use in warnings.
     package var flagPrefix = "--catalog-docker-"
 
@@ -46,11 +46,11 @@ package struct ContainerRules: Hashable, Sendable {
     private static let ipv6Suffix = ":ipv6"
 
     /// Returns the registrations for a container's ports, and any warnings about them.
-    func read(_ seen: Observation) -> CatalogReading {
+    func read(_ seen: Observation) -> SourceReading {
         let endpoints = Self.ports(of: seen.container).compactMap { port in endpoint(of: port, seen).map { (port, $0) }
         }
         let isOneOfMany = endpoints.count { !$0.1.addresses.isEmpty } > 1
-        var reading = CatalogReading()
+        var reading = SourceReading()
         for (port, endpoint) in endpoints { add(port, at: endpoint, of: seen, isOneOfMany: isOneOfMany, to: &reading) }
         return reading
     }
@@ -62,7 +62,7 @@ package struct ContainerRules: Hashable, Sendable {
     }
 
     /// Returns the instances that have a check of their own. One heartbeat covers both instances of a dual-stack port.
-    func checkedItems(_ seen: Observation) -> [CatalogItem] {
+    func checkedItems(_ seen: Observation) -> [SourceItem] {
         let sharingHeartbeats = Self.ports(of: seen.container).compactMap { port in
             ServiceVariables(seen.container, port: port.number).hasTTLCheck
                 ? id(of: port, seen.container).map { $0 + Self.ipv6Suffix } : nil
@@ -80,7 +80,7 @@ package struct ContainerRules: Hashable, Sendable {
     }
 
     private func add(
-        _ port: Port, at endpoint: Endpoint, of seen: Observation, isOneOfMany: Bool, to reading: inout CatalogReading
+        _ port: Port, at endpoint: Endpoint, of seen: Observation, isOneOfMany: Bool, to reading: inout SourceReading
     ) {
         let container = seen.container
         guard let id = id(of: port, container) else { return }
@@ -100,11 +100,11 @@ package struct ContainerRules: Hashable, Sendable {
         for (instanceID, address) in zip([id, id + Self.ipv6Suffix], endpoint.addresses) {
             let checkedID = variables.hasTTLCheck ? id : instanceID
             guard !seen.checks.deregistered.contains(checkedID) else { continue }
-            let item = CatalogItem(
+            let item = SourceItem(
                 service: service, id: instanceID, endpointType: isDatagram ? "udp" : "tcp",
                 endpoint: HostPort.text(address, Int(endpoint.port) ?? 0), tags: tags,
                 status: isOutOfService ? "OUT_OF_SERVICE" : "UP", metadata: variables.json,
-                dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min))
+                dnsTTL: checkIntervals.map(SourceItem.dnsTTL).reduce(dnsTTL, min))
             let result = seen.checks.byInstance[checkedID]
             reading.items.append(result.map { item.withHealth(InstanceHealth(results: [$0])) } ?? item)
         }
@@ -148,7 +148,7 @@ package struct ContainerRules: Hashable, Sendable {
     /// stale if it duplicates an ID in `listed`, the instances that this source currently provides.
     ///
     /// - Parameter node: This node's name, which prefixes the IDs registered through the Consul API.
-    package func leftovers(_ listed: [CatalogItem], node: String) -> @Sendable (InstanceAttributes) -> Bool {
+    package func leftovers(_ listed: [SourceItem], node: String) -> @Sendable (InstanceAttributes) -> Bool {
         let ids = Set(listed.map(\.id))
         let isOld = leftovers(listed)
         return { instance in
@@ -159,7 +159,7 @@ package struct ContainerRules: Hashable, Sendable {
     }
 
     /// Like `leftovers(_:node:)`, for a registry whose IDs have no node prefix. Listed instances never match.
-    package func leftovers(_ listed: [CatalogItem]) -> @Sendable (_ service: String, _ id: String) -> Bool {
+    package func leftovers(_ listed: [SourceItem]) -> @Sendable (_ service: String, _ id: String) -> Bool {
         let known = Set(listed.compactMap { item in container(ofID: item.id).map { [item.service, $0] } })
         return { service, id in container(ofID: id).map { !known.contains([service, $0]) } ?? false }
     }

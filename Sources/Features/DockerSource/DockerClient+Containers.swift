@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import HTTPClient
 import JSON
 import NIOCore
@@ -33,7 +33,7 @@ extension DockerClient {
     }
 
     /// Returns the IDs of all running containers, including paused ones.
-    func running() async throws(CatalogError) -> [String] {
+    func running() async throws(SourceError) -> [String] {
         let listing = try await list(states: [])
         // Unlike Docker, Podman omits paused containers by default.
         let paused = listing.isFromPodman ? try await list(states: ["paused"]).containers : []
@@ -41,7 +41,7 @@ extension DockerClient {
     }
 
     /// Returns the IDs of exited and dead containers, except those that exited with status 0.
-    func ended() async throws(CatalogError) -> [String] {
+    func ended() async throws(SourceError) -> [String] {
         let listing: Listing
         do {
             listing = try await list(states: ["exited", "dead"])
@@ -53,7 +53,7 @@ extension DockerClient {
     }
 
     /// Lists the containers in the given states, or the running ones if `states` is empty.
-    private func list(states: [String]) async throws(CatalogError) -> Listing {
+    private func list(states: [String]) async throws(SourceError) -> Listing {
         let query = states.isEmpty ? "" : "?filters=" + PercentEncoding.part("{\"status\":\(Self.jsonArray(states))}")
         let (reply, json) = try await get("/containers/json" + query)
         guard reply.status == 200, let list = json?.arrayValue else {
@@ -69,7 +69,7 @@ extension DockerClient {
     }
 
     /// Inspects a container. `tags` is the template that produces its tags.
-    func container(_ id: String, tags: TagTemplate) async throws(CatalogError) -> Inspection {
+    func container(_ id: String, tags: TagTemplate) async throws(SourceError) -> Inspection {
         let (reply, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
         switch reply.status {
         case 200:
@@ -80,7 +80,7 @@ extension DockerClient {
         }
     }
 
-    private func get(_ target: String) async throws(CatalogError) -> (HTTPReply, JSONValue?) {
+    private func get(_ target: String) async throws(SourceError) -> (HTTPReply, JSONValue?) {
         do throws(HTTPRequestError) {
             let reply = try await agent.send(HTTPRequest(.GET, target))
             return (reply, try? JSONValue.parse(reply.body))
@@ -90,15 +90,15 @@ extension DockerClient {
     }
 
     /// Converts a failed request into a source error, with a specific diagnosis if the Unix socket is unusable.
-    private func connectionError(_ failure: HTTPRequestError) -> CatalogError {
+    private func connectionError(_ failure: HTTPRequestError) -> SourceError {
         let permissionError = origin.socketPath.flatMap { EngineSocket($0).refusal }
-        return CatalogError(permissionError?.line ?? "\(failure.server) \(failure.why)")
+        return SourceError(permissionError?.line ?? "\(failure.server) \(failure.why)")
     }
 
-    private func requestError(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogError {
+    private func requestError(_ status: Int, _ json: JSONValue?, _ what: String) -> SourceError {
         let detail = json?.member("message")?.stringValue.map { ": " + PlainText.quoted($0) } ?? ""
         let how = status == 200 ? "(not a Docker API response)" : "(status \(status))\(detail)"
-        return CatalogError("\(origin) failed to \(what) \(how)")
+        return SourceError("\(origin) failed to \(what) \(how)")
     }
 
     // MARK: Events
@@ -119,7 +119,7 @@ extension DockerClient {
         do {
             try await agent.stream(request) { head, body in
                 guard head.status == .ok else {
-                    throw CatalogError("\(origin) failed to stream events (status \(head.status.code))")
+                    throw SourceError("\(origin) failed to stream events (status \(head.status.code))")
                 }
                 try await begin()
                 try await body.forEachLine(max: Self.maxEventBytes) { line in
@@ -129,7 +129,7 @@ extension DockerClient {
         } catch let failure as HTTPRequestError {
             throw connectionError(failure)
         }
-        throw CatalogError("\(origin) closed the event stream")
+        throw SourceError("\(origin) closed the event stream")
     }
 
     /// Returns the ID of the container that an event refers to, if any.

@@ -1,4 +1,4 @@
-package import Catalogs
+package import Discovery
 import HealthChecks
 import Metrics
 import RegistryStore
@@ -16,7 +16,7 @@ package struct DockerDiscovery: DiscoverySource {
     }
 
     package func makeSource(_ context: SourceContext) -> RunningSource {
-        var rules = CatalogRules(source: "docker", node: context.node, lease: configuration.lease)
+        var rules = SourceRules(source: "docker", node: context.node, lease: configuration.lease)
         rules.renewal = configuration.renewal
         rules.relist = configuration.relist
         rules.check = min(rules.check, configuration.renewal)
@@ -26,14 +26,12 @@ package struct DockerDiscovery: DiscoverySource {
         let checks = ContainerChecks(running: context.health.checks, clock: context.clock) {
             [registry = context.registry] id in registry.entry(namespace: .default, id: id)?.instance
         }
-        let catalog = DockerCatalog(configuration, clock: context.clock, checks: checks)
+        let catalog = DockerFeed(configuration, clock: context.clock, checks: checks)
         var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")
         source.reload = { [logger = context.logger] in configuration.tls?.reload(logger) }
         source.metrics = {
             [
-                MetricFamily(
-                    "regdns_catalog_checks", .gauge, help: "Container health checks run by this node.",
-                    value: checks.count)
+                .gauge("regdns_catalog_checks", "Container health checks run by this node.", checks.count)
             ]
         }
         return source

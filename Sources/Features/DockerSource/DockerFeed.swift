@@ -1,5 +1,5 @@
 import Basics
-package import Catalogs
+package import Discovery
 import HTTPClient
 import NIOCore
 import NIOPosix
@@ -8,7 +8,7 @@ import Settings
 import Synchronization
 
 /// A source that registers the containers of a Docker or Podman engine.
-package final class DockerCatalog: CatalogSource {
+package final class DockerFeed: SourceFeed {
     package enum SourceObject: Sendable {
         case container(ContainerRules.Observation, warnings: [String] = [])
         /// A container that failed before this process saw it running. Its existing registry entries are retained.
@@ -59,9 +59,9 @@ package final class DockerCatalog: CatalogSource {
 
     // MARK: Watching containers
 
-    private typealias Reporter = @Sendable (CatalogEvent<SourceObject>) -> Void
+    private typealias Reporter = @Sendable (SourceEvent<SourceObject>) -> Void
 
-    package func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
+    package func follow(_ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void) async throws(SourceError) {
         do {
             try await withThrowingTaskGroup { group in
                 // Start one second in the past, because the engine responds shortly before it subscribes to events.
@@ -90,13 +90,13 @@ package final class DockerCatalog: CatalogSource {
                 try await group.next()
             }
         } catch {
-            throw error as? CatalogError ?? CatalogError("request to \(configuration.origin) failed: \(error)")
+            throw error as? SourceError ?? SourceError("request to \(configuration.origin) failed: \(error)")
         }
     }
 
     /// Inspects and reports a container, and the containers that share its network stack.
-    private func refresh(_ id: String, _ emit: Reporter) async throws(CatalogError) {
-        try await updates.take { () async throws(CatalogError) in
+    private func refresh(_ id: String, _ emit: Reporter) async throws(SourceError) {
+        try await updates.take { () async throws(SourceError) in
             let before = known.withLock { $0[id]?.seen?.container.network }
             try await inspect(at: id)
             self.emit(id, emit)
@@ -161,7 +161,7 @@ package final class DockerCatalog: CatalogSource {
     }
 
     /// Inspects a container and updates its tracked state.
-    private func inspect(at id: String) async throws(CatalogError) {
+    private func inspect(at id: String) async throws(SourceError) {
         switch try await engine.container(id, tags: configuration.tags) {
         case .absent: forget(id)
         case .unreadable(let why): markUnreadable(id, why)
@@ -188,7 +188,7 @@ package final class DockerCatalog: CatalogSource {
     }
 
     /// Inspects the container that owns the network stack of `container`. It is absent if the stack is not shared.
-    private func networkOwner(of container: Container) async throws(CatalogError) -> DockerClient.Inspection {
+    private func networkOwner(of container: Container) async throws(SourceError) -> DockerClient.Inspection {
         var (result, next) = (DockerClient.Inspection.absent, container.network.owner)
         for _ in 0..<Self.maxNetworkOwners {
             guard let id = next else { break }
@@ -245,16 +245,16 @@ package final class DockerCatalog: CatalogSource {
 
     // MARK: Converting containers to instances
 
-    package func read(_ sourceObject: SourceObject) -> CatalogReading {
+    package func read(_ sourceObject: SourceObject) -> SourceReading {
         switch sourceObject {
         case .container(let seen, let warnings):
             var reading = configuration.containers.read(seen)
             reading.warnings += warnings
             return reading
-        case .failed(let seen): return CatalogReading(retainedIDs: configuration.containers.ids(of: seen.container))
+        case .failed(let seen): return SourceReading(retainedIDs: configuration.containers.ids(of: seen.container))
         case .unreadable(let id, let why, let before):
             // After a restart, the registry may still hold the container's instances. Leave them in place.
-            return CatalogReading(
+            return SourceReading(
                 items: before.map { configuration.containers.read($0).items } ?? [],
                 warnings: ["container \(id.prefix(12)): \(why)"], unknown: before == nil ? .default : nil)
         }

@@ -1,6 +1,6 @@
 import Basics
-import Catalogs
 import DNSWire
+import Discovery
 package import HTTPClient
 package import Settings
 package import TLS
@@ -39,7 +39,7 @@ package enum DockerSettings: SettingSection {
     package static let renewal = Setting(
         "catalog-docker-ttl-refresh", "SECONDS", .seconds, note: "a third of the lease",
         help: "Interval between lease renewals for container instances.")
-    package static let dnsTTL = CatalogSettings.dnsTTL(
+    package static let dnsTTL = SourceSettings.dnsTTL(
         "catalog-docker-dns-ttl", help: "TTL of DNS records for containers.")
     package static let relist = Setting(
         "catalog-docker-resync", "SECONDS", .seconds, default: "600",
@@ -89,7 +89,7 @@ package struct DockerSourceConfiguration: Sendable {
         let files = try CertificateFiles(
             values, authorities: DockerSettings.authority, certificate: DockerSettings.certificate,
             key: DockerSettings.key)
-        guard let origin = DockerClient.origin(text, isSecure: files.first != nil) else {
+        guard let origin = HTTPOrigin.dockerHost(text, isSecure: files.first != nil) else {
             throw UserError(
                 what: location,
                 why: "\(PlainText.quoted(text)) is not a valid Docker engine address",
@@ -108,15 +108,15 @@ package struct DockerSourceConfiguration: Sendable {
             } : nil
 
         var rules = ContainerRules(
-            hostName: CatalogSettings.text(DockerSettings.hostName, values) ?? hostName)
+            hostName: SourceSettings.text(DockerSettings.hostName, values) ?? hostName)
         rules.address = try Self.address(DockerSettings.address, values)
         rules.isInternal = values.value(DockerSettings.isInternal) ?? false
         rules.isExplicit = values.value(DockerSettings.isExplicit) ?? false
-        rules.addressLabel = CatalogSettings.text(DockerSettings.addressLabel, values)
-        rules.dnsTTL = try CatalogSettings.dnsTTL(DockerSettings.dnsTTL, values)
+        rules.addressLabel = SourceSettings.text(DockerSettings.addressLabel, values)
+        rules.dnsTTL = try SourceSettings.dnsTTL(DockerSettings.dnsTTL, values)
         containers = rules
         do throws(TagTemplate.Problem) {
-            tags = try TagTemplate(CatalogSettings.text(DockerSettings.tags, values) ?? "")
+            tags = try TagTemplate(SourceSettings.text(DockerSettings.tags, values) ?? "")
         } catch {
             throw UserError(
                 what: values.location(of: DockerSettings.tags.spec.name), why: "the template \(error.why)",
@@ -141,7 +141,7 @@ package struct DockerSourceConfiguration: Sendable {
 
     /// Returns the engine's URL and the setting or variable that it came from, or nil if no engine is configured.
     private static func engineURL(_ values: SettingValues) throws(UserError) -> (url: String, location: String)? {
-        guard let text = CatalogSettings.text(DockerSettings.engine, values) else { return nil }
+        guard let text = SourceSettings.text(DockerSettings.engine, values) else { return nil }
         let location = values.location(of: DockerSettings.engine.spec.name)
         guard text == "auto" else { return (text, location) }
         let locator = EngineLocator()
@@ -150,7 +150,7 @@ package struct DockerSourceConfiguration: Sendable {
     }
 
     private static func address(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> String? {
-        guard let text = CatalogSettings.text(setting, values) else { return nil }
+        guard let text = SourceSettings.text(setting, values) else { return nil }
         guard IPNetwork.parse(text) != nil, !text.contains("/") else {
             throw UserError(
                 what: values.location(of: setting.spec.name), why: "\(PlainText.quoted(text)) is not an IP address",

@@ -3,11 +3,11 @@ import FoundationEssentials
 import Settings
 
 /// Finds the Docker or Podman engine that this user's command-line tools would use.
-package struct EngineLocator {
+struct EngineLocator {
     /// An engine's URL and the variable that it came from, if any.
-    package struct Engine: Hashable {
-        package let url: String
-        package let variable: String?
+    struct Engine: Hashable {
+        let url: String
+        let variable: String?
     }
 
     enum SocketState {
@@ -21,7 +21,7 @@ package struct EngineLocator {
     private let sockets: [String]
 
     /// - Parameter preferredSockets: Paths to try before the standard ones.
-    package init(environment: [String: String] = ProcessEnvironment.environment, preferredSockets: [String] = []) {
+    init(environment: [String: String] = ProcessEnvironment.environment, preferredSockets: [String] = []) {
         self.environment = environment
         // The XDG specification requires an absolute path.
         let runtimeDirectory = environment["XDG_RUNTIME_DIR"].flatMap { $0.hasPrefix("/") ? $0 : nil }
@@ -31,7 +31,7 @@ package struct EngineLocator {
 
     /// Returns the engine that a variable selects, or else the first accessible socket. If there is none, it returns
     /// the first socket that exists, so that the connection error explains the missing permission.
-    package func find() -> Engine? { find(state: Self.state) }
+    func find() -> Engine? { find(state: Self.state) }
 
     func find(state: (_ socket: String) -> SocketState) -> Engine? {
         for variable in Self.variables {

@@ -1,15 +1,15 @@
 import FoundationEssentials
 import Glibc
-package import Settings
+import Settings
 
 /// The Unix socket of a local Docker engine.
-package struct EngineSocket {
-    package let path: String
+struct EngineSocket {
+    let path: String
 
-    package init(_ path: String) { self.path = path }
+    init(_ path: String) { self.path = path }
 
     /// An error that explains who may open the socket. Nil if this process has access or the socket does not exist.
-    package var refusal: UserError? {
+    var refusal: UserError? {
         let files = FileManager.default
         guard !files.isReadableFile(atPath: path) || !files.isWritableFile(atPath: path),
             let attributes = try? files.attributesOfItem(atPath: path),
@@ -20,7 +20,7 @@ package struct EngineSocket {
         return Self.refusal(path, owner: owner, group: group, mode: mode, user: UInt64(geteuid()))
     }
 
-    package static func refusal(_ path: String, owner: UInt64, group: UInt64, mode: UInt64, user: UInt64) -> UserError {
+    static func refusal(_ path: String, owner: UInt64, group: UInt64, mode: UInt64, user: UInt64) -> UserError {
         // Whether the socket's group has read and write permission.
         let isForGroup = mode & 0o060 == 0o060
         let asOwner = "'docker run --user \(owner)'"

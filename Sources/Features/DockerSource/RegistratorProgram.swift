@@ -1,20 +1,18 @@
 import Basics
-import CLI
-import Catalogs
-import DockerSource
+import CommandSupport
+import Discovery
 import HTTPClient
 import HealthChecks
 import Logging
-import Publishing
 import RegistryStore
 import ServerRuntime
-import Settings
+package import Settings
 
 /// Emulates `registrator`: watches a Docker engine and registers its containers in regdns or another registry.
 ///
 /// Containers are mapped to instances by the same source that `--catalog-docker` uses.
-struct RegistratorProgram {
-    private static let name = ReplacedProgram.registrator.rawValue
+package struct RegistratorProgram {
+    private static let name = "registrator"
 
     private typealias Flag = GoFlags.Flag
 
@@ -59,18 +57,20 @@ struct RegistratorProgram {
     let interval: Duration
     private let environment: [String: String]
 
-    /// Returns whether `word` is one of Registrator's flags.
-    static func hasFlag(_ word: String) -> Bool { GoFlags.isOne(of: flags, word) }
+    /// Returns whether `arguments` are a registry URL, alone or after one of Registrator's flags.
+    package static func recognizes(_ arguments: ArraySlice<String>) -> Bool {
+        guard let first = arguments.first, let last = arguments.last else { return false }
+        let isAddress = last.contains("://") || (try? TargetAddress(last)) != nil
+        return isAddress && (arguments.count == 1 || GoFlags.isOne(of: flags, first))
+    }
 
-    static func run(_ arguments: some Collection<String>, table: SettingTable) async throws(UserError) -> ExitStatus {
+    /// Runs the program until it is interrupted. `table` has all settings of `regdns serve`.
+    package static func run(_ arguments: some Collection<String>, table: SettingTable) async throws(UserError) {
         let line = try GoFlags(arguments, of: name, flags: flags + [version])
-        if line.isHelpRequested || line.text(version.name) != nil {
-            StandardStreams.print(line.isHelpRequested ? help : BuildInfo.versionText)
-            return .done
-        }
+        if line.isHelpRequested { return StandardStreams.print(help) }
+        if line.text(version.name) != nil { return StandardStreams.print(BuildInfo.versionText) }
         let program = try RegistratorProgram(line, environment: ProcessEnvironment.environment, table: table)
-        try await program.run()
-        return .done
+        try await Interruption.run(program: name) { try await program.publish($0) }
     }
 
     static func read(_ arguments: [String], environment: [String: String] = [:], table: SettingTable) throws(UserError)
@@ -171,34 +171,21 @@ struct RegistratorProgram {
 
     // MARK: Running
 
-    private func run() async throws(UserError) {
-        ProcessLimits.ignoreBrokenPipes()
-        let logs = LogFactory(format: .text, level: .info)
-        logs.bootstrap()
-        let logger = logs.logger(Self.name)
+    private func publish(_ logger: Logger) async throws {
         let target = try target()
         // Fail instead of retrying: socket access will not change while the process runs, and the user sees the error
         // immediately.
         if let path = docker.origin.socketPath, let refusal = EngineSocket(path).refusal { throw refusal }
-        do {
-            try await Interruption.run {
-                try await waitForRegistry(target, logger)
-                logger.info("registering containers from \(docker.origin) in \(address.origin)")
-                // Consul runs health checks itself. For a regdns target, this process runs them and reports the
-                // results.
-                let running = target.supportsOutOfService ? RunningChecks() : nil
-                let checks = running.map { ContainerChecks(running: $0, clock: .system, acceptsHeartbeats: false) }
-                let source = DockerCatalog(docker, clock: .system, checks: checks)
-                await withDiscardingTaskGroup { group in
-                    group.addTask { await running?.run() }
-                    await Publisher(source, to: target, rules, logger: logger).run()
-                    group.cancelAll()
-                }
-            }
-        } catch let error as UserError {
-            throw error
-        } catch {
-            throw UserError(what: Self.name, why: "\(error)", remedy: "restart the program")
+        try await waitForRegistry(target, logger)
+        logger.info("registering containers from \(docker.origin) in \(address.origin)")
+        // Consul runs health checks itself. For a regdns target, this process runs them and reports the results.
+        let running = target.supportsOutOfService ? RunningChecks() : nil
+        let checks = running.map { ContainerChecks(running: $0, clock: .system, acceptsHeartbeats: false) }
+        let source = DockerFeed(docker, clock: .system, checks: checks)
+        await withDiscardingTaskGroup { group in
+            group.addTask { await running?.run() }
+            await Publisher(source, to: target, rules, logger: logger).run()
+            group.cancelAll()
         }
     }
 

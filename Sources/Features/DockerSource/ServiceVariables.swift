@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import JSON
 import RegistryStore
 

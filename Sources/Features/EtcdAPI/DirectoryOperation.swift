@@ -1,63 +1,6 @@
+import APISupport
 import JSON
 import RegistryStore
-
-/// The store entry that records an explicitly created v2 directory and its expiry. Markers have their own namespace.
-///
-/// Values are JSON objects so that they do not break programs that parse every key of an etcd cluster as a service.
-struct DirectoryMarker: Sendable, Hashable {
-    /// The expiry time in Unix milliseconds, or nil if the directory has no TTL.
-    var end: Int64?
-
-    /// The prefix of marker keys. No key layout interprets such keys as services.
-    private static let prefix = Array("dir".utf8)
-    /// The key that holds the latest `DirectoryOperation`. A suffix distinguishes several such keys.
-    static let operationKey = Array("last".utf8)
-
-    static func key(of path: [UInt8]) -> [UInt8] { prefix + path }
-
-    /// Returns the directory path for a marker key, or nil for other keys in the namespace.
-    static func path(of key: [UInt8]) -> [UInt8]? {
-        guard key.starts(with: prefix), key.count > prefix.count + 1 else { return nil }
-        return Array(key.dropFirst(prefix.count))
-    }
-
-    /// Returns all markers of a tenant.
-    ///
-    /// - Parameter namespace: The tenant's directories namespace.
-    static func all(in registry: Registry, of namespace: Namespace) -> [Entry] {
-        let keys = KeyRange(prefix: prefix)
-        return registry.range(namespace: namespace, lower: keys.lower, upper: keys.upper).entries
-    }
-
-    /// Returns where an external etcd cluster stores the default tenant's markers: under `_regdns`, which v2 listings
-    /// hide and which is not a label of any name in the domain.
-    static func keyMappings(below prefix: [UInt8]) -> [MirrorKeyMapping] {
-        [("_regdns/directories/", key(of: prefix)), ("_regdns/last", operationKey)].map { name, localPrefix in
-            MirrorKeyMapping(
-                namespace: Namespace.default.with(.directories), prefix: localPrefix,
-                storePrefix: prefix + Array(name.utf8))
-        }
-    }
-
-    /// Returns the markers of the directory at `path` and of its descendants.
-    static func all(in registry: Registry, of namespace: Namespace, at path: [UInt8]) -> [Entry] {
-        let below = KeyRange(prefix: key(of: path) + [UInt8(ascii: "/")])
-        let entries = registry.range(namespace: namespace, lower: below.lower, upper: below.upper).entries
-        return [registry.entry(namespace: namespace, key: key(of: path))].compactMap { $0 } + entries
-    }
-
-    init(end: Int64?) { self.end = end }
-
-    /// Decodes a stored marker. A malformed value is treated as a directory without a TTL.
-    init(_ entry: Entry) {
-        let value = entry.storedValue.flatMap { try? JSONValue.parse($0) }
-        end = value?.member("ends")?.int64Value
-    }
-
-    var value: [UInt8] {
-        JSONValue.object(end.map { [("ends", .number(String($0)))] } ?? []).serialized()
-    }
-}
 
 /// The latest operation on a directory. It is written in the same transaction as the operation, to inform the other
 /// nodes that share an etcd cluster.

@@ -1,3 +1,4 @@
+import Basics
 import RegistryStore
 
 /// The v2 directory state that a flat store lacks: empty directories, each directory's `createdIndex`, and expiry
@@ -19,7 +20,7 @@ struct DirectoryTree: Sendable {
     /// The expiry times of the directories that this key space expires.
     private var expiries: [[UInt8]: DirectoryExpiry] = [:]
     /// `expiries` in expiry order. May contain stale items for directories that were renewed or removed.
-    private var queue = DirectoryExpiryQueue()
+    private var queue = Heap<ExpiringDirectory>()
     private(set) var counts = Counts()
     /// The maximum number of directories.
     let capacity: Int
@@ -90,11 +91,11 @@ struct DirectoryTree: Sendable {
         }
         expiries[path] = expiresLocally ? end : nil
         guard expiresLocally, let end else { return }
-        queue.add(path, end: end.monotonic)
+        queue.update(ExpiringDirectory(path: path, end: end.monotonic))
         // Rebuild the queue once most of its items are stale.
         guard queue.count > 2 * expiries.count + 64 else { return }
-        queue = DirectoryExpiryQueue()
-        for (path, end) in expiries { queue.add(path, end: end.monotonic) }
+        queue = Heap()
+        for (path, end) in expiries { queue.update(ExpiringDirectory(path: path, end: end.monotonic)) }
     }
 
     /// Resets every directory's TTL after a process pause longer than half the shortest TTL, because clients could not
@@ -120,7 +121,7 @@ struct DirectoryTree: Sendable {
     mutating func reset() {
         root = DirectoryTreeNode(createdIndex: 0)
         expiries = [:]
-        queue = DirectoryExpiryQueue()
+        queue = Heap()
         counts.directories = 0
     }
 
@@ -235,4 +236,13 @@ struct DirectoryExpiry: Sendable, Equatable {
     }
 
     func expiry(now: Int64) -> KeyspaceExpiry { KeyspaceExpiry(expiresAt: unix, millisecondsLeft: monotonic &- now) }
+}
+
+/// A directory in the expiry queue. On a tie the shorter path comes first, because expiring a parent also removes its
+/// descendants.
+struct ExpiringDirectory: HeapElement, Sendable {
+    let path: [UInt8]
+    let end: Int64
+
+    func precedes(_ other: ExpiringDirectory) -> Bool { (end, path.count) < (other.end, other.path.count) }
 }

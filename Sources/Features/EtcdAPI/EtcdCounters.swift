@@ -1,9 +1,12 @@
 package import GRPC
 package import HTTPServer
+import Metrics
 import Synchronization
 
 /// A snapshot of the etcd API's counters since startup, for `/metrics`.
-package struct EtcdCounters: Sendable, Equatable {
+package struct EtcdCounters: Sendable, Equatable, MetricSet {
+    package static let metricPrefix: String = "regdns_etcd_"
+
     /// The request counts of one HTTP method, by outcome.
     package struct Outcomes: Sendable, Equatable {
         /// 2xx and 3xx responses.
@@ -21,12 +24,12 @@ package struct EtcdCounters: Sendable, Equatable {
     /// Requests that reached the handler on any listener, by uppercase method. Methods that etcd does not support count
     /// as `OTHER`.
     package var requests: [String: Outcomes] = [:]
-    /// The number of open connections.
-    package var connectionsOpen = 0
+    @Metric(.gauge("connections", "Open connections to the etcd port.")) package var connectionsOpen = 0
     package var connectionsAccepted = 0
-    /// Connections closed immediately because the connection limit was reached.
+    @Metric(
+        .counter("connections_over_limit", "Connections to the etcd port rejected because of the connection limit."))
     package var connectionsOverLimit = 0
-    /// Connections that used HTTP/2.
+    @Metric(.counter("http2_connections", "HTTP/2 connections to the etcd port, as used by v3 clients."))
     package var http2Connections = 0
     /// Failed TLS handshakes, by cause.
     package var handshakesFailed: [HTTPCounters.Event: Int] = [:]
@@ -34,29 +37,26 @@ package struct EtcdCounters: Sendable, Equatable {
     package var grpc = GRPCCounters()
     /// The v3 service counters, for both gRPC and the JSON gateway.
     package var v3 = EtcdV3Counters()
-    /// Requests that were not valid HTTP/1.1 (400, 417). `headersOverLimit` counts those whose head was too large
-    /// (431).
+    @Metric(.counter("malformed_requests", "Malformed HTTP requests to the etcd port."))
     package var malformedRequests = 0
-    package var headersOverLimit = 0
-    /// Requests rejected with 413.
-    package var bodiesOverLimit = 0
-    /// Requests rejected with 503 because in-flight bodies and responses had exhausted the memory budget.
-    package var memoryOverLimit = 0
     /// Connections closed by a timeout, by phase: detecting the protocol, receiving a request, idle between requests,
     /// and sending a response.
     package var deadlinesUndecided = 0
     package var deadlinesReceiving = 0
     package var deadlinesIdle = 0
     package var deadlinesSending = 0
-    /// v2 watches: currently open, rejected at the limit, and closed because the client was too slow.
-    package var watches = 0
+    @Metric(.gauge("watches", "Open etcd v2 watches.")) package var watches = 0
+    @Metric(.counter("watches_refused", "etcd v2 watches rejected because of the watch limit."))
     package var watchesRefused = 0
+    @Metric(.counter("watches_cut", "etcd v2 watches closed because the client read too slowly."))
     package var watchesCut = 0
-    /// Memory held by the v2 event histories of all tenants.
+    @Metric(.gauge("v2_history_bytes", "Memory used by the etcd v2 event histories of all namespaces, in bytes."))
     package var historyBytes = 0
-    /// v2 reads rejected because the response would be too large.
+    @Metric(.counter("v2_responses_over_limit", "etcd v2 reads rejected because the response would be too large."))
     package var responsesOverLimit = 0
-    /// v2 conditional writes rejected because each gossip node would evaluate the condition independently.
+    @Metric(
+        .counter(
+            "v2_locks_refused", "etcd v2 conditional writes rejected because a gossip cluster cannot provide locks."))
     package var locksRefused = 0
     /// The sizes of `DirectoryTree` and `CreatedIndexTable`, and the number of items they dropped at their limit.
     package var rememberedDirectories = 0
@@ -129,9 +129,6 @@ extension EtcdCounters {
             if let count = listener.events[event] { handshakesFailed[event] = count }
         }
         malformedRequests = total(.malformed)
-        headersOverLimit = total(.headTooLarge)
-        bodiesOverLimit = total(.bodyTooLarge)
-        memoryOverLimit = total(.answerRefused)
         deadlinesUndecided = total(.undecidedTimeout)
         deadlinesReceiving = total(.headTimeout, .bodyTimeout)
         deadlinesIdle = total(.idleTimeout)

@@ -10,17 +10,31 @@ extension EtcdHTTPHandler: HTTPResponder {
             return .respond(
                 Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.httpResponse)
         }
-        switch authorizer?.decision(on: head) {
-        case nil: return .read { call in begin(call).map(\.httpResponse) }
-        case .now(.refused(let denial))?: return .respond(denial.reply.httpResponse)
-        case .now(.admitted(let namespace))?: return .read { call in respond(to: call, of: namespace) }
-        case .later(let wait)?, .longPoll(let wait)?, .cancelOnDisconnect(let wait)?:
+        guard let authorizer else { return .read { call in begin(call).map(\.httpResponse) } }
+        let generation = authorizer.authenticator.openRequests?.generation
+        switch authorizer.decision(on: head) {
+        case .now(.refused(let denial)): return .respond(denial.reply.httpResponse)
+        case .now(.admitted(let namespace, let scope)):
             return .read { call in
-                .longPoll {
+                // The secrets may have been reloaded while the body arrived.
+                guard generation == authorizer.authenticator.openRequests?.generation else {
+                    return plan(call).response(to: call)
+                }
+                return authorizer.revocable(respond(to: call, of: namespace, scope), call) {
+                    authorizer.validity(of: call)
+                }
+            }
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
+            return .read { call in
+                // Taken before the password is checked, during which the user may change.
+                let validity = authorizer.validity(of: call)
+                return .longPoll {
                     switch await wait() {
                     case .refused(let denial): return denial.reply.httpResponse
-                    case .admitted(let namespace):
-                        switch respond(to: call, of: namespace) {
+                    case .admitted(let namespace, let scope):
+                        switch authorizer.revocable(
+                            respond(to: call, of: namespace, scope), call, validity: { validity })
+                        {
                         case .now(let response): return response
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
@@ -28,6 +42,12 @@ extension EtcdHTTPHandler: HTTPResponder {
                 }
             }
         }
+    }
+
+    private func respond(to call: HTTPCall, of namespace: Namespace, _ scope: TokenScope?) -> Deferred<HTTPResponse> {
+        guard let scope else { return respond(to: call, of: namespace) }
+        return ScopedAccess(scope, in: namespace, of: keyspace.registry)
+            .run { respond(to: call, of: namespace).map(Result<HTTPResponse, Never>.success) }.map { $0.get() }
     }
 
     private func respond(to call: HTTPCall, of namespace: Namespace) -> Deferred<HTTPResponse> {
@@ -51,8 +71,12 @@ extension EtcdHTTPHandler: HTTPResponder {
         case .foreignHost(let host): response = Self.rejection(.foreignHost(host))
         case .headTooLong: response = .protocolError(431, "431 Request Header Fields Too Large")
         case .bodyTooLong(let limit): response = Self.v2ErrorResponse(.tooLarge, "body: more than \(limit) bytes")
+        case .tooManyValues(let count, let limit):
+            response = Self.v2ErrorResponse(
+                .tooLarge, "body: about \(count) values, but --memory-limit allows \(limit)")
         case .noMemory:
-            var overloaded = Self.v2ErrorResponse(.overloaded, "too much request and response data in flight")
+            var overloaded = Self.v2ErrorResponse(
+                .overloaded, "too much request and response data in flight for --memory-limit")
             overloaded.fields.append((.retryAfter, "1"))
             response = overloaded
         // The other errors occur only on listeners with routes and tenants, or close the connection without a response.

@@ -25,8 +25,7 @@ package struct EtcdHTTPHandler: Sendable {
     let v3: EtcdV3?
     private let gateway: V3Gateway
     private let isServing: @Sendable () -> Bool
-    /// Requests for keys get 503 until this is complete.
-    let initialLoad: InitialLoad
+    private var gate: CompletenessGate { CompletenessGate(keyspace.registry.completeness, isProxy: v3 == nil) }
     /// Returns the server's metrics in Prometheus text format, or nil if they are not available.
     private let metricsPage: @Sendable () -> [UInt8]?
     /// Serves the v2 keys outside `keyspace`. Nil if `keyspace` has all keys.
@@ -44,14 +43,13 @@ package struct EtcdHTTPHandler: Sendable {
     ///   - fullKeyspace: A view of all keys, if `keyspace` has only some of them.
     ///   - advertised: The client URLs to advertise. If empty, they are derived from the connection.
     ///   - etcdAddresses: The etcd port's addresses, for clients on other listeners. May be empty.
-    ///   - initialLoad: Whether the node has loaded the keys.
     ///   - isServing: The result that `/health` reports.
     ///   - metricsPage: Returns the server's metrics in Prometheus text format, or nil.
     ///   - authenticator: Authenticates callers on the etcd port. If nil, every caller has full access.
     package init(
         keyspace: Keyspace, v3: EtcdV3? = nil, proxy: GRPCRoutes? = nil, otherTenantsKeys: KeyRange? = nil,
         fullKeyspace: FullKeyspace? = nil, advertised: [String] = [],
-        etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] }, initialLoad: InitialLoad = .complete,
+        etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] },
         isServing: @escaping @Sendable () -> Bool = { true }, metricsPage: @escaping @Sendable () -> [UInt8]? = { nil },
         authenticator: (any EtcdAuthenticator)? = nil
     ) {
@@ -70,20 +68,21 @@ package struct EtcdHTTPHandler: Sendable {
             unguardedRoutes = v3.routes
         }
         let context = self.v3?.context
-        routes =
+        let authorizedRoutes =
             authenticator.map { authenticator in
                 AuthorizedRoutes(
-                    authenticator: authenticator, context: context, tenantHandlers: tenantHandlers,
+                    authenticator: authenticator, registry: keyspace.registry, context: context,
+                    tenantHandlers: tenantHandlers,
                     otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys }
                 )
                 .guarding(unguardedRoutes)
             } ?? unguardedRoutes
+        routes = CompletenessGate(keyspace.registry.completeness, isProxy: proxy != nil).gating(authorizedRoutes)
         authorizer = authenticator.map { HTTPAuthorizer(authenticator: $0) }
         self.tenantHandlers = authenticator == nil ? nil : tenantHandlers
         gateway = V3Gateway(routes)
         self.fullKeyspace = fullKeyspace
         self.isServing = isServing
-        self.initialLoad = initialLoad
         self.metricsPage = metricsPage
     }
 
@@ -103,7 +102,6 @@ package struct EtcdHTTPHandler: Sendable {
         tenantHandlers = nil
         fullKeyspace = nil
         isServing = other.isServing
-        initialLoad = other.initialLoad
         metricsPage = other.metricsPage
     }
 
@@ -147,7 +145,10 @@ package struct EtcdHTTPHandler: Sendable {
     /// Handles one request, synchronously if it does not have to wait.
     func begin(_ call: HTTPCall) -> Deferred<EtcdReply> {
         let method = call.method.text
-        return respond(to: call).map { counted($0, method) }
+        return respond(to: call).map { response in
+            keyspace.logRejection(response, of: call, keysPath: Self.keysPath)
+            return counted(response, method)
+        }
     }
 
     private func counted(_ response: EtcdResponse, _ method: String) -> EtcdReply {
@@ -167,19 +168,21 @@ package struct EtcdHTTPHandler: Sendable {
         if clean.starts(with: Self.keysPath) {
             let rest = clean[Self.keysPath.count...]
             guard rest.isEmpty || rest.first == UInt8(ascii: "/") else { return .now(.notFound) }
-            guard initialLoad.isComplete else { return .now(StartupGate.v2Response) }
             let key = Array(rest.last == UInt8(ascii: "/") ? rest.dropLast() : rest)
             let request = KeysRequest(
                 keyspace: keyspace, comparisons: v3?.context.comparisons ?? .singleNode, metrics: metrics,
                 method: method,
                 key: key, query: target.query,
-                contentType: call.headers[.contentType] ?? "", body: call.body)
-            guard let fullKeyspace, fullKeyspace.isOutsidePrefix(key) else { return request.respond() }
+                contentType: call.headers[.contentType] ?? "", body: call.body, access: ScopedAccess.current)
+            guard let fullKeyspace, fullKeyspace.isOutsidePrefix(key) else {
+                return gate.respond(toV2: call.method, request.respond)
+            }
+            guard !gate.isLoading else { return .now(CompletenessGate.v2Response(.loading)) }
             return .later { await Self.respond(request, in: fullKeyspace) }
         }
         let path = String(decoding: clean, as: UTF8.self)
         if V3Gateway.serves(clean) {
-            if !initialLoad.isComplete, let response = gateway.responseWhileLoading(path) { return .now(response) }
+            if let response = gateway.refusal(of: path, by: gate) { return .now(response) }
             let metadata = call.headers[.authorization].map { [("authorization", $0)] } ?? []
             return gateway.respond(path, method: method, body: call.body, metadata: metadata, arrival: arrival)
         }
@@ -217,7 +220,7 @@ package struct EtcdHTTPHandler: Sendable {
             return EtcdResponse(status: 200, contentType: .json, body: Array(json.utf8))
         case "/health":
             guard method == "GET" else { return .methodNotAllowed("GET") }
-            let healthy = isServing() && initialLoad.isComplete
+            let healthy = isServing() && !gate.isLoading && !gate.lacksEntries
             return EtcdResponse(
                 status: healthy ? 200 : 503, contentType: .text, body: Array("{\"health\":\"\(healthy)\"}".utf8))
         default:

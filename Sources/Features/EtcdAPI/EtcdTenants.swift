@@ -1,5 +1,7 @@
+import APISupport
 import GRPC
 package import HTTPServer
+import Metrics
 package import RegistryStore
 import Synchronization
 
@@ -9,12 +11,17 @@ import Synchronization
 /// directory with a TTL. At the limit, the least recently used handler with no active request and no expiring directory
 /// is evicted. If none can be evicted, further tenants get 503.
 package final class EtcdTenants: Sendable {
-    package struct Counts: Sendable, Equatable {
-        /// The number of non-default tenants that currently have a handler.
+    package struct Counts: Sendable, Equatable, MetricSet {
+        package static let metricPrefix: String = "regdns_etcd_"
+
+        @Metric(.gauge("tenants", "Namespaces other than the default that are currently loaded for the etcd APIs."))
         package var open = 0
-        /// The number of evicted handlers.
+        @Metric(
+            .counter(
+                "tenants_dropped",
+                "Namespaces unloaded from the etcd APIs to make room for others; they reload on demand."))
         package var dropped = 0
-        /// The number of requests rejected because no handler could be evicted.
+        @Metric(.counter("tenants_refused", "etcd API requests rejected because too many namespaces were in use."))
         package var refused = 0
     }
 

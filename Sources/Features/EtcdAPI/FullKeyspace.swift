@@ -1,3 +1,5 @@
+import APISupport
+import Metrics
 package import RegistryStore
 import Synchronization
 
@@ -32,13 +34,19 @@ package final class FullKeyspace: Sendable {
         }
     }
 
-    package struct Counts: Sendable, Equatable {
+    package struct Counts: Sendable, Equatable, MetricSet {
+        package static let metricPrefix: String = "regdns_etcd_wide_"
+
         package init() {}
 
+        @Metric(.counter("starts", "Times this node started watching all keys of the etcd store."))
         package var starts = 0
         /// Requests rejected because the initial list timed out or was too large.
+        @Metric(
+            .counter(
+                "refused", "etcd v2 requests rejected because this node could not watch all keys of the etcd store."))
         package var refused = 0
-        /// How often the cluster had too much data to mirror.
+        @Metric(.counter("over_limit", "Times the etcd store had too many keys to watch them all."))
         package var overLimit = 0
         /// Whether the mirror is running.
         package var isFollowed = false

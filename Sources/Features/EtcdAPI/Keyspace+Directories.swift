@@ -1,3 +1,4 @@
+import APISupport
 package import RegistryStore
 
 /// Explicitly created directories.

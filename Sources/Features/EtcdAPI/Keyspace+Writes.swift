@@ -370,6 +370,7 @@ extension Keyspace {
             V2Error(.invalidForm, cause: "\(field): \(value): expected \(expected)", index: index)
         case .unavailable(let reason, _):
             V2Error(writer == nil ? .notPersisted : .internalError, cause: reason, index: index)
+        case .denied(let reason): V2Error(.denied, cause: reason, index: index)
         default:
             V2Error(.internalError, cause: "\(error)", index: index)
         }

@@ -37,7 +37,7 @@ package final class Keyspace: Sendable {
     let shared: SharedLimits
     let clock: RegistryClock
     let statistics = OperationCounts()
-    let largeResponseBuilder = LargeResponseBuilder()
+    let largeResponseBuilder: LargeResponseBuilder
     /// Held by a v2 writer from planning until its batch is applied.
     private let writerLock = Mutex<Void>(())
     /// Serializes the creation of in-order keys (v2 `POST`, named by the next index) in an external cluster.
@@ -95,6 +95,7 @@ package final class Keyspace: Sendable {
         self.writer = writer
         self.durability = durability
         self.namespace = namespace
+        largeResponseBuilder = LargeResponseBuilder(namespace: namespace)
         markers = namespace.with(.directories)
         self.externallyExpiredPrefix = externallyExpiredPrefix
         self.numbers = numbers

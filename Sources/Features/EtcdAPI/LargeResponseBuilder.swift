@@ -1,19 +1,29 @@
+import APISupport
+import Basics
 import GRPC
 import NIOCore
+import RegistryStore
 
-/// Builds large responses one at a time, off the event loops. Other clients on a loop are not blocked, and at most one
-/// response exists that is not yet charged to the memory budget.
-///
-/// The queue needs no limit of its own, because connections already limit and count the waiting requests.
-actor LargeResponseBuilder {
+/// Builds a tenant's large responses one at a time, on the threads of `LargeListLimiter`. Other clients on an event
+/// loop are not blocked, and at most one of its responses exists that is not yet charged to the memory budget.
+struct LargeResponseBuilder {
     /// The number of keys above which a response counts as large. Building a response of this size takes about a
     /// millisecond.
     static let keys = 1000
 
+    private let namespace: Namespace
+    private let semaphore = AsyncSemaphore(1)
+
+    init(namespace: Namespace) { self.namespace = namespace }
+
+    /// A cancelled task runs `body` without waiting, so `body` must handle cancellation.
     func make<Output: Sendable, Failure: Error>(
         _ body: @Sendable () throws(Failure) -> Output
-    ) throws(Failure) -> Output {
-        try body()
+    ) async throws(Failure) -> Output {
+        try await semaphore.take { () async throws(Failure) -> Output in
+            if let output = try await LargeListLimiter.shared.run(for: namespace, body) { return output }
+            return try body()
+        }
     }
 }
 

@@ -26,6 +26,6 @@ package struct RevisionNumbers: Sendable, Hashable {
     package static let clusters = RevisionNumbers(tag: 0, startUnixMilliseconds: nil)
 
     func begin(in registry: Registry) {
-        if let startUnixMilliseconds { registry.beginRevisions(at: startUnixMilliseconds, mark: tag) }
+        if let startUnixMilliseconds { registry.beginRevisions(at: startUnixMilliseconds, marker: tag) }
     }
 }

@@ -14,6 +14,8 @@ package struct SharedLimits: Sendable {
     /// The maximum size of a v3 response, in bytes. A connection could not buffer a larger one.
     let v3ResponseBytes: Int
     let memory: MemoryPlan
+    /// Logs rejected writes of SkyDNS keys, at one rate for all tenants.
+    var rejections: RejectionLog?
 
     /// - Parameters:
     ///   - historyBytes: The memory budget for the v2 event histories of all tenants together. Nil takes it from

@@ -1,5 +1,6 @@
 package import GRPC
 package import Logging
+package import Metrics
 package import RegistryStore
 import Synchronization
 
@@ -15,7 +16,7 @@ package final class EtcdStore: Sendable {
     private let connection: ClusterConnection
     private let applied: AppliedRevision
     private let leases: LeaseLengthFetcher
-    private let keepAlives: KeepAliveLanes
+    private let keepAlives: KeepAlivePool
     private let follower: Follower
     private let writer: ClusterWriter
     private let link: ProxyLink
@@ -31,7 +32,7 @@ package final class EtcdStore: Sendable {
         connection = ClusterConnection(configuration)
         applied = AppliedRevision()
         leases = LeaseLengthFetcher(registry: registry, connection: connection, counters: counters)
-        keepAlives = KeepAliveLanes(connection: connection, clock: clock)
+        keepAlives = KeepAlivePool(connection: connection, clock: clock)
         let follower = Follower(
             configuration, registry: registry, connection: connection, applied: applied, leases: leases,
             counters: counters, clock: clock, logger: logger)
@@ -78,7 +79,7 @@ package final class EtcdStore: Sendable {
 
     /// Whether a list has ever exceeded the size limits, or keys were skipped and the registry is still full.
     package var isOverLimit: Bool {
-        counters.overLimit.load(ordering: .relaxed) > 0 || counters.refusedKeys.load(ordering: .relaxed) > 0 && isFull
+        counters.overLimit.value > 0 || counters.refusedKeys.value > 0 && isFull
     }
 
     /// Whether the registry has reached its entry limit or exceeds 90% of its memory limit.
@@ -96,12 +97,11 @@ package final class EtcdStore: Sendable {
             revision: status.position, lacksRoom: status.lacksRoom)
     }
 
-    package var extraMetrics: [ExternalStoreMetric] {
-        let waiting = ExternalStoreMetric(
-            "lease_questions_waiting", leases.waiting, isCounter: false,
-            help: "Leases in the etcd cluster whose duration this node has not read yet.")
-        return [waiting]
-            + counters.values.map { ExternalStoreMetric($0.name, $0.value, isCounter: true, help: $0.help) }
+    package var extraMetrics: [MetricFamily] {
+        let waiting: MetricFamily = .gauge(
+            "regdns_store_lease_questions_waiting",
+            "Leases in the etcd cluster whose duration this node has not read yet.", leases.waiting)
+        return [waiting] + counters.families()
     }
 
     /// Waits until the mirror shows every write to a range that the cluster has committed so far.

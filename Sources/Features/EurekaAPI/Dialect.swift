@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 
 /// The server that a route imitates. The instances are the same, but clients expect different formats and status codes.
@@ -9,9 +10,9 @@ enum Dialect: Sendable {
 
     /// Whether to respond with XML for this `Accept` header.
     func writesXML(accept: String?) -> Bool {
-        let accept = accept?.lowercased() ?? ""
-        if accept.contains("json") { return false }
-        return self == .netflix || accept.contains("xml")
+        let accept: [UInt8] = Array((accept?.lowercased() ?? "").utf8)
+        if accept.contains(text: "json") { return false }
+        return self == .netflix || accept.contains(text: "xml")
     }
 
     /// Returns an application's name as responses show it.

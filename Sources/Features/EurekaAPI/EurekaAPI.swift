@@ -9,7 +9,6 @@ package import ServerRuntime
 package struct EurekaAPI: Sendable {
     private static let notReady = "The registry is not ready"
 
-    private let registry: Registry
     private let changes: InstanceChanges
     private let lists: EurekaLists
     private let baseDialect: any APIDialect
@@ -17,18 +16,26 @@ package struct EurekaAPI: Sendable {
     /// - Parameters:
     ///   - writer: Applies writes: the registry, or the external store that it mirrors.
     ///   - dialect: The dialect of the Amalgam8 API.
+    ///   - responses: The cache that the APIs share; nil creates one for this API.
     package init(
         registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, dialect: any APIDialect,
-        clock: RegistryClock = .system, memory: MemoryPlan = .unlimited
+        clock: RegistryClock = .system, memory: MemoryPlan = .unlimited, responses: ResponseCache? = nil
     ) {
-        self.registry = registry
-        self.baseDialect = dialect
-        changes = InstanceChanges(registry: registry, writer: writer, leases: leases)
-        lists = EurekaLists(registry: registry, clock: clock, memory: memory)
+        let lists: EurekaLists = EurekaLists(
+            registry: registry, clock: clock, responses: responses ?? ResponseCache(registry: registry),
+            maxBytes: memory.bytes(for: .eurekaLists),
+            maxDeltaBytes: memory.scaled(DeltaLog.maxBytes, like: .eurekaLists))
+        self.init(InstanceChanges(registry: registry, writer: writer, leases: leases), lists, dialect: dialect)
     }
 
-    /// The metrics of the change log behind `apps/delta`, and of the cache behind `apps`.
-    package func metrics() -> [MetricFamily] { lists.deltaLog.metrics() + lists.cache.metrics() }
+    init(_ changes: InstanceChanges, _ lists: EurekaLists, dialect: any APIDialect) {
+        self.changes = changes
+        self.lists = lists
+        baseDialect = dialect
+    }
+
+    /// The metrics of the change log behind `apps/delta`, of the cache behind `apps`, and of the indexes.
+    package func metrics() -> [MetricFamily] { lists.metrics() }
 
     /// The path prefix of a dialect's routes.
     private struct Mount {
@@ -58,15 +65,19 @@ package struct EurekaAPI: Sendable {
             addCommonRoutes(mount, to: &routes)
             if mount.dialect == .netflix { addNetflixRoutes(mount, to: &routes) }
         }
+        routes.declare("EurekaGetInstance", "EurekaFindInstance", reading: .oneEntry())
     }
 
+    /// - Parameter cached: The kind of the operation's responses in the response cache, if they are cached.
     private func add(
         _ method: RequestMethod, _ path: String, _ name: String, _ mount: Mount,
-        isList: Bool = false, to routes: inout RouteTable<Operation>, _ handle: @escaping Handler
+        isList: Bool = false, cached: EurekaRequest.CachedList? = nil, to routes: inout RouteTable<Operation>,
+        _ handle: @escaping Handler
     ) {
         let (dialect, prefixParameterCount) = (mount.dialect, mount.prefixParameterCount)
         let operation = Operation("Eureka\(name)", access: .tenant, dialect: mount.httpDialect) { invocation in
             let request = EurekaRequest(invocation, dialect, skipping: prefixParameterCount)
+            if let cached, let response = lists.immediateResponse(cached, request) { return .now(.success(response)) }
             return .later {
                 do throws(APIError) {
                     try changes.writer.checkContent(failing: Self.notReady)
@@ -90,14 +101,9 @@ package struct EurekaAPI: Sendable {
         add(.get, "/apps", "ListApplications", mount, isList: true, to: &routes) { request throws(APIError) in
             try await lists.all(request)
         }
-        add(.get, "/apps/{app}", "GetApplication", mount, isList: true, to: &routes) { request throws(APIError) in
-            let services = changes.services(request)
-            guard let response = try await lists.application(request, services: services) else {
-                throw APIError(
-                    .notFound, "Failed to look-up application",
-                    detail: "application \"\(request.name)\" has no instances")
-            }
-            return response
+        add(.get, "/apps/{app}", "GetApplication", mount, isList: true, cached: .application, to: &routes) {
+            request throws(APIError) in
+            try await lists.application(request) { changes.services(request) }
         }
         add(.get, "/apps/{app}/{id}", "GetInstance", mount, to: &routes) { request throws(APIError) in
             let view = try await changes.findOrFetch(request, failing: "Failed to look up the instance")
@@ -117,10 +123,12 @@ package struct EurekaAPI: Sendable {
             return HTTPResponse(status: .ok)
         }
         add(.get, "/instances/{id}", "FindInstance", mount, to: &routes) { request throws(APIError) in
-            try await find(request)
+            guard let view = try await lists.findInstance(request) else { throw InstanceChanges.unknown(.notFound) }
+            return lists.instance(request, view)
         }
-        add(.get, "/vips/{vip}", "ListVIP", mount, isList: true, to: &routes) { request throws(APIError) in
-            try await vip(request, isSecure: false)
+        add(.get, "/vips/{vip}", "ListVIP", mount, isList: true, cached: .vip, to: &routes) {
+            request throws(APIError) in
+            try await lists.vip(request, isSecure: false)
         }
     }
 
@@ -128,8 +136,9 @@ package struct EurekaAPI: Sendable {
         add(.get, "/apps/delta", "ListChanges", mount, to: &routes) { request throws(APIError) in
             try await lists.changes(request)
         }
-        add(.get, "/svips/{vip}", "ListSecureVIP", mount, isList: true, to: &routes) { request throws(APIError) in
-            try await vip(request, isSecure: true)
+        add(.get, "/svips/{vip}", "ListSecureVIP", mount, isList: true, cached: .secureVIP, to: &routes) {
+            request throws(APIError) in
+            try await lists.vip(request, isSecure: true)
         }
         add(.delete, "/apps/{app}/{id}/status", "RemoveStatus", mount, to: &routes) { request throws(APIError) in
             try await changes.removeStatus(request)
@@ -139,25 +148,6 @@ package struct EurekaAPI: Sendable {
             try await changes.setMetadata(request)
             return HTTPResponse(status: .ok)
         }
-    }
-
-    // MARK: Reading
-
-    private func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPResponse {
-        guard let response = try await lists.vip(request, isSecure: isSecure) else {
-            throw APIError(
-                .notFound, "Failed to enumerate vips", detail: "no instance has the VIP address \"\(request.name)\"")
-        }
-        return response
-    }
-
-    /// Searches all applications for an instance ID.
-    private func find(_ request: EurekaRequest) async throws(APIError) -> HTTPResponse {
-        let id = request.name
-        for entry in registry.instances(namespace: request.namespace) {
-            if let view = EurekaView(entry), view.instanceID.isExactly(id) { return lists.instance(request, view) }
-        }
-        throw InstanceChanges.unknown(.notFound)
     }
 }
 

@@ -4,6 +4,11 @@ import RegistryStore
 
 /// A Eureka API request.
 struct EurekaRequest: Sendable {
+    /// The lists that `ResponseCache` holds.
+    enum CachedList: String {
+        case application, vip, secureVIP
+    }
+
     let dialect: Dialect
     private let invocation: Invocation
     /// The number of path parameters that belong to the mount prefix.
@@ -22,16 +27,19 @@ struct EurekaRequest: Sendable {
     /// The instance ID, which follows the application in the path.
     var id: String { invocation.parameters[prefixParameterCount + 1] }
 
-    /// A new response writer, for XML or JSON depending on the dialect and the `Accept` header.
-    var writer: DocumentWriter { DocumentWriter(isXML: wantsXML) }
-
-    private var wantsXML: Bool { dialect.writesXML(accept: invocation.call.headers[.accept]) }
+    /// Whether to respond with XML, which depends on the dialect and the `Accept` header.
+    var wantsXML: Bool { dialect.writesXML(accept: invocation.call.headers[.accept]) }
 
     /// The representation of the application list that the client wants.
     var listKey: ListCache.Key {
         ListCache.Key(
             namespace: namespace, dialect: dialect, isXML: wantsXML,
             isCompressed: HeaderText.acceptsGzip(invocation.call.headers[.acceptEncoding]))
+    }
+
+    func responseKey(_ list: CachedList) -> ResponseKey {
+        let format: String = (dialect == .netflix ? "netflix" : "a8") + (wantsXML ? "-xml" : "-json")
+        return ResponseKey(["eureka", format, list.rawValue, name], of: invocation.call, in: namespace)
     }
 
     func query() throws(APIError) -> [(name: String, value: String)] {

@@ -23,7 +23,7 @@ struct InstanceChanges: Sendable {
 
     /// Throws for an instance from a source. As in Amalgam8's registry, clients cannot change those.
     private static func checkIsNotFromSource(_ view: EurekaView, _ baseError: APIError) throws(APIError) {
-        if let origin = view.entry.catalogOrigin {
+        if let origin = view.entry.sourceOrigin {
             throw baseError.with(detail: APIError.managedInstanceDetail(origin: origin))
         }
     }
@@ -62,7 +62,7 @@ struct InstanceChanges: Sendable {
         if let found = find(request) { return found }
         var ids = ["\(request.name):\(request.id)"]
         if request.dialect == .netflix { ids += ["\(request.name.lowercased()):\(request.id)", request.id] }
-        try await writer.seek(ids, in: request.namespace, failing: message)
+        try await writer.fetchMissing(ids, in: request.namespace, failing: message)
         return registry.revision == revision ? nil : find(request)
     }
 
@@ -100,7 +100,7 @@ struct InstanceChanges: Sendable {
             // The lease of an instance that is out of service is suspended.
             let lease = Self.lease(length, isSuspended: instance.status.uppercased() == Self.outOfService)
             let key = registry.layout.primaryKey(service: instance.app, id: registration.instance?.id ?? "")
-            return try await apply(
+            return try await writer.apply(
                 [.put(namespace: request.namespace, key: key, value: .registration(registration), lease: lease)],
                 failing: EurekaInstance.failed.message)
         }
@@ -114,7 +114,7 @@ struct InstanceChanges: Sendable {
             instance.app = service(for: instance, replacing: existing, request)
             // A status override survives re-registration.
             if let existing = existing?.entry.instance {
-                instance.override(by: InstanceFields(of: existing).text(.overriddenStatus))
+                instance.override(by: StoredFields(of: existing).text(.overriddenStatus))
             }
             return (instance.registration, .own(milliseconds: length))
         }
@@ -141,7 +141,7 @@ struct InstanceChanges: Sendable {
             throw APIError(error, failing: failure)
         }
         // The client has changes that this server does not know, so it must register again.
-        if let lastDirty, let instance, let existing = InstanceFields(of: instance).number(.lastDirty),
+        if let lastDirty, let instance, let existing = StoredFields(of: instance).number(.lastDirty),
             lastDirty > existing
         {
             throw Self.gone(request)
@@ -153,7 +153,7 @@ struct InstanceChanges: Sendable {
         guard let view = try await findOrFetch(request, failing: failure) else { throw Self.gone(request) }
         try Self.checkIsNotFromSource(view, Self.gone(request))
         do throws(APIError) {
-            try await apply(
+            try await writer.apply(
                 [.delete(namespace: request.namespace, key: view.entry.key, preconditions: [.exists])],
                 failing: failure)
         } catch {
@@ -295,13 +295,5 @@ struct InstanceChanges: Sendable {
             }
         }
         throw APIError(.conflict, message, detail: "too many concurrent updates to the instance; try again")
-    }
-
-    private func apply(_ intents: [Intent], failing message: String) async throws(APIError) {
-        do throws(RegistryError) {
-            try await writer.apply(intents)
-        } catch {
-            throw APIError(error, failing: message)
-        }
     }
 }

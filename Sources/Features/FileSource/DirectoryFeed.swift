@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import Files
 import FoundationEssentials
 import HealthChecks
@@ -12,18 +12,18 @@ import Synchronization
 /// A source that reads instances from the files in the `--catalog-files` directory. Each file covers one namespace.
 ///
 /// Paths come only from the directory listing and are never built from a namespace name.
-final class CatalogDirectory: CatalogSource {
+final class DirectoryFeed: SourceFeed {
     /// The most recently read state of one file.
     struct FileState: Sendable {
         let path: String
         let namespace: Namespace
         /// The last content that parsed successfully.
-        var content: CatalogFile?
+        var content: SourceFile?
         /// The error from the latest read, if it failed.
-        var parseError: CatalogFile.ParseError?
+        var parseError: SourceFile.ParseError?
 
         /// Returns the path and, if known, the position of `parseError` in the file.
-        func location(of parseError: CatalogFile.ParseError) -> String {
+        func location(of parseError: SourceFile.ParseError) -> String {
             path + (parseError.location.map { ":" + $0 } ?? "")
         }
     }
@@ -63,20 +63,20 @@ final class CatalogDirectory: CatalogSource {
     private static let loggedWarningsLimit = 20
 
     private let path: String
-    private let fileWarnings: CatalogFileWarnings
+    private let fileWarnings: SourceFileWarnings
     private let targetPolicy: TargetPolicy
     private let logger: Logger?
     private let state = Mutex(State())
 
     /// Throws if `path` is not a readable directory. There is no fallback location.
-    init(_ path: String, fileWarnings: CatalogFileWarnings, targetPolicy: TargetPolicy, logger: Logger? = nil)
+    init(_ path: String, fileWarnings: SourceFileWarnings, targetPolicy: TargetPolicy, logger: Logger? = nil)
         throws(UserError)
     {
         self.path = path
         self.fileWarnings = fileWarnings
         self.targetPolicy = targetPolicy
         self.logger = logger
-        do throws(CatalogError) {
+        do throws(SourceError) {
             _ = try Self.names(path)
         } catch {
             throw UserError(
@@ -84,12 +84,12 @@ final class CatalogDirectory: CatalogSource {
         }
     }
 
-    private static func names(_ path: String) throws(CatalogError) -> [String] {
-        if let kind = FileStatus(path)?.kind, kind != .directory { throw CatalogError("is not a directory") }
+    private static func names(_ path: String) throws(SourceError) -> [String] {
+        if let kind = FileStatus(path)?.kind, kind != .directory { throw SourceError("is not a directory") }
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path).sorted()
         } catch {
-            throw CatalogError(TextFile.reason(of: error))
+            throw SourceError(TextFile.reason(of: error))
         }
     }
 
@@ -108,11 +108,11 @@ final class CatalogDirectory: CatalogSource {
     /// Reads all files once and returns warnings about skipped entries, ignored fields and misnamed files.
     ///
     /// - Throws: for the first file that is broken.
-    static func check(_ path: String, fileWarnings: CatalogFileWarnings, targetPolicy: TargetPolicy) throws(UserError)
+    static func check(_ path: String, fileWarnings: SourceFileWarnings, targetPolicy: TargetPolicy) throws(UserError)
         -> [String]
     {
-        let folder = try CatalogDirectory(path, fileWarnings: fileWarnings, targetPolicy: targetPolicy)
-        do throws(CatalogError) {
+        let folder = try DirectoryFeed(path, fileWarnings: fileWarnings, targetPolicy: targetPolicy)
+        do throws(SourceError) {
             _ = try folder.scan()
         } catch {
             throw UserError(what: "--catalog-files", why: error.reason, remedy: Self.directoryRemedy)
@@ -127,15 +127,15 @@ final class CatalogDirectory: CatalogSource {
 
     // MARK: Watching the directory
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<FileState>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (SourceEvent<FileState>) -> Void) async throws(SourceError) {
         let poller = FilePoller()
         state.withLock { ($0.poller, $0.hasReported) = (poller, false) }
-        let (failures, failureContinuation) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
-        let end = await withTaskGroup(of: CatalogError?.self) { group in
+        let (failures, failureContinuation) = AsyncStream<SourceError>.makeStream(bufferingPolicy: .bufferingOldest(1))
+        let end = await withTaskGroup(of: SourceError?.self) { group in
             group.addTask {
                 // `run` only throws on cancellation, which is how this task is stopped.
                 try? await poller.run { _ in
-                    do throws(CatalogError) {
+                    do throws(SourceError) {
                         let (hasChanges, needsRescan) = try self.scan()
                         if let listing = self.listingToReport(hasChanges) { emit(.all(listing)) }
                         return needsRescan
@@ -169,22 +169,22 @@ final class CatalogDirectory: CatalogSource {
     /// poller's thread, or by `check`.
     ///
     /// - Returns: Whether the listing changed, and whether another scan is needed soon.
-    private func scan() throws(CatalogError) -> (hasChanges: Bool, needsRescan: Bool) {
+    private func scan() throws(SourceError) -> (hasChanges: Bool, needsRescan: Bool) {
         let old = state.withLock { $0 }
         let all = old.wantsAll
         let directoryStatus = FileStatus(path)
         let names: [String]
-        do throws(CatalogError) {
+        do throws(SourceError) {
             names = try Self.names(path)
         } catch {
-            throw CatalogError("\(path) \(error.reason)")
+            throw SourceError("\(path) \(error.reason)")
         }
-        let kinds = names.compactMap { name in CatalogFile.kind(ofName: name).map { (name: name, kind: $0) } }
+        let kinds = names.compactMap { name in SourceFile.kind(ofName: name).map { (name: name, kind: $0) } }
         if kinds.isEmpty, !old.known.isEmpty, !all, let directoryStatus, let before = old.directoryStatus,
             !directoryStatus.isSame(as: before)
         {
             // The volume may have been unmounted, so keep the instances.
-            throw CatalogError("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
+            throw SourceError("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
         }
         var known: [String: TrackedFile] = [:]
         var (hasChanges, needsRescan) = (false, false)
@@ -215,8 +215,8 @@ final class CatalogDirectory: CatalogSource {
     private func updateWarnings(names: [String], files: [FileState]) {
         let nameWarnings =
             files.compactMap(fileWarnings.unreachableNamespace)
-            + names.compactMap { CatalogFileWarnings.misnamed($0, path: filePath(of: $0)) }
-        let warnings = nameWarnings + files.flatMap(CatalogFileWarnings.ignoredFields)
+            + names.compactMap { SourceFileWarnings.misnamed($0, path: filePath(of: $0)) }
+        let warnings = nameWarnings + files.flatMap(SourceFileWarnings.ignoredFields)
         let previous = state.withLock { state in
             defer { (state.nameWarnings, state.warnings) = (nameWarnings, warnings) }
             return Set(state.warnings)
@@ -230,7 +230,7 @@ final class CatalogDirectory: CatalogSource {
 
     /// Parses a file if it is new, if it has changed and then stayed the same for one scan, or if `all` is set.
     private func read(
-        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedFile?,
+        _ name: String, _ kind: (namespace: Namespace, format: SourceFile.Format), after before: TrackedFile?,
         all: Bool
     ) -> (TrackedFile, isRead: Bool) {
         let file = filePath(of: name)
@@ -252,22 +252,22 @@ final class CatalogDirectory: CatalogSource {
             latest: FileState(path: file, namespace: kind.namespace, content: before?.latest.content))
         do throws(TextFile.ReadError) {
             let bytes = try next.files.readText(file, maxBytes: Self.maxFileBytes)
-            do throws(CatalogFile.ParseError) {
-                next.latest.content = try CatalogFile(
+            do throws(SourceFile.ParseError) {
+                next.latest.content = try SourceFile(
                     parsing: bytes, namespace: kind.namespace, format: kind.format, targetPolicy: targetPolicy)
             } catch {
                 next.latest.parseError = error
             }
         } catch {
-            next.latest.parseError = CatalogFile.ParseError(location: nil, reason: error.why)
+            next.latest.parseError = SourceFile.ParseError(location: nil, reason: error.why)
         }
         return (next, true)
     }
 
     // MARK: Converting files to instances
 
-    func read(_ file: FileState) -> CatalogReading {
-        var reading = CatalogReading(items: file.content?.items ?? [])
+    func read(_ file: FileState) -> SourceReading {
+        var reading = SourceReading(items: file.content?.items ?? [])
         reading.warnings = (file.content?.omissions ?? []).map {
             "\(file.location(of: $0)): \($0.reason)"
         }

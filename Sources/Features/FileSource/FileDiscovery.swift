@@ -1,5 +1,5 @@
 import Basics
-package import Catalogs
+package import Discovery
 import HealthChecks
 package import Settings
 
@@ -15,24 +15,24 @@ package struct FileDiscovery: DiscoverySource {
     private static let leaseMilliseconds: Int64 = 24 * 3_600_000
 
     private let path: String
-    private let fileWarnings: CatalogFileWarnings
+    private let fileWarnings: SourceFileWarnings
     private let targetPolicy: TargetPolicy
 
     package init?(_ values: SettingValues, environment: SourceEnvironment) {
-        guard let path = CatalogSettings.text(Self.directory, values) else { return nil }
+        guard let path = SourceSettings.text(Self.directory, values) else { return nil }
         self.path = path
-        fileWarnings = CatalogFileWarnings(reachableNamespaces: environment.reachableNamespaces)
+        fileWarnings = SourceFileWarnings(reachableNamespaces: environment.reachableNamespaces)
         targetPolicy = TargetPolicy(allowedNetworks: values.list(HealthSettings.targets))
     }
 
     package func check() throws(UserError) -> [String] {
-        try CatalogDirectory.check(path, fileWarnings: fileWarnings, targetPolicy: targetPolicy)
+        try DirectoryFeed.check(path, fileWarnings: fileWarnings, targetPolicy: targetPolicy)
     }
 
     package func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource {
-        let directory = try CatalogDirectory(
+        let directory = try DirectoryFeed(
             path, fileWarnings: fileWarnings, targetPolicy: targetPolicy, logger: context.logger)
-        var rules = CatalogRules(source: "files", node: context.node, lease: Self.leaseMilliseconds)
+        var rules = SourceRules(source: "files", node: context.node, lease: Self.leaseMilliseconds)
         // Retry quickly: checking for the directory is cheap, and an operator is waiting for it.
         rules.pauses.longest = 2_000
         var source = RunningSource(follower: context.makeFollower(directory, rules), location: path)

@@ -9,7 +9,7 @@ struct IgnoredFields {
     ]
     private static let endpointFields = ["type", "value"]
 
-    private(set) var fields: [CatalogFile.IgnoredField] = []
+    private(set) var fields: [SourceFile.IgnoredField] = []
 
     /// Records the unknown and duplicate fields of an entry and of its endpoint.
     mutating func check(entry: JSONValue, at location: String) {
@@ -26,12 +26,12 @@ struct IgnoredFields {
     }
 
     mutating func add(
-        _ name: String, _ reason: CatalogFile.IgnoredField.Reason, prefix: String = "", at location: String
+        _ name: String, _ reason: SourceFile.IgnoredField.Reason, prefix: String = "", at location: String
     ) {
         if let index = fields.firstIndex(where: { $0.name == name && $0.prefix == prefix && $0.reason == reason }) {
             fields[index].occurrences += 1
         } else if fields.count < Self.limit {
-            fields.append(CatalogFile.IgnoredField(location: location, prefix: prefix, name: name, reason: reason))
+            fields.append(SourceFile.IgnoredField(location: location, prefix: prefix, name: name, reason: reason))
         }
     }
 

@@ -1,11 +1,11 @@
-import Catalogs
+import Discovery
 import HealthChecks
 import JSON
 import RegistryStore
 import YAML
 
 /// A JSON or YAML file of registrations in Amalgam8's filesystem catalog format. The file name is the namespace.
-struct CatalogFile: Hashable, Sendable {
+struct SourceFile: Hashable, Sendable {
     /// An error in a catalog file.
     struct ParseError: Error, Hashable, Sendable {
         /// The 1-based line and column; nil if the error concerns the whole file.
@@ -43,7 +43,7 @@ struct CatalogFile: Hashable, Sendable {
     /// The tag that is added to every registration from a file.
     static let tag = "filesystem"
 
-    let items: [CatalogItem]
+    let items: [SourceItem]
     /// The location and reason of each skipped entry.
     let omissions: [ParseError]
     let ignoredFields: [IgnoredField]
@@ -80,7 +80,7 @@ struct CatalogFile: Hashable, Sendable {
         {
             throw ParseError(location: entry.location, reason: "the entry is not valid UTF-8")
         }
-        var items: [CatalogItem] = []
+        var items: [SourceItem] = []
         var omissions: [ParseError] = []
         for entry in entries {
             ignored.check(entry: entry.value, at: entry.location)
@@ -174,7 +174,7 @@ private struct FileEntry {
     let location: String
     let isYAML: Bool
 
-    func item(in namespace: Namespace, targetPolicy: TargetPolicy) throws(Omission) -> CatalogItem {
+    func item(in namespace: Namespace, targetPolicy: TargetPolicy) throws(Omission) -> SourceItem {
         guard case .object = value else { throw mismatch("instances", value, "an object") }
         let service = try text("service_name", of: value) ?? ""
         let endpoint = value.member("endpoint") ?? .object([])
@@ -185,16 +185,16 @@ private struct FileEntry {
         let tags = try self.tags()
         guard !service.isEmpty else { throw Omission(reason: "skipped an entry that has no service_name") }
         guard !address.isEmpty else { throw Omission(reason: "skipped \(service) because it has no endpoint.value") }
-        let item = CatalogItem(
+        let item = SourceItem(
             namespace: namespace, service: service,
             id: SHA256.hex(Array("\(service)/\(type)/\(address)".utf8), digits: 16),
-            endpointType: Self.endpointType(type), endpoint: address, tags: tags + [CatalogFile.tag],
+            endpointType: Self.endpointType(type), endpoint: address, tags: tags + [SourceFile.tag],
             status: status.isEmpty ? "UP" : status, metadata: value.member("metadata")?.serialized())
         var registration = item.registration
         registration.priority = try srvField("priority")
         registration.weight = try srvField("weight")
         let health = InstanceHealth(checks: try checks(of: registration, targetPolicy))
-        return CatalogItem(namespace: namespace, registration: registration.withHealth(health))
+        return SourceItem(namespace: namespace, registration: registration.withHealth(health))
     }
 
     /// Parses the entry's checks and verifies their targets.

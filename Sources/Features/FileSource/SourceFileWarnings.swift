@@ -1,15 +1,15 @@
 import Basics
-import Catalogs
+import Discovery
 import RegistryStore
 
 /// Describes likely mistakes that do not stop catalog files from loading. A catalog file is a file in the
 /// `--catalog-files` directory that lists instances to register.
-struct CatalogFileWarnings: Sendable {
+struct SourceFileWarnings: Sendable {
     /// The namespaces that clients can reach; nil if authentication lets them reach any.
     let reachableNamespaces: Set<Namespace>?
 
     /// Warns about a file whose name puts its instances in a namespace that no client can query.
-    func unreachableNamespace(of file: CatalogDirectory.FileState) -> String? {
+    func unreachableNamespace(of file: DirectoryFeed.FileState) -> String? {
         guard let reachableNamespaces, !reachableNamespaces.contains(file.namespace) else { return nil }
         let suffix = file.path.split(separator: ".").last ?? ""
         let namespace = PlainText.quoted(file.namespace.tenant)
@@ -20,11 +20,11 @@ struct CatalogFileWarnings: Sendable {
     /// Warns about a catalog file to which an editor has appended `.txt`.
     static func misnamed(_ name: String, path: String) -> String? {
         let intended = String(name.dropLast(".txt".count))
-        guard name.lowercased().hasSuffix(".txt"), CatalogFile.kind(ofName: intended) != nil else { return nil }
+        guard name.lowercased().hasSuffix(".txt"), SourceFile.kind(ofName: intended) != nil else { return nil }
         return "\(path): skipped because of the .txt extension; rename the file to \(intended)"
     }
 
-    static func ignoredFields(of file: CatalogDirectory.FileState) -> [String] {
+    static func ignoredFields(of file: DirectoryFeed.FileState) -> [String] {
         guard file.parseError == nil else { return [] }
         return (file.content?.ignoredFields ?? []).map { field in
             let name = PlainText.quoted(field.prefix + field.name)

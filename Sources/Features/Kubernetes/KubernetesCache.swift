@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 import JSON
 
 /// A cache of Kubernetes objects that computes each service's registrations. It does no I/O.
@@ -41,7 +41,7 @@ struct KubernetesCache: Sendable {
     private var publishesNotReady: [ObjectName: Bool] = [:]
     private var pods: [ObjectName: KubernetesRules.Pod] = [:]
     /// The registrations and warnings (the *reading*) last reported for each service, by name.
-    private var readings: [String: CatalogReading] = [:]
+    private var readings: [String: SourceReading] = [:]
 
     init(_ rules: KubernetesRules) { self.rules = rules }
 
@@ -127,7 +127,7 @@ struct KubernetesCache: Sendable {
     }
 
     /// Returns the registrations of all services.
-    mutating func readAll() -> [String: CatalogReading] {
+    mutating func readAll() -> [String: SourceReading] {
         for name in Array(endpointObjects.keys) { sharePodStrings(in: name) }
         readings = Dictionary(minimumCapacity: objectNamesByService.count)
         for service in objectNamesByService.keys { readings[service.description] = read(service) }
@@ -151,7 +151,7 @@ struct KubernetesCache: Sendable {
     }
 
     /// Returns the readings that changed since they were last reported. A nil reading means that the service is gone.
-    mutating func readChanges(_ services: Set<ObjectName>) -> [(id: String, reading: CatalogReading?)] {
+    mutating func readChanges(_ services: Set<ObjectName>) -> [(id: String, reading: SourceReading?)] {
         services.sorted().compactMap { service in
             let (id, reading) = (service.description, read(service))
             guard readings[id] != reading else { return nil }
@@ -160,7 +160,7 @@ struct KubernetesCache: Sendable {
         }
     }
 
-    private func read(_ service: ObjectName) -> CatalogReading? {
+    private func read(_ service: ObjectName) -> SourceReading? {
         guard let names = objectNamesByService[service] else { return nil }
         let endpointObjects = names.compactMap { self.endpointObjects[$0] }
         guard endpointObjects.contains(where: { !$0.groups.isEmpty }) else { return nil }

@@ -1,10 +1,10 @@
-package import Catalogs
+import DNSServer
+package import Discovery
 package import Settings
 
 /// Discovers the services of the Kubernetes cluster in `--catalog-kubernetes`.
 package struct KubernetesDiscovery: DiscoverySource {
     package static let settings = KubernetesSettings.all
-    package static let hasLateWarnings = true
 
     /// How long instances stay after the last node that watches the Kubernetes cluster stops.
     private static let leaseMilliseconds: Int64 = 600_000
@@ -19,13 +19,13 @@ package struct KubernetesDiscovery: DiscoverySource {
     package var warnings: [String] { configuration.access.warnings }
 
     package func makeSource(_ context: SourceContext) -> RunningSource {
-        var rules = CatalogRules(
+        var rules = SourceRules(
             source: "kubernetes", node: context.node, scope: .shared(configuration.scope),
             lease: Self.leaseMilliseconds)
         // Watches should miss nothing. An hourly list catches anything that an API server bug would hide.
         rules.relist = 3_600_000
-        let catalog = KubernetesCatalog(configuration, clock: context.clock) { [names = context.names] in
-            names.setSourceService($0.name, namespace: $0.namespace, exists: $1)
+        let catalog = KubernetesFeed(configuration, clock: context.clock) { [view = context.view] in
+            view.setKubernetesService($0.name, namespace: $0.namespace, exists: $1)
         }
         let initialLoad = context.beginInitialLoad(of: configuration.scope)
         return RunningSource(

@@ -1,14 +1,14 @@
-import Catalogs
+import Discovery
 import RegistryStore
 import Synchronization
 
 /// A discovery source (a *catalog*) that mirrors the services of a Kubernetes cluster.
 ///
 /// Each resource is listed once and then watched from the list's resource version. Interrupted watches resume where
-/// they stopped. A resource is listed again when its version has expired, or when `CatalogFollower` requests a new
+/// they stopped. A resource is listed again when its version has expired, or when `SourceFollower` requests a new
 /// list.
-final class KubernetesCatalog: SharedCatalogSource {
-    typealias SourceObject = CatalogReading
+final class KubernetesFeed: SharedSourceFeed {
+    typealias SourceObject = SourceReading
     /// Called when a service appears in the cluster or disappears from it, whether or not it has ready addresses.
     typealias ServiceObserver = @Sendable (ObjectName, _ exists: Bool) -> Void
 
@@ -43,7 +43,7 @@ final class KubernetesCatalog: SharedCatalogSource {
         state = Mutex(State(cache: KubernetesCache(configuration.rules)))
     }
 
-    func read(_ sourceObject: CatalogReading) -> CatalogReading { sourceObject }
+    func read(_ sourceObject: SourceReading) -> SourceReading { sourceObject }
 
     func isReachable(within timeout: Duration) async -> Bool {
         await currentClient.withLock { $0 }?.isReachable(within: timeout) ?? false
@@ -55,7 +55,7 @@ final class KubernetesCatalog: SharedCatalogSource {
 
     // MARK: Watching the cluster
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void) async throws(SourceError) {
         let client = try KubernetesClient(configuration.access)
         currentClient.withLock { $0 = client }
         do {
@@ -99,7 +99,7 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// Lists and watches one resource until an error occurs or the task is cancelled.
     private func follow(
         _ resource: KubernetesResource, _ client: KubernetesClient,
-        _ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void
+        _ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void
     ) async throws {
         var version = state.withLock { $0.versions[resource] }
         defer { state.withLock { $0.versions[resource] = version } }
@@ -125,14 +125,14 @@ final class KubernetesCatalog: SharedCatalogSource {
     // MARK: Reporting
 
     /// Marks `resource` as loaded or unavailable. Reports the full listing once no other resource is pending.
-    private func markLoaded(_ resource: KubernetesResource, _ emit: (CatalogEvent<SourceObject>) -> Void) {
+    private func markLoaded(_ resource: KubernetesResource, _ emit: (SourceEvent<SourceObject>) -> Void) {
         // Report while holding the lock, so that a change cannot overtake the listing that it applies to.
         state.withLock { state in
             guard state.pending.remove(resource) != nil, state.pending.isEmpty else { return }
             report(state.cache.services.union(reportedServices.withLock { $0 }), in: state.cache)
             var sourceObjects = state.cache.readAll()
             if !state.unreadable.isEmpty {
-                sourceObjects["access"] = CatalogReading(warnings: state.unreadable.values.sorted())
+                sourceObjects["access"] = SourceReading(warnings: state.unreadable.values.sorted())
             }
             emit(.all(sourceObjects))
         }
@@ -151,7 +151,7 @@ final class KubernetesCatalog: SharedCatalogSource {
 
     private func take(
         _ update: KubernetesUpdate<KubernetesCache.Object>, of resource: KubernetesResource,
-        _ emit: (CatalogEvent<SourceObject>) -> Void
+        _ emit: (SourceEvent<SourceObject>) -> Void
     ) {
         switch update {
         case .listProgress: lastPageAt.withLock { $0 = clock.monotonicMilliseconds() }
@@ -171,7 +171,7 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// Applies a change to the cache, and reports the affected services unless a full listing is pending.
     private func take(
         _ object: KubernetesCache.Object, _ kind: KubernetesCache.Kind, isGone: Bool,
-        _ emit: (CatalogEvent<SourceObject>) -> Void
+        _ emit: (SourceEvent<SourceObject>) -> Void
     ) {
         state.withLock { state in
             let services = state.cache.take(kind, object, isGone: isGone)

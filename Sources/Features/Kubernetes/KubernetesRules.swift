@@ -1,8 +1,7 @@
 import Basics
-import Catalogs
+import Discovery
 import JSON
 import RegistryStore
-import SourceAttributes
 
 /// Maps Kubernetes services to registrations. As in Amalgam8, each combination of address and port is one instance.
 /// A service without ports has one instance for each address.
@@ -24,7 +23,7 @@ struct KubernetesRules: Sendable {
     /// The DNS TTL of the instances, in seconds.
     var dnsTTL: UInt32
 
-    init(tags: Tags = .merged, annotations: [String] = [], dnsTTL: UInt32 = CatalogItem.defaultDNSTTL) {
+    init(tags: Tags = .merged, annotations: [String] = [], dnsTTL: UInt32 = SourceItem.defaultDNSTTL) {
         self.dnsTTL = dnsTTL
         self.tags = tags
         self.annotations = annotations
@@ -50,12 +49,18 @@ struct KubernetesRules: Sendable {
     /// largest annotations first, so that the pod's address is still registered.
     func pod(_ data: KubernetesObject.Metadata) -> Pod {
         var omissions: [String] = []
-        var tags = tags(of: data)
-        if tags.count > Self.limits.maxTags {
-            omissions.append("all but the first \(Self.limits.maxTags) of its \(tags.count) labels")
-            tags.removeLast(tags.count - Self.limits.maxTags)
+        var available = Self.limits.maxRegistrationBytes - Self.reservedBytes
+        let wanted = tags(of: data)
+        var tags: [String] = []
+        for tag in wanted {
+            let size = tag.utf8.count + RegistryLimits.tagOverheadBytes
+            guard size <= available else { break }
+            available -= size
+            tags.append(tag)
         }
-        var available = Self.limits.maxRegistrationBytes - Self.reservedBytes - tags.reduce(0) { $0 + $1.utf8.count }
+        if tags.count < wanted.count {
+            omissions.append("all but the first \(tags.count) of its \(wanted.count) labels")
+        }
         var (fields, dropped) = ([(String, JSONValue)](), [String]())
         let annotations = data.annotations.filter(isCopied)
         for (name, value) in annotations.sorted(by: { ($0.value.utf8.count, $0.name) < ($1.value.utf8.count, $1.name) })
@@ -123,10 +128,10 @@ struct KubernetesRules: Sendable {
     ///   - pods: Looks up a pod by name.
     func read(
         _ service: ObjectName, _ groups: [EndpointGroup], publishesNotReady: Bool, pods: (String) -> Pod?
-    ) -> CatalogReading {
+    ) -> SourceReading {
         var warnings = Set<String>()
         let candidates = Self.candidates(of: service, groups, publishesNotReady: publishesNotReady, &warnings)
-        var reading = CatalogReading()
+        var reading = SourceReading()
         reading.items.reserveCapacity(candidates.count)
         var ids = Set<String>(minimumCapacity: candidates.count)
         for (instanceAddress, candidate) in candidates.sorted(by: { $0.key < $1.key }) {
@@ -154,7 +159,7 @@ struct KubernetesRules: Sendable {
                 kubernetesNamespace: service.namespace, hostName: endpoint.hostName,
                 portNames: candidate.portNames.sorted())
             reading.items.append(
-                CatalogItem(
+                SourceItem(
                     service: service.name, id: id, endpointType: candidate.type,
                     endpoint: instanceAddress.text,
                     tags: pod?.tags ?? tags(ofPod: endpoint.pod),

@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import HTTPClient
 import RegistryStore
 package import Settings
@@ -24,7 +24,7 @@ package enum KubernetesSettings {
     static let annotations = Setting(
         "catalog-kubernetes-annotations", "PREFIX", .text, note: "only annotations without a domain prefix", list: true,
         help: "Prefixes of additional pod annotations to copy into metadata.")
-    static let dnsTTL = CatalogSettings.dnsTTL(
+    static let dnsTTL = SourceSettings.dnsTTL(
         "catalog-kubernetes-dns-ttl", help: "TTL of DNS records for pods.")
 
     static let all = [
@@ -69,7 +69,7 @@ struct KubernetesConfiguration: Sendable {
 
     /// Returns nil if no API server is configured.
     init?(_ values: SettingValues, account: ServiceAccount = .mounted) throws(UserError) {
-        guard let text = CatalogSettings.text(KubernetesSettings.server, values) else { return nil }
+        guard let text = SourceSettings.text(KubernetesSettings.server, values) else { return nil }
         access = try KubernetesAccess(text, setting: KubernetesSettings.server.spec, values, account: account)
         // Amalgam8's registry watches a single namespace and derives version tags from names, so its variable changes
         // those defaults.
@@ -80,7 +80,7 @@ struct KubernetesConfiguration: Sendable {
         rules = KubernetesRules(
             tags: tags ?? (isAmalgam8 ? .version : .merged),
             annotations: KubernetesSettings.texts(KubernetesSettings.annotations, values),
-            dnsTTL: try CatalogSettings.dnsTTL(KubernetesSettings.dnsTTL, values))
+            dnsTTL: try SourceSettings.dnsTTL(KubernetesSettings.dnsTTL, values))
         scope = SHA256.hex(try access.identity() + Array(namespaces.joined(separator: ",").utf8), digits: 8)
     }
 }

@@ -1,5 +1,6 @@
 import Basics
 import Files
+import FoundationEssentials
 import RegistryStore
 import Synchronization
 
@@ -124,6 +125,20 @@ package final class DataDirectory: Sendable {
     private static func seal(of file: String) -> String? {
         guard FileStatus(file + "-wal").map({ $0.size == 0 }) ?? true else { return nil }
         return FileStatus(file)?.description
+    }
+
+    /// Makes the files with registry data private to their owner. Those of an earlier release or a restored copy may
+    /// be readable by other users. The directory itself may be shared, so its mode stays.
+    ///
+    /// - Returns: An error for each file whose mode cannot be changed.
+    func restrictToOwner() -> [DataDirectoryError] {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? ["registry.db", "registry.db-wal"]
+        return names.filter { $0.hasPrefix("registry.db") || $0 == "discarded" }.compactMap { name in
+            guard !FileOperations.restrictToOwner(path + "/" + name) else { return nil }
+            return DataDirectoryError(
+                path: path + "/" + name, reason: "is accessible to other users, and chmod failed: \(OpenFile.reason)",
+                remedy: "make the user that runs regdns its owner")
+        }
     }
 
     // MARK: Opening

@@ -11,7 +11,7 @@ extension RegistryPersister {
         /// The identity of the file.
         var fileStatus: FileStatus?
         /// A group that could not be written.
-        var unwritten: DurableGroup?
+        var unwritten: CommitGroup?
         /// Whether a sync has failed. Linux may then mark pages clean that never reached the disk, so nothing written
         /// earlier can be trusted.
         var needsFullRewrite = false

@@ -2,7 +2,7 @@ import Files
 import Logging
 import Synchronization
 
-/// Syncing and checkpointing of SQLite's write-ahead log (WAL). A *group* is a batch of writes in one transaction.
+/// Syncing and checkpointing of SQLite's write-ahead log (WAL). A group is a `CommitGroup`.
 extension RegistryPersister {
     /// Checkpoints the WAL if it has grown past the threshold. Only writes that arrive meanwhile are delayed.
     func checkpointLog() {

@@ -1,28 +1,26 @@
 import Dispatch
+import Metrics
 package import RegistryStore
 import Synchronization
 
 /// Persistence statistics.
-package struct PersisterStatistics: Hashable, Sendable {
-    /// The number of group commits. A group is a batch of writes committed in one transaction.
+package struct PersisterStatistics: Hashable, Sendable, MetricSet {
+    package static let metricPrefix: String = "regdns_data_"
+
+    @Metric(.counter("groups", "Transactions committed to the data directory. Each contains a batch of writes."))
     package var groups = 0
-    /// The number of database rows written.
-    package var rows = 0
-    /// The number of syncs to disk.
-    package var syncs = 0
-    /// The number of WAL checkpoints.
+    @Metric(.counter("rows", "Rows written to the data directory.")) package var rows = 0
+    @Metric(.counter("syncs", "Syncs of the write-ahead log to disk.")) package var syncs = 0
+    @Metric(.counter("checkpoints", "Checkpoints of the write-ahead log into the database file."))
     package var checkpoints = 0
-    /// The number of groups that could not be written.
+    @Metric(.counter("failures", "Transactions that could not be written to the data directory."))
     package var failures = 0
-    /// The number of writes that waited for space in the journal.
+    @Metric(.counter("waits_for_room", "Writes that were delayed because the queue for the disk was full."))
     package var backpressureWaits = 0
-    /// The size of the WAL at the last checkpoint, in bytes.
+    @Metric(.gauge("log_bytes", "Size of the write-ahead log at the last checkpoint, in bytes."))
     package var logBytes = 0
-    // Gauges:
-    /// The number of entries waiting to be written.
-    package var waiting = 0
-    /// The number of callers waiting for a commit.
-    package var waiters = 0
+    @Metric(.gauge("waiting", "Changed entries waiting to be written to the data directory.")) package var waiting = 0
+    @Metric(.gauge("waiters", "Write requests waiting for their data to be persisted.")) package var waiters = 0
 
     package init() {}
 }

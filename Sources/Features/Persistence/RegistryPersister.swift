@@ -14,7 +14,7 @@ import Synchronization
 /// arrive during a commit form the next group, so a slower disk leads to larger groups.
 ///
 /// If the disk fails, the registry rejects writes that need persisting with `unavailable`. Reads, DNS, heartbeats,
-/// unchanged-value puts, health updates and expiry continue. The failed group, which has no acknowledged client write,
+/// same-value puts, health updates and expiry continue. The failed group, which has no acknowledged client write,
 /// is retried every second. The SQLite codes used below are 14 (SQLITE_CANTOPEN) and 1034 (SQLITE_IOERR_FSYNC).
 package final class RegistryPersister: Sendable {
     /// When the log is synced, relative to the reply.
@@ -52,7 +52,7 @@ package final class RegistryPersister: Sendable {
         package var reservedAhead: Int64 = 200_000
         package var reservedLeft: Int64 = 100_000
         /// The reserved revisions held back for expiry and replicated operations while the disk is failing.
-        /// Unchanged-value puts may not use them.
+        /// Same-value puts may not use them.
         package var reservedForOthers: Int64 = 10_000
 
         package init(sync: Sync) { self.sync = sync }
@@ -110,21 +110,21 @@ package final class RegistryPersister: Sendable {
         _ directory: DataDirectory, registry: Registry, layout: String, settings: Settings, logger: Logger
     ) throws(DataDirectoryError) -> (persister: RegistryPersister, start: Start) {
         let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
-        let isSound = damage == nil && reading.problems.isEmpty
+        let isIntact = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.metadata.node.map { $0 != registry.node } ?? false
         if isRenamed { registry.setFormerNode(reading.metadata.node) }
-        // After a crash, clients may have seen revisions that were not persisted: unchanged-value puts, and recent
+        // After a crash, clients may have seen revisions that were not persisted: same-value puts, and recent
         // changes that no caller waited for. All of them are within the reserved range, so skip past it.
         let refused = registry.restore(
-            reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
-            above: directory.wasSealed && isSound ? nil : reading.metadata.reserved)
+            reading.content, history: isIntact ? reading.history : nil, isRenamed: isRenamed,
+            above: directory.wasSealed && isIntact ? nil : reading.metadata.reserved)
         registry.startJournal(
             maxCount: settings.maxJournalEntries, isFullSnapshot: isRenamed || reading.content.hasUnnumbered)
         var metadata = reading.metadata
         (metadata.node, metadata.layout) = (registry.node, layout)
         // Without a `fileStatus`, `reopen` salvages the file and writes the whole registry.
         let disk = Disk(
-            file: nil, log: nil, fileStatus: isSound ? directory.currentFile : nil, unwritten: nil, metadata: metadata)
+            file: nil, log: nil, fileStatus: isIntact ? directory.currentFile : nil, unwritten: nil, metadata: metadata)
         let persister = RegistryPersister(registry, directory, disk, reading.notes, settings, logger)
         // The salvaged file does not contain the notes.
         if damage != nil { persister.writeAllNotes() }
@@ -159,7 +159,7 @@ package final class RegistryPersister: Sendable {
     /// Prepares the file for group commits.
     private func begin(with file: RegistryFile) throws(DataDirectoryError) {
         do {
-            try file.prepareForGroups(syncsAlways: settings.sync == .always)
+            try file.prepareForGroupCommits(syncsAlways: settings.sync == .always)
         } catch {
             return try tolerateFullDisk(error)
         }
@@ -195,9 +195,9 @@ package final class RegistryPersister: Sendable {
         }
     }
 
-    /// The highest revision that an unchanged-value put may use while no more can be reserved. There is no limit in a
+    /// The highest revision that a same-value put may use while no more can be reserved. There is no limit in a
     /// cluster, where revisions follow the clock, also after a restart.
-    private var equalPutsThrough: Int64 {
+    private var sameValuePutsThrough: Int64 {
         registry.followsClock ? .max : reserved.load(ordering: .relaxed) &- settings.reservedForOthers
     }
 
@@ -277,7 +277,7 @@ package final class RegistryPersister: Sendable {
                 try write(unwritten, &disk)
                 disk.unwritten = nil
             }
-            guard let group = registry.takeGroup(after: disk.file?.history.through) else { return nil }
+            guard let group = registry.takeCommitGroup(after: disk.file?.history.through) else { return nil }
             do throws(SQLiteError) {
                 try write(group, &disk)
             } catch {
@@ -299,7 +299,7 @@ package final class RegistryPersister: Sendable {
         try disk.file?.checkpointLog(truncating: true)
         registry.requestFullSnapshot()
         disk.unwritten = nil
-        guard let group = registry.takeGroup() else { return }
+        guard let group = registry.takeCommitGroup() else { return }
         do throws(SQLiteError) {
             try write(group, &disk)
             guard disk.log?.sync() == true else { throw Self.unsynced }
@@ -315,7 +315,7 @@ package final class RegistryPersister: Sendable {
         SQLiteError(code: 1034, message: "cannot sync the write-ahead log: \(OpenFile.reason)")
     }
 
-    private func write(_ group: DurableGroup, _ disk: inout Disk) throws(SQLiteError) {
+    private func write(_ group: CommitGroup, _ disk: inout Disk) throws(SQLiteError) {
         var metadata = disk.metadata
         reserve(for: group.revision, &metadata)
         guard let file = disk.file else { return }
@@ -366,7 +366,7 @@ package final class RegistryPersister: Sendable {
             writeAllNotes()
             disk.unwritten = nil
         }
-        try file?.prepareForGroups(syncsAlways: settings.sync == .always)
+        try file?.prepareForGroupCommits(syncsAlways: settings.sync == .always)
         disk.fileStatus = directory.currentFile
         disk.file = file
     }
@@ -378,7 +378,7 @@ package final class RegistryPersister: Sendable {
             // Update the registry under the lock, so that failures and recoveries from two threads stay in order.
             if let error {
                 if state.failure == nil {
-                    registry.setPersistenceFailure(Self.refusal("\(error)"), equalPutsThrough: equalPutsThrough)
+                    registry.setPersistenceFailure(Self.refusal("\(error)"), sameValuePutsThrough: sameValuePutsThrough)
                     healthChange = .failed("\(error)")
                 }
                 state.failure = "\(error)"
@@ -454,7 +454,7 @@ package final class RegistryPersister: Sendable {
         state.withLock { state in
             state.isClosing = true
             registry.setPersistenceFailure(
-                Self.stopping, equalPutsThrough: registry.revision, acceptsHealthUpdates: false)
+                Self.stopping, sameValuePutsThrough: registry.revision, acceptsHealthUpdates: false)
         }
         writing.sync { writeGroups() }
         let late = state.withLock { state in

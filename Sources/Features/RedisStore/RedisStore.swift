@@ -1,4 +1,5 @@
 package import Logging
+package import Metrics
 import RESP
 package import RegistryStore
 
@@ -53,12 +54,11 @@ package final class RedisStore: Sendable {
             revision: registry.revision, lacksRoom: table.lacksRoom)
     }
 
-    package var extraMetrics: [ExternalStoreMetric] {
-        let refused = ExternalStoreMetric(
-            "refused_keys", table.refused, isCounter: true,
-            help: "Instances in Redis skipped because they exceed this node's limits.")
-        return [refused]
-            + counters.values.map { ExternalStoreMetric($0.name, $0.value, isCounter: true, help: $0.help) }
+    package var extraMetrics: [MetricFamily] {
+        let refused: MetricFamily = .counter(
+            "regdns_store_refused_keys_total", "Instances in Redis skipped because they exceed this node's limits.",
+            table.refused)
+        return [refused] + counters.families()
     }
 
     /// Never waits. Redis has no revisions, so they are local, and every reported revision is already in the mirror.
@@ -72,13 +72,13 @@ extension RedisStore: ExternalStore {
     package var takesSingleWrites: Bool { true }
 
     package func renew(namespace: Namespace, id: String) async throws(RegistryError) {
-        if let entry = registry.entry(namespace: namespace, id: id), entry.isFromCatalog {
+        if let entry = registry.entry(namespace: namespace, id: id), entry.isFromSource {
             throw .notFound(key: entry.key)
         }
         try await writer.renew(RedisKey(namespace, id: id))
     }
 
-    package func seek(namespace: Namespace, id: String) async throws(RegistryError) {
+    package func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError) {
         try await writer.read(RedisKey(namespace, id: id))
     }
 

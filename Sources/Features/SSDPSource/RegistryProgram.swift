@@ -1,22 +1,20 @@
 import Basics
-import CLI
-import Catalogs
+import CommandSupport
+import Discovery
 import FoundationEssentials
 import HTTPClient
 import Logging
 import NIOCore
 import NIOPosix
-import Publishing
 import RegistryStore
-import SSDPSource
 import ServerRuntime
-import Settings
+package import Settings
 
 /// Emulates `registry` from RackHD's neighborhood-manager, which registers devices discovered by SSDP in Consul.
 ///
 /// If no Consul agent is running, regdns serves the Consul API itself.
-struct RegistryProgram {
-    private static let name = ReplacedProgram.registry.rawValue
+package enum RegistryProgram {
+    private static let name = "registry"
 
     private typealias Flag = GoFlags.Flag
 
@@ -40,7 +38,7 @@ struct RegistryProgram {
     /// - Parameter program: The path that the program was invoked by.
     /// - Returns: The `regdns` arguments to run if this process must serve the Consul API itself, or nil if it has
     ///   finished.
-    static func run(_ arguments: some Collection<String>, as program: String, table: SettingTable)
+    package static func run(_ arguments: some Collection<String>, as program: String, table: SettingTable)
         async throws(UserError) -> [String]?
     {
         let line = try GoFlags(arguments, of: name, flags: flags)
@@ -56,11 +54,7 @@ struct RegistryProgram {
             SSDPSettings.interfaces.spec.environmentName: "all", SSDPSettings.urns.spec.environmentName: urns,
         ]
         ProcessEnvironment.addVariables(defaults, overriding: false)
-        if let address = parsed.address {
-            try await write(to: address, datacenter: parsed.datacenter, table: table)
-            return nil
-        }
-        guard await isDefaultConsulListening() else {
+        if parsed.address == nil, await !isDefaultConsulListening() {
             StandardStreams.print(
                 "registry: nothing listens on \(defaultAddress), so regdns serves the Consul API there")
             ProcessEnvironment.addVariables(
@@ -68,8 +62,10 @@ struct RegistryProgram {
                 overriding: false)
             return ["serve"]
         }
-        try await write(
-            to: HTTPOrigin(host: defaultHost, port: defaultPort), datacenter: parsed.datacenter, table: table)
+        let origin: HTTPOrigin = parsed.address ?? HTTPOrigin(host: defaultHost, port: defaultPort)
+        try await Interruption.run(program: name) {
+            try await publish(to: origin, datacenter: parsed.datacenter, table: table, logger: $0)
+        }
         return nil
     }
 
@@ -78,11 +74,7 @@ struct RegistryProgram {
     }
 
     private static func read(_ line: GoFlags) throws(UserError) -> ParsedArguments {
-        if let argument = line.rest.first {
-            throw UserError(
-                what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(name)",
-                remedy: "see '\(name) --help'")
-        }
+        try line.requireOnlyFlags()
         var parsed = ParsedArguments()
         if let text = line.text("address") {
             guard !text.isEmpty, !text.contains("/"), let address = try? TargetAddress("consul://" + text) else {
@@ -125,11 +117,9 @@ struct RegistryProgram {
     }
 
     /// Discovers devices with SSDP and registers them in the Consul agent at `origin` until interrupted.
-    private static func write(to origin: HTTPOrigin, datacenter: String, table: SettingTable) async throws(UserError) {
-        ProcessLimits.ignoreBrokenPipes()
-        let logs = LogFactory(format: .text, level: .info)
-        logs.bootstrap()
-        let logger = logs.logger(name)
+    private static func publish(
+        to origin: HTTPOrigin, datacenter: String, table: SettingTable, logger: Logger
+    ) async throws(UserError) {
         let variables = ProcessEnvironment.environment.filter {
             $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName)
         }
@@ -138,14 +128,10 @@ struct RegistryProgram {
                 what: SSDPSettings.interfaces.spec.environmentName, why: "selects no interface",
                 remedy: "set it to an interface such as eth0, or unset it")
         }
-        let source = SSDPCatalog(ssdp, try SSDPURNList(file: ssdp.urns, registry: nil), clock: .system)
+        let source = SSDPFeed(ssdp, try SSDPURNList(file: ssdp.urns, registry: nil), clock: .system)
         let target = DeviceTarget(ConsulTarget(TargetServer(origin)), datacenter: datacenter)
         StandardStreams.print("registry: registering devices in Consul at \(origin)")
-        do {
-            try await Interruption.run { await Publisher(source, to: target, .init(), logger: logger).run() }
-        } catch {
-            throw UserError(what: name, why: "\(error)", remedy: "restart the program")
-        }
+        await Publisher(source, to: target, .init(), logger: logger).run()
     }
 
     private static var help: String {

@@ -1,5 +1,5 @@
 import APISupport
-import Catalogs
+import Discovery
 import HTTPServer
 import RegistryStore
 
@@ -48,9 +48,8 @@ struct SSDPAPI: Sendable {
             }
         }
         add(.delete, "", "ForgetSSDPURNs") { _ throws(APIError) in
-            try await apply([
-                .delete(namespace: SSDPURNList.storeLocation.namespace, key: SSDPURNList.storeLocation.key)
-            ])
+            let (namespace, key) = (SSDPURNList.storeLocation.namespace, SSDPURNList.storeLocation.key)
+            try await writer.apply([.delete(namespace: namespace, key: key)], failing: Self.changeFailed.message)
             return response(list.current().names)
         }
     }
@@ -89,13 +88,5 @@ struct SSDPAPI: Sendable {
             }
         }
         throw APIError(.conflict, Self.changeFailed.message, detail: "the list was changed concurrently; try again")
-    }
-
-    private func apply(_ intents: [Intent]) async throws(APIError) {
-        do throws(RegistryError) {
-            try await writer.apply(intents)
-        } catch {
-            throw APIError(error, failing: Self.changeFailed.message)
-        }
     }
 }

@@ -1,5 +1,5 @@
 import Basics
-package import Catalogs
+package import Discovery
 import JSON
 import RegistryStore
 
@@ -17,15 +17,15 @@ package struct SSDPDevice: Hashable, Sendable {
     package let location: String
 
     /// The registration. The URL's path is preserved only in the metadata.
-    package var reading: CatalogReading {
+    package var reading: SourceReading {
         guard case .parsed(let host, let port) = EndpointAddress(Self.withoutZone(location)), port > 0 else {
             let why =
                 location.isEmpty ? "has no LOCATION header" : "has the invalid LOCATION \"\(location.prefix(200))\""
-            return CatalogReading(warnings: ["\(service) on device \(device) \(why)"])
+            return SourceReading(warnings: ["\(service) on device \(device) \(why)"])
         }
         let metadata = JSONValue.object([("location", .string(location)), ("urn", .string(urn))])
-        return CatalogReading(items: [
-            CatalogItem(
+        return SourceReading(items: [
+            SourceItem(
                 service: service, id: NodeServiceID(node: device, id: service).text,
                 endpoint: HostPort.text(host.text, port), metadata: metadata.serialized())
         ])

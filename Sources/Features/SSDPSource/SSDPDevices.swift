@@ -1,18 +1,24 @@
+import Metrics
+
 /// Tracks SSDP announcements and their expiry. It does no I/O: datagrams and the time in milliseconds are inputs.
 ///
 /// A device may be heard on several ports (interfaces, IPv4 and IPv6), each with a different address, so announcements
 /// are stored per port. A device is removed when it is gone from all ports, and keeps one registered address while that
 /// address is valid.
 struct SSDPDevices: Sendable {
-    struct Counters: Hashable, Sendable {
+    struct Counters: Hashable, Sendable, MetricSet {
+        static let metricPrefix: String = "regdns_ssdp_"
+        private static let events: MetricDescriptor = .counter(
+            "events", "Ignored SSDP datagrams by reason, and device announcements that expired.", by: "kind")
+
         /// Datagrams that are not SSDP or lack required headers.
-        var unusable = 0
+        @Metric(events["unusable"]) var unusable = 0
         /// Announcements for URNs that are not configured.
-        var unlisted = 0
+        @Metric(events["unlisted"]) var unlisted = 0
         /// Announcements dropped because the table was full.
-        var dropped = 0
+        @Metric(events["left_out"]) var dropped = 0
         /// Announcements that expired without a `byebye`.
-        var expired = 0
+        @Metric(events["expired"]) var expired = 0
     }
 
     /// Identifies one service of one device, by the URN that the device announces.

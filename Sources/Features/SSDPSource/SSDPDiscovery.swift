@@ -1,5 +1,5 @@
 import Basics
-package import Catalogs
+package import Discovery
 package import Settings
 
 /// Discovers the devices that announce themselves on the interfaces in `--catalog-ssdp`.
@@ -22,13 +22,13 @@ package struct SSDPDiscovery: DiscoverySource {
     }
 
     package func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource {
-        var rules = CatalogRules(source: SSDPDevice.source, node: context.node, lease: Self.leaseMilliseconds)
+        var rules = SourceRules(source: SSDPDevice.source, node: context.node, lease: Self.leaseMilliseconds)
         // Retry quickly: checking for the interface is cheap, and an operator is waiting for it.
         rules.pauses.longest = 2_000
         // Each relist starts with a search.
         if let search = configuration.search { rules.relist = search.wholeMilliseconds }
         let list = try SSDPURNList(file: configuration.urns, registry: context.registry)
-        let catalog = SSDPCatalog(configuration, list, clock: context.clock)
+        let catalog = SSDPFeed(configuration, list, clock: context.clock)
         let api = SSDPAPI(list: list, registry: context.registry, writer: context.writer)
         var source = RunningSource(
             follower: context.makeFollower(catalog, rules),

@@ -1,4 +1,4 @@
-package import Catalogs
+package import Discovery
 import HTTPServer
 package import Metrics
 import NIOCore
@@ -7,7 +7,7 @@ import Synchronization
 
 /// A discovery source (a *catalog*) that registers the devices that announce themselves by SSDP on the configured
 /// interfaces.
-package final class SSDPCatalog: CatalogSource {
+package final class SSDPFeed: SourceFeed {
     package enum SourceObject: Sendable {
         case device(SSDPDevice)
         /// A placeholder for devices that were registered before startup and may not have announced themselves yet.
@@ -50,10 +50,10 @@ package final class SSDPCatalog: CatalogSource {
 
     // MARK: Listening for devices
 
-    package func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
+    package func follow(_ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void) async throws(SourceError) {
         let (wakeups, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         wakes.withLock { $0 = wake }
-        let failure = await withTaskGroup(of: CatalogError?.self) { group in
+        let failure = await withTaskGroup(of: SourceError?.self) { group in
             group.addTask { await self.watch() }
             group.addTask {
                 for await _ in wakeups {
@@ -72,14 +72,14 @@ package final class SSDPCatalog: CatalogSource {
     }
 
     /// Tracks interfaces, sends searches and expires devices, until the task is cancelled or no socket is open.
-    private func watch() async -> CatalogError? {
+    private func watch() async -> SourceError? {
         var searches: [Int64] = []
         var isFirst = true
         while !Task.isCancelled {
             let hasNewPort = await ports.update { [self] in receive($0, at: $1) }
             let now = clock.monotonicMilliseconds()
             let (names, problem) = list.current()
-            if let unavailableReason = ports.unavailableReason { return CatalogError(unavailableReason) }
+            if let unavailableReason = ports.unavailableReason { return SourceError(unavailableReason) }
             let hasNewNames = state.withLock { state in
                 state.devices.close(ports.closed, now: now, searchTime: discoveryTime)
                 let hasNewNames = state.devices.use(names)
@@ -141,25 +141,13 @@ package final class SSDPCatalog: CatalogSource {
 
     // MARK: Converting devices to instances
 
-    package func read(_ sourceObject: SourceObject) -> CatalogReading {
+    package func read(_ sourceObject: SourceObject) -> SourceReading {
         switch sourceObject {
         case .device(let device): device.reading
-        case .others: CatalogReading(unknown: .default)
-        case .sourceWarning(let text): CatalogReading(warnings: [text])
+        case .others: SourceReading(unknown: .default)
+        case .sourceWarning(let text): SourceReading(warnings: [text])
         }
     }
 
-    package func metrics() -> [MetricFamily] {
-        let counters = state.withLock { $0.devices.counters }
-        let kinds = [
-            ("unusable", counters.unusable), ("unlisted", counters.unlisted), ("left_out", counters.dropped),
-            ("expired", counters.expired),
-        ]
-        return [
-            MetricFamily(
-                "regdns_ssdp_events_total", .counter,
-                help: "Ignored SSDP datagrams by reason, and device announcements that expired.",
-                samples: kinds.map { MetricSample($0.1, labels: [("kind", $0.0)]) })
-        ]
-    }
+    package func metrics() -> [MetricFamily] { state.withLock { $0.devices.counters }.families() }
 }

@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 import JSON
 import RegistryStore
 

@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 import NIOCore
 import NIOPosix
 

@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 package import Settings
 
 /// The settings of `--catalog-ssdp`.
@@ -60,7 +60,7 @@ package struct SSDPConfiguration: Sendable {
                 remedy: "use either 'all' or a list of interfaces")
         }
         interfaces = names == ["all"] ? nil : names
-        urns = CatalogSettings.text(SSDPSettings.urns, values)
+        urns = SourceSettings.text(SSDPSettings.urns, values)
         let interval = values.value(SSDPSettings.search) ?? .seconds(600)
         search = interval == .zero ? nil : max(interval, .seconds(Self.minSearchSeconds))
     }

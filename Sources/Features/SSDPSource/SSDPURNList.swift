@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 import Files
 package import RegistryStore
 package import Settings

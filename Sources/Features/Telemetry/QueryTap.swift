@@ -1,18 +1,19 @@
-package import DNSWire
+import DNSServer
+import DNSWire
 import Synchronization
 
 /// Collects queries and responses from the DNS threads for the query log or dnstap.
 ///
 /// Each thread writes to its own ring buffer, without blocking or allocating. Entries that don't fit are dropped and
 /// counted.
-package final class QueryTap: Sendable {
-    package enum Selection: String, Sendable {
+final class QueryTap: Sendable {
+    enum Selection: String, Sendable {
         /// One query every 100 ms.
         case sampled
         case all
     }
 
-    package enum Extent: Sendable {
+    enum Extent: Sendable {
         /// Answered client queries only, reduced to the question and the response header.
         case questions
         /// Complete messages, including unanswered and upstream queries.
@@ -27,31 +28,31 @@ package final class QueryTap: Sendable {
     private let rings = Mutex<[TapRing]>([])
 
     /// - Parameter selection: Which queries to collect. Nil collects none until `use` is called.
-    package init(_ selection: Selection?, of extent: Extent = .questions) {
+    init(_ selection: Selection?, of extent: Extent = .questions) {
         self.extent = extent
         sample = selection == .all && extent == .messages ? nil : QuerySampler(selection)
     }
 
     /// Changes which queries are collected. A tap created for all messages cannot be changed.
-    package func use(_ selection: Selection?) { sample?.use(selection) }
+    func use(_ selection: Selection?) { sample?.use(selection) }
 
     /// Whether the tap collects any queries.
-    package var isOn: Bool { sample?.isOn ?? true }
+    var isOn: Bool { sample?.isOn ?? true }
 
     /// Creates a ring for one writer at a time.
-    func makeRing() -> TapRing {
+    @Sendable func makeRing() -> TapRing {
         let ring = TapRing(capacity: extent.capacity, storesMessages: extent == .messages, sample: sample)
         rings.withLock { $0.append(ring) }
         return ring
     }
 
     /// Passes the entries added since the last call to `body`, in order within each ring. Calls must not overlap.
-    package func take(_ body: (TappedQuery) -> Void) {
+    func take(_ body: (TappedQuery) -> Void) {
         for ring in rings.withLock({ $0 }) { ring.take(body) }
     }
 
     /// The total number of queries dropped because a ring was full.
-    package var droppedCount: Int { rings.withLock { $0 }.reduce(0) { $0 + $1.droppedCount } }
+    var droppedCount: Int { rings.withLock { $0 }.reduce(0) { $0 + $1.droppedCount } }
 }
 
 /// Samples queries across all threads: none, all, or one every 100 ms.
@@ -93,82 +94,32 @@ final class QuerySampler: Sendable {
     }
 }
 
-/// The client and server endpoints of a message. Unknown values are 0.
-package struct MessageEndpoints: Sendable, BitwiseCopyable {
-    enum Encryption: Sendable, BitwiseCopyable { case tls, https }
-
-    package var client = ClientAddress(octets: [])
-    package var clientPort: UInt16 = 0
-    var server = ClientAddress(octets: [])
-    var serverPort: UInt16 = 0
-    /// The protocol that encrypts the connection between them, if any.
-    var encryption: Encryption?
-
-    /// The transport of a message that arrived over a connection.
-    var streamTransport: AnswerEngine.Transport {
-        switch encryption {
-        case nil: .tcp
-        case .tls: .tls
-        case .https: .https
-        }
-    }
-}
-
-/// The metadata of a tapped query.
-struct QueryMetadata: Sendable, BitwiseCopyable {
-    var endpoints: MessageEndpoints
-    var isTCP: Bool
-    /// Whether this server sent the query upstream.
-    var isForwarded = false
-    /// Nanoseconds since 1970-01-01 UTC.
-    var queryTime: Int64
-    var answeredAt: Int64
-    /// The response size in bytes, or 0 if there was no response.
-    var answerLength = 0
-
-    var transport: AnswerEngine.Transport { isTCP ? endpoints.streamTransport : .udp }
-}
-
 /// A query and its response, as collected by a `QueryTap`.
-package struct TappedQuery: Sendable {
+struct TappedQuery: Sendable {
     let metadata: QueryMetadata
     /// The query bytes. Like `answer`, they may be shortened by the tap.
     let query: ArraySlice<UInt8>
     let answer: ArraySlice<UInt8>
 
     /// The time of the response in milliseconds since 1970-01-01 UTC.
-    package var time: Int64 { metadata.answeredAt / 1_000_000 }
-    package var client: ClientAddress { metadata.endpoints.client }
-    package var isTCP: Bool { metadata.isTCP }
+    var time: Int64 { metadata.answeredAt / 1_000_000 }
+    var client: IPAddress { metadata.endpoints.client }
+    var isTCP: Bool { metadata.isTCP }
     /// `udp`, `tcp`, `tls` or `https`.
-    package var transportName: String {
-        switch metadata.transport {
-        case .udp: "udp"
-        case .tcp: "tcp"
-        case .tls: "tls"
-        case .https: "https"
-        }
-    }
+    var transportName: String { metadata.transport.rawValue }
     /// The response size in bytes.
-    package var octets: Int { metadata.answerLength }
+    var octets: Int { metadata.answerLength }
 
     /// The question, or nil if it cannot be parsed.
-    package var question: Question? {
+    var question: Question? {
         guard var reader = try? MessageReader(Array(query)) else { return nil }
         return try? reader.nextQuestion()
     }
-    package var rcode: RCODE { RCODE(rawValue: UInt16(octet(3) & 15)) }
-    package var isTruncated: Bool { octet(2) & 2 != 0 }
+    var rcode: RCODE { RCODE(rawValue: UInt16(octet(3) & 15)) }
+    var isTruncated: Bool { octet(2) & 2 != 0 }
     /// The number of records in the answer section.
-    package var answers: Int { Int(octet(6)) << 8 | Int(octet(7)) }
+    var answers: Int { Int(octet(6)) << 8 | Int(octet(7)) }
 
     /// Returns a byte of the response's header (RFC 1035 §4.1.1), or 0 if the response is too short.
     private func octet(_ offset: Int) -> UInt8 { offset < answer.count ? answer[answer.startIndex + offset] : 0 }
-}
-
-extension ClientAddress: CustomStringConvertible {
-    package var description: String {
-        if isIPv4 { return IPAddressText.format(ipv4: UInt32(truncatingIfNeeded: bits)) }
-        return IPAddressText.format(ipv6: (UInt64(truncatingIfNeeded: bits >> 64), UInt64(truncatingIfNeeded: bits)))
-    }
 }

@@ -1,3 +1,4 @@
+import DNSServer
 import Synchronization
 
 /// A ring buffer that carries queries and responses from a DNS thread to the logging thread.
@@ -6,7 +7,7 @@ import Synchronization
 /// over with a releasing store that the other loads with acquire ordering. Records are read with the lengths stored in
 /// their header.
 @safe
-final class TapRing: @unchecked Sendable {
+final class TapRing: QueryRecorder, @unchecked Sendable {
     /// The header that precedes each record's bytes.
     private struct Head: BitwiseCopyable {
         var metadata: QueryMetadata
@@ -24,7 +25,7 @@ final class TapRing: @unchecked Sendable {
     let storesMessages: Bool
     private let sample: QuerySampler?
     private let capacity: Int
-    private let block: RawBlock
+    private let buffer: UnsafeMutableRawBufferPointer
     private let written = Atomic<Int>(0)
     private let taken = Atomic<Int>(0)
     private let missed = Atomic<Int>(0)
@@ -33,19 +34,15 @@ final class TapRing: @unchecked Sendable {
         self.capacity = capacity
         self.storesMessages = storesMessages
         self.sample = sample
-        unsafe block = RawBlock.allocate(capacity)
+        unsafe buffer = .allocate(byteCount: capacity, alignment: 16)
     }
 
-    deinit { unsafe block.free() }
+    deinit { unsafe buffer.deallocate() }
 
     // MARK: Writing
 
-    /// Whether a query answered at `now` may be sampled. Check this before gathering its metadata.
     func isDue(now: Int64) -> Bool { sample?.isDue(now: now) ?? true }
 
-    /// Appends a query and its response, which is empty if there was none. Never blocks.
-    ///
-    /// - Parameter now: The time in monotonic milliseconds, for sampling.
     func record(
         _ metadata: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
@@ -69,22 +66,13 @@ final class TapRing: @unchecked Sendable {
         written.store(start &+ size, ordering: .releasing)
     }
 
-    /// Appends a query and its response, given as arrays.
-    func record(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
-        unsafe query.withUnsafeBytes { query in
-            unsafe answer.withUnsafeBytes { answer in unsafe record(metadata, query, answer, now: now) }
-        }
-    }
-
     /// Copies `count` bytes into the ring at `position`, wrapping around at the end.
     private func copy(_ bytes: UnsafeRawBufferPointer, _ count: Int, at position: Int) {
-        guard count > 0, let source = bytes.baseAddress else { return }
+        guard count > 0, let source = bytes.baseAddress, let ring = unsafe buffer.baseAddress else { return }
         let offset = position % capacity
         let first = min(count, capacity - offset)
-        unsafe block.pointer(at: offset, count: first).copyMemory(from: source, byteCount: first)
-        if first < count {
-            unsafe block.pointer(at: 0, count: count - first).copyMemory(from: source + first, byteCount: count - first)
-        }
+        unsafe (ring + offset).copyMemory(from: source, byteCount: first)
+        if first < count { unsafe ring.copyMemory(from: source + first, byteCount: count - first) }
     }
 
     // MARK: Reading
@@ -96,7 +84,7 @@ final class TapRing: @unchecked Sendable {
         guard end > start else { return }
         let offset = start % capacity
         let first = min(end - start, capacity - offset)
-        let bytes = unsafe block.bytes(offset, first) + block.bytes(0, end - start - first)
+        let bytes = unsafe [UInt8](buffer[offset..<offset + first]) + [UInt8](buffer[..<(end - start - first)])
         taken.store(end, ordering: .releasing)
         read(bytes, body)
     }

@@ -1,5 +1,6 @@
 package import APISupport
 import Basics
+package import FeatureAPI
 package import HTTPServer
 import JSON
 import RegistryStore
@@ -59,6 +60,10 @@ package struct ClusterAPI: Sendable {
         add(.get, "preserve", "Preserves") { _ throws(APIError) in try await preserves() }
         add(.put, "preserve", "Preserve") { invocation throws(APIError) in try await preserve(invocation.call) }
         add(.post, "verify", "Verify") { _ throws(APIError) in try await verify() }
+        add(.post, "complete", "Complete") { _ throws(APIError) in
+            try await callCluster { control throws(ClusterError) in try await control.declareComplete() }
+            return Self.done
+        }
         add(.get, "events", "Events") { _ throws(APIError) in try await events() }
     }
 

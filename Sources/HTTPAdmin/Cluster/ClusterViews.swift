@@ -1,4 +1,5 @@
 import Basics
+import FeatureAPI
 import FoundationEssentials
 import HTTPServer
 import JSON

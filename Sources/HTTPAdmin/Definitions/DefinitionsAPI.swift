@@ -39,6 +39,7 @@ package struct DefinitionsAPI: Sendable {
         add(.delete, "/api/v1/definitions/{service}", "Undefine") { invocation throws(APIError) in
             try await undefine(invocation)
         }
+        routes.declare("GetDefinition", reading: .oneEntry())
     }
 
     /// Returns the namespace and key of a service's definition.
@@ -97,7 +98,7 @@ package struct DefinitionsAPI: Sendable {
         let (namespace, key) = Self.storageKey(of: service, for: invocation)
         if let entry = registry.entry(namespace: namespace, key: key) { return entry }
         guard !key.isEmpty else { return nil }
-        try await writer.seek([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
+        try await writer.fetchMissing([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
         return registry.entry(namespace: namespace, key: key)
     }
 
@@ -124,10 +125,13 @@ package struct DefinitionsAPI: Sendable {
         json.beginObject()
         var (listed, byteCount, last) = (0, 0, "")
         for entry in found.entries where byteCount < Self.maxListBytes {
+            let value = registry.value(of: entry)
+            // Under a memory limit, a full page may not fit into a response.
+            if listed > 0, json.count + value.count > ResponseLimit.bytes / 2 { break }
             last = KeyLayout.decode(entry.key)
             listed += 1
             // A value written directly to an external store may be invalid.
-            guard let text = DefinitionBody.object(in: registry.value(of: entry)) else { continue }
+            guard let text = DefinitionBody.object(in: value) else { continue }
             json.name(last)
             json.raw(text)
             byteCount += text.count

@@ -1,10 +1,12 @@
 package import APISupport
+import CEmbeddedFiles
 import HTTPServer
 import RegistryStore
 
 /// Serves the OpenAPI document at `/openapi.json`, without authentication.
 package struct OpenAPIHandler: Sendable {
-    private static let text = Array(DescriptionText.whole.utf8)
+    // SAFETY: every embedded file is a constant that ends in NUL.
+    private static let text: [UInt8] = Array(unsafe String(cString: embedded_openapi_json).utf8)
     /// A weak ETag, because the document is also served compressed.
     private static let tag = "W/\"\(SHA256.hex(text, digits: 16))\""
 
@@ -18,18 +20,7 @@ package struct OpenAPIHandler: Sendable {
     }
 
     private static func response(to call: HTTPCall) -> HTTPResponse {
-        let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
-        let clientTags = call.headers[.ifNoneMatch] ?? ""
-        // The tag matches regardless of the content encoding.
-        let isCached = clientTags == "*" || clientTags.split(separator: ",").contains { HeaderText.trimmed($0) == tag }
-        if isCached { return HTTPResponse(status: .notModified, headers: headers) }
-        var response = HTTPResponse(status: .ok, headers: headers, body: .bytes(text))
-        response.headers[.contentType] = HTTPResponse.jsonType
-        return response
+        let headers: HTTPFields = [.entityTag: tag, .cacheControl: "no-cache", .contentType: HTTPResponse.jsonType]
+        return HTTPResponse(status: .ok, headers: headers, body: .bytes(text)).conditional(on: call)
     }
-}
-
-extension HeaderName {
-    fileprivate static let eTag = HeaderName("ETag")
-    fileprivate static let ifNoneMatch = HeaderName("If-None-Match")
 }

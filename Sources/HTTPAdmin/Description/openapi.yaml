@@ -83,8 +83,10 @@ paths:
         - {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
         - {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/fields'
+        - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
+        '304': {$ref: '#/components/responses/NotModified'}
         '200':
           description: The matching instances
           content:
@@ -122,8 +124,10 @@ paths:
       summary: Get an instance
       parameters:
         - $ref: '#/components/parameters/fields'
+        - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
+        '304': {$ref: '#/components/responses/NotModified'}
         '200':
           description: The instance
           content: {application/json: {schema: {$ref: '#/components/schemas/Instance'}}}
@@ -210,8 +214,11 @@ paths:
       operationId: ListServices
       tags: [services]
       summary: List the names of all services
+      parameters:
+        - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
+        '304': {$ref: '#/components/responses/NotModified'}
         '200':
           description: The service names
           content:
@@ -233,10 +240,13 @@ paths:
       summary: List the instances of a service
       parameters:
         - {name: name, in: path, required: true, description: 'Service name', schema: {type: string, minLength: 1}, example: web}
+        - {name: healthy, in: query, description: 'List only instances that are UP, not drained and have no critical check', schema: {type: boolean}}
+        - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
+        '304': {$ref: '#/components/responses/NotModified'}
         '200':
-          description: All instances of the service, in any status
+          description: The instances of the service, in any status unless healthy is true
           content:
             application/json:
               schema:
@@ -263,6 +273,32 @@ paths:
       responses:
         <<: *tenant
         '200': {$ref: '#/components/responses/Stream'}
+  /api/v1/prometheus/targets:
+    get:
+      operationId: ListPrometheusTargets
+      tags: [services]
+      summary: List instances as Prometheus targets
+      description: The format is that of Prometheus's HTTP service discovery. Instances without a host are omitted.
+      parameters:
+        - {name: service, in: query, description: 'Only instances of one of these services', schema: {type: array, items: {type: string, minLength: 1}}}
+        - {name: tag, in: query, description: 'Only instances with all of these tags', schema: {type: array, items: {type: string, minLength: 1}}}
+        - {name: healthy, in: query, description: 'Whether to list only the instances that can take traffic', schema: {type: string, enum: ['true', 'false']}}
+        - &allow-incomplete {name: X-Regdns-Allow-Incomplete, in: header, description: 'A node that may lack data responds with 503 unless this is true or names its state, and then names its state in X-Regdns-Incomplete', schema: {type: string}, example: 'true'}
+      responses:
+        <<: *tenant
+        '200':
+          description: One target group for each instance
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  additionalProperties: false
+                  required: [targets, labels]
+                  properties:
+                    targets: {type: array, items: {type: string}, description: 'The host of the instance, with its port if it has one'}
+                    labels: {type: object, additionalProperties: {type: string}, description: 'Labels whose names start with `__meta_regdns_`'}
   /api/v1/skipped:
     get:
       operationId: ListSkipped
@@ -550,6 +586,7 @@ paths:
         {"end":true}.
       parameters:
         - {name: sources, in: query, description: 'Whether to include the instances that sources discovered', schema: {type: string, enum: ['true', 'false']}}
+        - *allow-incomplete
       responses:
         <<: *tenant
         '200': {description: 'One JSON object per line', content: {application/x-ndjson: {}}}
@@ -594,6 +631,7 @@ paths:
         that has the entry count and the SHA-256 of all previous lines.
       parameters:
         - {name: ns, in: query, description: 'Back up only this namespace', schema: &namespace {type: string, minLength: 1, maxLength: 1024, pattern: '^[^\x00-\x1f\x7f]+$'}, example: default}
+        - *allow-incomplete
       responses:
         <<: *tenant
         '200': {description: 'One JSON object per line', content: {application/x-ndjson: {}}}
@@ -731,6 +769,30 @@ paths:
         '200':
           description: Counts, configuration, problems and warnings
           content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+  /api/v1/namespaces:
+    get:
+      operationId: ListNamespaces
+      tags: [operations]
+      summary: List namespaces
+      security: *for-operators
+      responses:
+        <<: *operators
+        '200':
+          description: The default namespace and all others that have data, sorted by name
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [namespaces]
+                properties:
+                  namespaces:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [name, services, instances]
+                      properties: {name: {type: string}, services: {type: integer}, instances: {type: integer}}
   /api/v1/cache:
     delete:
       operationId: FlushCache
@@ -916,6 +978,16 @@ paths:
         '200':
           description: Success
           content: {application/json: {schema: {type: object, additionalProperties: false}}}
+  /api/v1/cluster/complete:
+    post:
+      operationId: ClusterComplete
+      tags: [cluster]
+      summary: Declare that this node has all of the cluster's data
+      description: >-
+        For the first node of a new cluster, or a node whose peers are gone for good. It is rejected while the node is
+        still joining, or lacks data that a reachable peer has.
+      security: *for-operators
+      responses: *told
   /api/v1/cluster/force-leave/{node}:
     post:
       operationId: ClusterForceLeave
@@ -1014,6 +1086,7 @@ components:
   parameters:
     holder: {name: holder, in: query, description: 'Act only if this client holds the instance, and otherwise return 410', schema: {type: string, pattern: '^[A-Za-z0-9-]{0,64}$'}}
     id: {name: id, in: path, required: true, description: 'Instance ID', schema: {type: string, minLength: 1}, example: i1}
+    known: {name: If-None-Match, in: header, description: 'The ETag of an earlier response', schema: {type: string}}
     fields:
       name: fields
       in: query
@@ -1024,6 +1097,7 @@ components:
       example: service_name,status,dns_names
   responses:
     Done: {description: 'Success; the body is empty'}
+    NotModified: {description: 'Nothing but heartbeat times has changed since the response with this ETag'}
     Defined:
       description: The definition is stored; the status is 201 if it is new
       content:
@@ -1098,7 +1172,7 @@ components:
           type: [string, 'null']
           pattern: '^([Uu][Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$'
           description: 'UP (the default), STARTING or OUT_OF_SERVICE. Only UP instances resolve'
-        tags: {type: [array, 'null'], maxItems: 64, items: {type: [string, 'null']}, description: 'Tags, which can be used in DNS names and as filters'}
+        tags: {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Tags, which can be used in DNS names and as filters. The whole instance may have 64 KiB'}
         metadata: {description: 'Any JSON value of up to 1,024 bytes'}
         lease:
           anyOf: [{type: [integer, 'null'], minimum: 0, maximum: 4294967295}, {enum: [never, '']}, {type: string, pattern: '^(0|([0-9]{1,4}[smh]){1,3})$'}, {type: [object, array, boolean]}]
@@ -1142,6 +1216,7 @@ components:
         dns_names: {$ref: '#/components/schemas/Names'}
         health: {$ref: '#/components/schemas/Health'}
         holders: {type: array, items: {type: string}, description: 'All holders of the instance; present only if the request names one'}
+        warnings: {type: array, items: {type: string}, description: 'The unknown fields of the request, which were ignored'}
         replaced:
           type: object
           description: The instance of another service that had the ID
@@ -1280,7 +1355,7 @@ components:
       required: [name, type, ttl, data, key_name, updated_at]
       properties:
         name: {type: string, description: 'The owner name in lower case, with a final dot'}
-        type: {enum: [A, AAAA, CNAME, SRV, TXT, PTR, DHCID]}
+        type: {type: string, description: "The record type, such as A, MX or TXT"}
         ttl: {type: integer, minimum: 0, maximum: 2147483647, description: 'The TTL in seconds'}
         data: {type: string, description: 'The record data as in a zone file'}
         key_name: {type: string, description: 'The TSIG key that signed the update'}
@@ -1323,10 +1398,10 @@ components:
         authoritative: {type: boolean}
         truncated: {type: boolean, description: 'Whether some records were omitted'}
         source:
-          enum: [registry, zone, hosts, kubernetes, forward, cache, local, none]
+          enum: [registry, zone, hosts, blocklist, kubernetes, forward, cache, local, none]
           description: >-
             Origin of the response: registered instances (registry), a zone file (zone), a hosts file (hosts),
-            Kubernetes cluster DNS (kubernetes),
+            a blocklist (blocklist), Kubernetes cluster DNS (kubernetes),
             an upstream server (forward), the forwarding cache (cache), a built-in name (local), or none if the query was
             refused or failed
         answers: {type: array, items: {$ref: '#/components/schemas/Record'}}
@@ -1422,7 +1497,7 @@ components:
       properties:
         address: {type: string}
         zones: {type: array, items: {type: string}, description: 'The domains that are forwarded to it; . stands for all other external names'}
-        state: {enum: [healthy, unresponsive, refusing, looping], description: 'looping if it forwards queries back to this node'}
+        state: {enum: [healthy, unresponsive, refusing, failing, looping], description: 'looping if it forwards queries back to this node'}
         latency_ms: {type: number, description: 'Smoothed response time; absent before the first response'}
         queries: {type: integer}
         errors: {type: object, additionalProperties: {type: integer}, description: 'Failed queries by kind'}

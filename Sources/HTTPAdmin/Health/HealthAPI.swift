@@ -62,6 +62,8 @@ package struct HealthAPI: Sendable {
         }
         try writer.checkContent(failing: failure)
         do throws(RegistryError) {
+            // A report does not always pass through the writer.
+            try ScopedAccess.current?.check(instanceID: invocation.parameters[0])
             try await health.report(
                 check: invocation.parameters[1], of: invocation.parameters[0], in: invocation.namespace, state: state,
                 output: output)
@@ -121,7 +123,7 @@ package struct HealthAPI: Sendable {
         }
         if !wasDrained, case .instance(let id) = target {
             if registry.entry(namespace: namespace, id: id) == nil {
-                try await writer.seek([id], in: namespace, failing: failure)
+                try await writer.fetchMissing([id], in: namespace, failing: failure)
             }
             guard let entry = registry.entry(namespace: namespace, id: id) else {
                 throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)

@@ -61,4 +61,12 @@ extension HealthCheck {
         check.headers = headers.map { Header(name: $0.name, value: "REDACTED") }
         return check
     }
+
+    /// The check without anything else that may hold credentials: its body and the query of its path.
+    var withoutCredentials: HealthCheck {
+        var check = withRedactedHeaders
+        check.path = String(path.prefix { $0 != "?" })
+        if !body.isEmpty { check.body = "REDACTED" }
+        return check
+    }
 }

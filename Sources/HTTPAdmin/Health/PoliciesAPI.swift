@@ -1,5 +1,5 @@
 package import APISupport
-package import HTTPServer
+import HTTPServer
 import JSON
 package import RegistryStore
 
@@ -10,14 +10,13 @@ package struct PoliciesAPI: Sendable {
     private let writer: any RegistryWriter
     private let maxPolicies: Int
 
-    private static let maxNameBytes = 128
-    private static let failed = APIError(.badRequest, "Failed to set the policy", detail: "body: not a valid policy")
+    private static let failed: APIError = RoutingPolicy.rejected
     private static let unknown = "Policy not found"
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
     ///   - maxPolicies: The most policies in one namespace, unless `--namespace-capacity` is lower.
-    package init(registry: Registry, writer: any RegistryWriter, maxPolicies: Int = 10_000) {
+    package init(registry: Registry, writer: any RegistryWriter, maxPolicies: Int = RoutingPolicy.maxPerNamespace) {
         self.registry = registry
         self.writer = writer
         self.maxPolicies = maxPolicies
@@ -42,26 +41,10 @@ package struct PoliciesAPI: Sendable {
     private func set(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
         let policy = try Self.policy(in: invocation.call.body, of: service)
-        let intent = try put(policy, of: service, in: invocation.namespace)
-        do throws(RegistryError) {
-            try await writer.apply([intent])
-        } catch {
-            throw APIError(error, failing: Self.failed.message)
-        }
+        try RoutingPolicy.check(service: service)
+        let intent = try policy.put(of: service, in: invocation.namespace, registry, limit: maxPolicies)
+        try await writer.apply([intent], failing: Self.failed.message)
         return .json(.ok, Self.json(policy, key: RoutingPolicy.key(of: service)))
-    }
-
-    /// Returns the write that sets a policy. Throws if the service name is invalid or the tenant has too many policies.
-    package func put(
-        _ policy: RoutingPolicy, of service: String, in tenant: Namespace, checksCapacity: Bool = true
-    ) throws(APIError) -> Intent {
-        guard service.utf8.count <= Self.maxNameBytes, !service.utf8.contains(0) else {
-            throw Self.failed.with(
-                detail: "service name: \(service.utf8.count) bytes, expected at most \(Self.maxNameBytes) and no NUL")
-        }
-        let (namespace, key) = (tenant.with(.policies), RoutingPolicy.key(of: service))
-        if checksCapacity, registry.entry(namespace: namespace, key: key) == nil { try checkCapacity(of: namespace) }
-        return .put(namespace: namespace, key: key, value: .bytes(policy.json.serialized()), lease: .permanent)
     }
 
     /// Parses a request body. It may repeat the service name, so that a client can send a response back.
@@ -79,15 +62,6 @@ package struct PoliciesAPI: Sendable {
         } catch {
             throw APIError(error, failing: failed.message)
         }
-    }
-
-    private func checkCapacity(of namespace: Namespace) throws(APIError) {
-        let capacity = registry.namespaceCapacity
-        let limit = capacity < 0 ? maxPolicies : min(capacity, maxPolicies)
-        guard registry.range(namespace: namespace, lower: [], upper: nil, limit: 1).totalCount >= limit else { return }
-        throw APIError(
-            .forbidden, Self.failed.message,
-            detail: "the namespace has reached its limit of \(limit) policies; delete one first")
     }
 
     private func delete(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
@@ -109,7 +83,7 @@ package struct PoliciesAPI: Sendable {
     private func find(_ invocation: Invocation, failing message: String) async throws(APIError) -> Entry {
         let (namespace, key) = (invocation.namespace.with(.policies), RoutingPolicy.key(of: invocation.parameters[0]))
         if let entry = registry.entry(namespace: namespace, key: key) { return entry }
-        try await writer.seek([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
+        try await writer.fetchMissing([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
         guard let entry = registry.entry(namespace: namespace, key: key) else { throw Self.notFound(invocation) }
         return entry
     }

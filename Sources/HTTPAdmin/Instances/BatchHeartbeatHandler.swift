@@ -30,7 +30,7 @@ struct BatchHeartbeatHandler: Sendable {
         if let names = try fields.strings("holders") {
             guard names.count == ids.count else { throw Self.failed.with(detail: "holders: expected one for each ID") }
             for index in names.indices {
-                holders[index] = try InstanceHolders.name(names[index], failing: Self.failed.message)
+                holders[index] = try RegistrationBody.holder(names[index], failing: Self.failed.message)
             }
         }
         let unknown: [String]
@@ -39,6 +39,7 @@ struct BatchHeartbeatHandler: Sendable {
         } catch {
             throw APIError(error, failing: Self.failed.message)
         }
+        if !unknown.isEmpty, registrar.registry.completeness.has(.refusedEntries) { throw APIError(.refusedEntries) }
         return .json(.ok) { json in
             json.member("renewed", Int64(ids.count - unknown.count))
             json.member("gone", unknown)

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -34,15 +35,6 @@ struct InstanceHolders: Equatable, Sendable {
                     name: name, deadline: json.member("deadline")?.int64Value,
                     isOverridden: json.member("overridden")?.boolValue ?? false))
         }
-    }
-
-    /// Returns the holder's name from a request, or nil if it is absent or empty.
-    static func name(_ text: String?, failing message: String) throws(APIError) -> String? {
-        guard let text, !text.isEmpty else { return nil }
-        guard text.utf8.count <= 64, text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }) else {
-            throw APIError(.badRequest, message, detail: "holder: expected at most 64 letters, digits and hyphens")
-        }
-        return text
     }
 
     /// Removes a holder, and those whose deadlines have passed.

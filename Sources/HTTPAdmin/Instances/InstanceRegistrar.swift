@@ -1,7 +1,7 @@
 import APISupport
 import Basics
 import HTTPServer
-package import RegistryStore
+import RegistryStore
 
 /// The writes that depend on who holds an instance ID (see `InstanceHolders`).
 ///
@@ -63,7 +63,7 @@ struct InstanceRegistrar: Sendable {
         if let previous, !previous.isCopied(by: body) {
             // A holder may change its endpoint, and a client's registration takes precedence over a source.
             let isOwn: Bool = body.holder.map { holders.names.contains($0) } ?? false
-            guard body.replaces || isOwn || previous.isFromCatalog else { return .taken(by: previous) }
+            guard body.replaces || isOwn || previous.isFromSource else { return .taken(by: previous) }
             holders = InstanceHolders()
         }
         var grant = Grant(lease: lease)
@@ -189,7 +189,7 @@ struct InstanceRegistrar: Sendable {
         guard writer.hasContent else {
             throw .unavailable(reason: "the external store has not been loaded yet", retryAfterSeconds: 1)
         }
-        try await writer.seek(namespace: namespace, id: id)
+        try await writer.fetchMissing(namespace: namespace, id: id)
         return registry.entry(namespace: namespace, id: id)
     }
 
@@ -204,14 +204,5 @@ struct InstanceRegistrar: Sendable {
             try? await Task.sleep(for: .milliseconds(Int.random(in: 0...attempt * 10)))
         }
         throw .unavailable(reason: "concurrent writes keep changing the instance", retryAfterSeconds: 1)
-    }
-}
-
-extension Entry {
-    /// The endpoint as it was registered, or else the host and port.
-    package var endpointText: String {
-        guard let registration else { return "" }
-        if let endpoint = registration.instance?.endpoint, !endpoint.isEmpty { return endpoint }
-        return SkyDNSMessage.defaultEndpoint(registration.host, registration.port)
     }
 }

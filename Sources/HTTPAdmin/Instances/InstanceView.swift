@@ -3,7 +3,6 @@ import Basics
 import HTTPServer
 import JSON
 import RegistryStore
-import SourceAttributes
 
 /// An entry as the HTTP API presents it, regardless of which API wrote it.
 struct InstanceView {
@@ -19,6 +18,8 @@ struct InstanceView {
     private let externalLeaseSeconds: Int64?
     private let isStatic: Bool
     private let names: DNSNames?
+    /// Whether it is already known that the default fields need no DNS names. See `DNSNames.add(to:listing:)`.
+    var hasUsualNames: Bool = false
 
     /// Returns nil if the entry's value or key does not describe a service instance.
     init?(_ entry: Entry, in registry: Registry, names: DNSNames?) {
@@ -33,7 +34,7 @@ struct InstanceView {
         // Discovered instances have no heartbeats unless they mirror another registry. Their local lease is an
         // implementation detail and is not shown.
         externalLeaseSeconds = entry.mirroredLeaseSeconds
-        isStatic = entry.lease == nil || entry.isFromCatalog && externalLeaseSeconds == nil
+        isStatic = entry.lease == nil || entry.isFromSource && externalLeaseSeconds == nil
         lease = isStatic ? nil : registry.leaseInfo(of: entry)
     }
 
@@ -58,7 +59,9 @@ struct InstanceView {
     ///
     /// - Parameter omitsEmptyHealth: Whether the default fields omit `health` for an instance that has no checks and is
     ///   not drained. Amalgam8's lists do, so that they match the original's responses.
-    func write(_ fields: InstanceFields, omitsEmptyHealth: Bool = false, into json: inout JSONWriter) {
+    /// - Returns: The range of the writer's bytes that changes with each heartbeat.
+    @discardableResult
+    func write(_ fields: InstanceFields, omitsEmptyHealth: Bool = false, into json: inout JSONWriter) -> Range<Int> {
         json.beginObject()
         json.member("id", id)
         if fields.wants(.serviceName) { json.member("service_name", service) }
@@ -75,11 +78,14 @@ struct InstanceView {
             json.name("metadata")
             json.raw(metadata)
         }
+        let start: Int = json.count
         if fields.wants(.lastHeartbeat), let lastHeartbeat { json.member("last_heartbeat", lastHeartbeat) }
+        let heartbeat: Range<Int> = start..<json.count
         if fields.wants(.tags), !tags.isEmpty { json.member("tags", tags) }
         writeExtensions(fields, into: &json)
         if entry.health != nil || fields.selected != nil || !omitsEmptyHealth { writeHealth(fields, into: &json) }
         json.endObject()
+        return heartbeat
     }
 
     private func writeHealth(_ fields: InstanceFields, into json: inout JSONWriter) {
@@ -89,7 +95,8 @@ struct InstanceView {
         }
         if fields.wants(.checks), !health.checks.isEmpty {
             // The operator configures the checks of a source, and their headers may hold credentials.
-            let checks = entry.isFromCatalog ? health.checks.map(\.withRedactedHeaders) : health.checks
+            var checks = entry.isFromSource ? health.checks.map(\.withRedactedHeaders) : health.checks
+            if ScopedAccess.hidesChecks(of: entry) { checks = checks.map(\.withoutCredentials) }
             json.member("checks", json: .array(checks.map(\.json)))
         }
         if fields.wants(.health) { json.member("health", health) }
@@ -147,9 +154,9 @@ struct InstanceView {
     /// Whether the instance resolves under its service name, or does not resolve only because of its status. In those
     /// cases responses match Amalgam8's, without DNS fields.
     private var omitsDNSFields: Bool {
-        guard let names else { return true }
+        guard let names, !hasUsualNames else { return true }
         guard names.hasDomain(entry.namespace) else { return false }
-        if !healthState.isHealthy || registration.instance?.isAnswering == false { return true }
+        if !entry.isHealthy { return true }
         return DNSNames.isExpected(names.ofEntry(entry), of: service)
     }
 
@@ -163,4 +170,9 @@ struct InstanceView {
         if let lease { return CivilTime(unixMilliseconds: lease.renewedAt).rfc3339 }
         return isStatic ? GoText.zeroTime : nil
     }
+}
+
+extension Entry {
+    /// Whether the instance is `UP`, not drained, and has no critical check.
+    var isHealthy: Bool { (health?.state ?? .passing).isHealthy && instance?.isAnswering != false }
 }

@@ -6,7 +6,7 @@ package import RegistryStore
 
 /// The native HTTP API for instances and services. It is the v1 API of the Amalgam8 registry, which regdns can replace,
 /// with extensions.
-package struct Amalgam8API: Sendable {
+package struct InstancesAPI: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
     private let registrar: InstanceRegistrar
@@ -14,15 +14,17 @@ package struct Amalgam8API: Sendable {
     private let feed: EventFeed
     private let names: DNSNames?
     private let health: HealthService?
+    private let cache: ResponseCache
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
     ///   - feed: Serves `/api/v1/events`.
     ///   - names: Looks up DNS names. If nil, responses omit them.
     ///   - health: Runs health checks. If nil, registrations with checks are rejected.
+    ///   - cache: The server's cache. Without it, the API has one of its own.
     package init(
         registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, feed: EventFeed, names: DNSNames? = nil,
-        health: HealthService? = nil
+        health: HealthService? = nil, cache: ResponseCache? = nil
     ) {
         self.registry = registry
         self.writer = writer
@@ -31,6 +33,7 @@ package struct Amalgam8API: Sendable {
         self.feed = feed
         self.names = names
         self.health = health
+        self.cache = cache ?? ResponseCache(registry: registry)
     }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
@@ -41,13 +44,7 @@ package struct Amalgam8API: Sendable {
             routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
         }
         add(.post, "/api/v1/instances", "Register") { invocation throws(APIError) in try await register(invocation) }
-        func addList(
-            _ pattern: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
-        ) {
-            routes.add(.get, pattern, Operation(name, access: .tenant, handle: handle).cancelOnDisconnect)
-        }
-        addList("/api/v1/instances", "ListInstances") { invocation throws(APIError) in try await list(invocation) }
+        InstanceLists(registry: registry, writer: writer, names: names, cache: cache).addRoutes(to: &routes)
         add(.get, "/api/v1/instances/{id}", "GetInstance") { invocation throws(APIError) in
             try await get(invocation)
         }
@@ -60,19 +57,18 @@ package struct Amalgam8API: Sendable {
         } handle: { invocation throws(APIError) in
             try await renew(invocation)
         }
-        routes.add(.put, "/api/v1/instances/{id}/heartbeat", renewal)
+        routes.add(.put, "/api/v1/instances/{id}/heartbeat", renewal.withScopedFastPath { tryRenew($0, in: $1) })
         let heartbeats = BatchHeartbeatHandler(writer: writer, registrar: registrar)
         add(.post, "/api/v1/heartbeats", "RenewMany") { invocation throws(APIError) in
             try await heartbeats.handle(invocation)
         }
-        addList("/api/v1/services", "ListServices") { invocation throws(APIError) in
-            try await listServices(invocation)
-        }
-        addList("/api/v1/services/{name}", "ListServiceInstances") { invocation throws(APIError) in
-            try await listService(invocation)
-        }
         add(.get, "/api/v1/events", "Events") { invocation throws(APIError) in try feed.handle(invocation) }
         add(.get, "/api/v1/skipped", "ListSkipped") { invocation in listSkipped(invocation.namespace) }
+        let namespaces = Operation("ListNamespaces", access: .tenant) { _ async throws(APIError) in
+            try await listNamespaces()
+        }
+        routes.add(.get, "/api/v1/namespaces", namespaces.forOperators.cancelOnDisconnect)
+        routes.declare("GetInstance", reading: .oneEntry())
     }
 
     // MARK: Writing
@@ -84,7 +80,7 @@ package struct Amalgam8API: Sendable {
         let registration = try admit(body, id: id, for: invocation, failing: RegistrationBody.failed.message)
         let grant = try await registrar.register(registration, body, lease: lease, in: invocation.namespace)
         let links = links(to: id, for: invocation)
-        var response = registrationResponse(id: id, grant, links: links, status: .created)
+        var response = registrationResponse(to: body, id: id, grant, links: links, status: .created)
         response.headers[.location] = links.instanceURL
         return response
     }
@@ -106,7 +102,7 @@ package struct Amalgam8API: Sendable {
             throw APIError(
                 .conflict, failure, detail: "this instance was written through the etcd API; update its key there")
         }
-        if let origin = entry.catalogOrigin {
+        if let origin = entry.sourceOrigin {
             throw APIError(.conflict, failure, detail: APIError.managedInstanceDetail(origin: origin))
         }
         let lease = leases.milliseconds(for: body.lease)
@@ -123,10 +119,10 @@ package struct Amalgam8API: Sendable {
             .put(
                 namespace: invocation.namespace, key: key, value: .registration(registration),
                 lease: body.leaseRequest(milliseconds: lease), preconditions: preconditions))
-        try await apply(intents, failing: failure)
+        try await writer.apply(intents, failing: failure)
         let isSameService: Bool = entry.identity?.service.isExactly(body.service) ?? true
         let grant = InstanceRegistrar.Grant(lease: lease, replaced: isSameService ? nil : entry)
-        return registrationResponse(id: id, grant, links: links(to: id, for: invocation), status: .ok)
+        return registrationResponse(to: body, id: id, grant, links: links(to: id, for: invocation), status: .ok)
     }
 
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
@@ -144,11 +140,11 @@ package struct Amalgam8API: Sendable {
             throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
         }
         // As in Amalgam8, instances discovered from a source are read-only.
-        if let origin = entry.catalogOrigin {
+        if let origin = entry.sourceOrigin {
             throw APIError(.gone, failure, detail: APIError.managedInstanceDetail(origin: origin))
         }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
-        try await apply([intent], failing: failure)
+        try await writer.apply([intent], failing: failure)
         return HTTPResponse(status: .ok)
     }
 
@@ -179,6 +175,15 @@ package struct Amalgam8API: Sendable {
         }
     }
 
+    /// The same for a scoped token, with one lookup. Returns nil on any failure, which the other paths then report.
+    private func tryRenew(_ invocation: Invocation, in scope: TokenScope) -> HTTPResponse? {
+        guard invocation.call.query == nil else { return nil }
+        let isDone: Bool = registry.tryRenew(namespace: invocation.namespace, id: invocation.parameters[0]) {
+            scope.includes($0)
+        }
+        return isDone ? HTTPResponse(status: .ok) : nil
+    }
+
     private static let renewalFailure = "Failed to renew instance registration"
 
     /// Returns the `holder` parameter. Others are ignored, as in Amalgam8.
@@ -186,7 +191,7 @@ package struct Amalgam8API: Sendable {
         let parameters: [Substring] = invocation.call.query?.split(separator: "&") ?? []
         guard let parameter = parameters.first(where: { $0.hasPrefix("holder=") }) else { return nil }
         let text: String = URLText.queryItems(String(parameter))?.first?.value ?? String(parameter)
-        return try InstanceHolders.name(text, failing: message)
+        return try RegistrationBody.holder(text, failing: message)
     }
 
     /// Returns the registration with its checks. Throws if the client may not have their targets probed.
@@ -222,39 +227,11 @@ package struct Amalgam8API: Sendable {
     /// just registered it.
     private func find(_ id: String, in namespace: Namespace, failing message: String) async throws(APIError) -> Entry? {
         if let entry = registry.entry(namespace: namespace, id: id) { return entry }
-        try await writer.seek([id], in: namespace, failing: message)
+        try await writer.fetchMissing([id], in: namespace, failing: message)
         return registry.entry(namespace: namespace, id: id)
     }
 
-    private func apply(_ intents: [Intent], failing message: String) async throws(APIError) {
-        do throws(RegistryError) {
-            try await writer.apply(intents)
-        } catch {
-            throw APIError(error, failing: message)
-        }
-    }
-
     // MARK: Reading
-
-    private func list(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        let filter = try InstanceFilter(query: invocation.call.query)
-        try writer.checkContent(failing: "Failed to list instances")
-        let namespace = invocation.namespace
-        let entries =
-            if let id = filter.id {
-                [registry.entry(namespace: namespace, id: id)].compactMap { $0 }
-            } else {
-                registry.instances(namespace: namespace, service: filter.service)
-            }
-        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-            var json = JSONWriter()
-            json.beginObject()
-            json.name("instances")
-            try await write(entries, filter.fields, into: &json) { filter.matches($0) }
-            json.endObject()
-            return .json(.ok, json)
-        }
-    }
 
     private func get(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let filter = try InstanceFilter(query: invocation.call.query)
@@ -262,63 +239,33 @@ package struct Amalgam8API: Sendable {
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure),
             let instance = InstanceView(entry, in: registry, names: names)
         else { throw APIError(.notFound, failure, detail: APIError.unknownInstanceDetail) }
-        var json = JSONWriter()
-        instance.write(filter.fields, into: &json)
-        return .json(.ok, json)
+        var (json, tag) = (JSONWriter(), EntityTag())
+        tag.add(writingTo: &json) { instance.write(filter.fields, into: &$0) }
+        return tag.response(json).conditional(on: invocation.call)
     }
 
-    private func listServices(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        try writer.checkContent(failing: "Failed to list services")
+    /// Lists the default tenant and every tenant that has entries of any kind.
+    private func listNamespaces() async throws(APIError) -> HTTPResponse {
+        try writer.checkContent(failing: "Failed to list namespaces")
+        let tenants: [Namespace] = Set(registry.namespaces().map { $0.with(.registrations) } + [.default]).sorted()
         var json = JSONWriter()
         json.beginObject()
-        json.name("services")
+        json.name("namespaces")
         json.beginArray()
-        let services = registry.serviceNames(namespace: invocation.namespace)
         var meter = ResponseMeter()
-        for (index, name) in services.enumerated() {
-            if Self.shouldYield(index) { await Task.yield() }
-            json.string(name)
-            try meter.check(json.bytes.count)
+        for (index, tenant) in tenants.enumerated() {
+            if InstanceLists.shouldYield(index) { await Task.yield() }
+            let services = registry.serviceSizes(namespace: tenant, limit: .max)
+            json.beginObject()
+            json.member("name", tenant.tenant)
+            json.member("services", Int64(services.count))
+            json.member("instances", Int64(services.reduce(0) { $0 + $1.instances }))
+            json.endObject()
+            try meter.collect(json.count) { json.takeBytes() }
         }
         json.endArray()
-        if let names, names.hasDomain(invocation.namespace) {
-            var others: [(service: String, names: [String])] = []
-            for (index, service) in services.enumerated() {
-                if Self.shouldYield(index) { await Task.yield() }
-                let resolvingNames = names.ofService(service, invocation.namespace)
-                if !DNSNames.isExpected(resolvingNames, of: service) { others.append((service, resolvingNames)) }
-            }
-            if !others.isEmpty {
-                json.name("dns_names")
-                json.beginObject()
-                for (service, names) in others {
-                    json.member(service, names)
-                    try meter.check(json.bytes.count)
-                }
-                json.endObject()
-            }
-        }
         json.endObject()
-        return .json(.ok, json)
-    }
-
-    private func listService(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        let name = invocation.parameters[0]
-        try writer.checkContent(failing: "Failed to enumerate service names")
-        let entries = registry.instances(namespace: invocation.namespace, service: name)
-        guard !entries.isEmpty else {
-            throw APIError(
-                .notFound, "Failed to enumerate service names", detail: "service \"\(name)\" has no instances")
-        }
-        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-            var json = JSONWriter()
-            json.beginObject()
-            json.member("service_name", name)
-            json.name("instances")
-            try await write(entries, .standard, into: &json) { _ in true }
-            json.endObject()
-            return .json(.ok, json)
-        }
+        return try meter.finish(.json(.ok, json))
     }
 
     /// Lists the tenant's keys whose values are not valid service records, to help debug a name that does not resolve.
@@ -335,24 +282,6 @@ package struct Amalgam8API: Sendable {
             json.endArray()
         }
     }
-
-    private func write(
-        _ entries: [Entry], _ fields: InstanceFields, into json: inout JSONWriter,
-        where isWanted: (InstanceView) -> Bool
-    ) async throws(APIError) {
-        var meter = ResponseMeter()
-        json.beginArray()
-        for (index, entry) in entries.enumerated() {
-            if Self.shouldYield(index) { await Task.yield() }
-            guard let instance = InstanceView(entry, in: registry, names: names), isWanted(instance) else { continue }
-            instance.write(fields, omitsEmptyHealth: true, into: &json)
-            try meter.check(json.bytes.count)
-        }
-        json.endArray()
-    }
-
-    /// Whether to yield before this item, so that a long list does not delay short requests.
-    private static func shouldYield(_ index: Int) -> Bool { index % 256 == 255 }
 
     // MARK: Links
 
@@ -376,7 +305,7 @@ package struct Amalgam8API: Sendable {
 
     /// Returns the response to a registration or an update, with the granted lease converted to seconds.
     private func registrationResponse(
-        id: String, _ grant: InstanceRegistrar.Grant, links: Links, status: HTTPStatus
+        to body: RegistrationBody, id: String, _ grant: InstanceRegistrar.Grant, links: Links, status: HTTPStatus
     ) -> HTTPResponse {
         .json(status) { json in
             json.member("id", id)
@@ -388,6 +317,8 @@ package struct Amalgam8API: Sendable {
             json.endObject()
             links.instance?.writeRegistrationExtensions(into: &json)
             if !grant.holders.isEmpty { json.member("holders", grant.holders) }
+            let warnings = body.unknownFields.warnings(id: id)
+            if !warnings.isEmpty { json.member("warnings", warnings) }
             guard let replaced = grant.replaced else { return }
             json.name("replaced")
             json.object { json in

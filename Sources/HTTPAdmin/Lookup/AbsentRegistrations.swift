@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 import Synchronization
@@ -25,7 +26,7 @@ struct AbsentRegistrations {
 
     /// Returns nil if the name is outside all domains or cannot refer to instances.
     init?(of question: [UInt8], _ view: DNSView, _ registry: Registry, _ namespace: Namespace) {
-        let question = Self.nativeName(of: question, view)
+        let question = view.nameScheme(containing: question)?.registryName(for: question, in: view.domains) ?? question
         guard let start = view.domains.domainOffset(question) else { return nil }
         let domain = Array(question[start...])
         var labels: [[UInt8]]?
@@ -44,16 +45,6 @@ struct AbsentRegistrations {
         derivedNames = view.names.derivedNames
         queried = labels.reversed()
         domainLabels = TreeName.labelCount(domain)
-    }
-
-    /// Translates a Consul-style service name to `SERVICE[.TAG].DOMAIN`. Returns other names unchanged.
-    static func nativeName(of question: [UInt8], _ view: DNSView) -> [UInt8] {
-        guard let start = view.domains.domainOffset(question),
-            let consul = view.configuration.nameScheme(of: Array(question[start...])) as? ConsulDomain,
-            case .service(let label, let tag)? = ConsulName(question, in: consul)
-        else { return question }
-        let domain = view.domains.tenants[Domains.defaultTenant].domain.wire
-        return TreeName.make(labels: [label] + (tag.map { [$0] } ?? []), under: domain) ?? question
     }
 
     /// Returns the registrations that exist but are not served, each with the reason.

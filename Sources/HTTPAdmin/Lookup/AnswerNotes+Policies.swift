@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -26,7 +27,7 @@ extension AnswerNotes {
     }
 
     /// Records the members that failover omitted.
-    func failOver(_ members: [Member], to preferred: [Member], priority best: Int, defaults: RecordDefaults) {
+    func failOver(_ members: [NameMember], to preferred: [NameMember], priority best: Int, defaults: RecordDefaults) {
         omit(members, but: preferred) { member in
             "its priority \(defaults.priority(member.registration.priority)) is a fallback for priority \(best), "
                 + "which has instances that resolve (failover)"

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -20,7 +21,7 @@ extension AnswerNotes {
     func reasons(_ context: Context) -> [AnswerReason] {
         var contents = contents
         var reasons = contents.reasons
-        var answered: [Member.Identity: Entry] = [:]
+        var answered: [NameMember.Identity: Entry] = [:]
         for candidate in contents.candidates where candidate.use.isAnswered {
             answered[candidate.member.identity] = candidate.member.entry
         }
@@ -107,7 +108,7 @@ extension AnswerNotes {
     }
 
     /// Describes what each wildcard in the query matched, or returns nil if the names don't line up.
-    private func wildcardMeanings(_ member: Member) -> String? {
+    private func wildcardMeanings(_ member: NameMember) -> String? {
         let queried = TreeName.labels(of: question).reversed().map(Array.init)
         let found = Array(TreeName.labels(of: member.name).reversed())
         guard found.count >= queried.count else { return nil }
@@ -119,7 +120,7 @@ extension AnswerNotes {
     }
 
     /// Describes a registration's TTL and where it comes from.
-    private func ttlDescription(of member: Member, _ context: Context) -> String {
+    private func ttlDescription(of member: NameMember, _ context: Context) -> String {
         let own = Int64(member.registration.ttl)
         let slot = member.entry.deadlineSlot
         let left = context.deadlines.answerMilliseconds(slot, now: context.now)
@@ -135,7 +136,7 @@ extension AnswerNotes {
 
     /// Describes why a matching registration has no record in the response.
     ///
-    /// - Parameter duplicate: The included registration with the same `Member.Identity`, if any.
+    /// - Parameter duplicate: The included registration with the same `NameMember.Identity`, if any.
     private func absence(
         of candidate: Candidate, duplicate: Entry?, _ contents: Contents, _ context: Context
     ) -> String {

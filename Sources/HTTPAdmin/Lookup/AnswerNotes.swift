@@ -1,15 +1,15 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 import Synchronization
 
-/// Collects the facts behind a response while it is composed for `Explainer`. Ordinary queries have no notes and pay
-/// nothing for them.
+/// Collects the facts behind a response while it is composed for `Explainer`.
 ///
 /// The notes belong to one tenant and never include another tenant's registrations.
-final class AnswerNotes: Sendable {
+final class AnswerNotes: LookupObserver {
     /// A registration that the lookup found, and whether it was used.
     struct Candidate: Sendable {
-        let member: Member
+        let member: NameMember
         /// The name that was searched, in tree labels. Nil if the registration was found by its address.
         let top: [UInt8]?
         var use = Use.undecided
@@ -44,7 +44,7 @@ final class AnswerNotes: Sendable {
         var reasons: [AnswerReason] = []
         /// The texts of `reasons`, so that none is added twice.
         fileprivate var texts: Set<String> = []
-        var source: AnswerExplanation.Source?
+        var source: AnswerSource?
         /// Whether the query contains SkyDNS wildcards.
         var isPattern = false
         var hasUniformTTL = false
@@ -62,12 +62,9 @@ final class AnswerNotes: Sendable {
     let domains: Domains
     let derivedNames: DerivedNames
     let question: [UInt8]
-    /// The requesting tenant, or nil if its namespace has no domain.
-    let tenant: Int?
+    let caller: Caller
     /// Whether the tenant may see details, which is true unless the name is in another tenant's domain.
     let isOwn: Bool
-    /// The caller's address, which decides whether it is allowed recursion.
-    let client: ClientAddress
     private let state = Mutex(Contents())
     /// The notes that `begin` starts from.
     private let initial = Mutex(Contents())
@@ -75,18 +72,14 @@ final class AnswerNotes: Sendable {
     /// - Parameter question: The lowercased query name.
     init(
         _ question: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?,
-        client: ClientAddress = ClientAddress(octets: [])
+        client: IPAddress = IPAddress.unspecified
     ) {
-        self.client = client
+        caller = Caller(tenant: tenant, client: client)
         self.question = question
         self.domains = domains
         self.derivedNames = derivedNames
-        self.tenant = tenant
         isOwn = domains.owner(of: question).map { $0 == tenant } ?? true
     }
-
-    /// Whether the tenant may query the domains of `owner`: its own, or those without client restrictions.
-    func mayQuery(_ owner: Int) -> Bool { owner == tenant || domains.isOpen(owner) }
 
     var contents: Contents { state.withLock { $0 } }
 
@@ -102,7 +95,7 @@ final class AnswerNotes: Sendable {
         initial.withLock { $0 = contents }
     }
 
-    func note(_ subject: AnswerReason.Subject, _ text: String) {
+    func note(_ subject: NoteSubject, _ text: String) {
         guard isOwn else { return }
         state.withLock { state in
             guard state.reasons.count < Self.maxReasons, state.texts.insert(text).inserted else { return }
@@ -110,8 +103,7 @@ final class AnswerNotes: Sendable {
         }
     }
 
-    /// Records the origin of the response. The first call wins.
-    func setSource(_ source: AnswerExplanation.Source) { state.withLock { $0.source = $0.source ?? source } }
+    func setSource(_ source: AnswerSource) { state.withLock { $0.source = $0.source ?? source } }
 
     // MARK: Registrations
 
@@ -120,7 +112,7 @@ final class AnswerNotes: Sendable {
     /// - Parameters:
     ///   - top: The node's original name.
     ///   - total: The size of the whole set, if `members` is a sample.
-    func find(_ members: [Member], at node: NameNode, named top: [UInt8]?, of total: Int?) {
+    func find(_ members: [NameMember], at node: NameNode, named top: [UInt8]?, of total: Int?) {
         let top = top ?? node.name
         if node.name != top { noteDerived(node.name, of: top) }
         if let total {
@@ -132,7 +124,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Notes the registrations below a name that its scope hides. Those in `included` are returned for another reason.
-    func hide(_ members: [Member], _ hidden: ViewTree.Hidden, at node: NameNode, keeping included: [Member]) {
+    func hide(_ members: [NameMember], _ hidden: ViewTree.Hidden, at node: NameNode, keeping included: [NameMember]) {
         guard !members.isEmpty else { return }
         let name = text(node.name)
         let why =
@@ -149,15 +141,13 @@ final class AnswerNotes: Sendable {
 
     /// Records why the members that are not in `included` were omitted. In an ANY query, a member used for any type
     /// stays included.
-    func omit(_ members: [Member], but included: [Member], _ why: (Member) -> String) {
+    func omit(_ members: [NameMember], but included: [NameMember], _ why: (NameMember) -> String) {
         guard included.count < members.count else { return }
         let includedIDs = Set(included.map { ObjectIdentifier($0.entry) })
         state.withLock { state in
             for member in members where !includedIDs.contains(ObjectIdentifier(member.entry)) {
                 guard let position = position(of: member, nil, &state), !state.candidates[position].use.isAnswered
-                else {
-                    continue
-                }
+                else { continue }
                 state.candidates[position].use = .omitted(why(member))
             }
         }
@@ -165,8 +155,8 @@ final class AnswerNotes: Sendable {
 
     /// Returns a registration's index in the candidates, adding it if needed. Returns nil if it belongs to another
     /// tenant or the list is full.
-    private func position(of member: Member, _ top: [UInt8]?, _ state: inout Contents) -> Int? {
-        guard isOwn, domains.number(of: member.entry.namespace) == tenant else { return nil }
+    private func position(of member: NameMember, _ top: [UInt8]?, _ state: inout Contents) -> Int? {
+        guard isOwn, domains.number(of: member.entry.namespace) == caller.tenant else { return nil }
         let id = ObjectIdentifier(member.entry)
         if let position = state.positions[id] { return position }
         guard state.candidates.count < Self.maxCandidates else { return nil }
@@ -176,7 +166,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records the registrations that SkyDNS's group rule omitted.
-    func group(_ members: [Member], _ included: [Member]) {
+    func group(_ members: [NameMember], _ included: [NameMember]) {
         let group = included.lazy.map(\.registration.group).first { !$0.isEmpty } ?? ""
         omit(members, but: included) { member in
             "its group \"\(member.registration.group)\" differs from \"\(group)\", the group of the shortest name"
@@ -184,9 +174,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records that a registration is included in the response.
-    func use(
-        _ member: Member, priority: Int? = nil, weights: SRVWeights? = nil, records: ArraySlice<PlainRecord> = []
-    ) {
+    func include(_ member: NameMember, priority: Int?, weights: SRVWeights?, records: ArraySlice<PlainRecord>) {
         setSource(.registry)
         state.withLock { state in
             guard let position = position(of: member, nil, &state) else { return }
@@ -231,7 +219,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records the use of an RRset from a zone file. `isSource` is false if the response comes from another server.
-    func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8], isSource: Bool = true) {
+    func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8], isSource: Bool) {
         if isSource, file.zone.authority.apex != Localhost.name { setSource(.zone) }
         let nodeName = text(file.node.name)
         let zone = text(file.zone.authority.apex)
@@ -288,5 +276,15 @@ final class AnswerNotes: Sendable {
     func text(_ name: [UInt8]) -> String {
         let queried = (try? OwnerName(wire: name)) ?? derivedNames.plain(name).flatMap { try? OwnerName(wire: $0) }
         return queried?.textWithoutFinalDot ?? "?"
+    }
+
+    /// Records whether the PTR record of an instance points to its service, as `--ptr-names service` requests.
+    func notePointer(toService service: [UInt8], isUsed: Bool) {
+        note(
+            .name,
+            isUsed
+                ? "The PTR record points to the service name \(text(service)) (--ptr-names service)."
+                : "The PTR record points to the instance, because \(text(service)) is too large or does not always "
+                    + "return this address (--ptr-names service).")
     }
 }

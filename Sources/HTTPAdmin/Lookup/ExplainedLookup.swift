@@ -1,14 +1,14 @@
-import CLI
+import DNSClient
 import DNSServer
 import DNSWire
-import HTTPAdmin
 import HTTPServer
 import JSON
+import NIOCore
 import RegistryStore
 
 /// Resolves a name and returns the DNS response, with an explanation, as a JSON document.
 struct ExplainedLookup: Sendable {
-    let dns: DNSServerService
+    let explainer: Explainer
 
     /// - Parameters:
     ///   - name: A domain name, or an IP address for a reverse lookup.
@@ -25,7 +25,8 @@ struct ExplainedLookup: Sendable {
         } catch {
             throw APIError(.badRequest, LookupAPI.failure, detail: "\(error.field): \(error.why), \(error.remedy)")
         }
-        return document(question, await dns.explain(question, for: namespace, from: client))
+        let address = IPAddress(client.flatMap { try? SocketAddress(ipAddress: $0, port: 0) })
+        return document(question, await explainer.explain(question, for: namespace, from: address))
     }
 
     private func document(_ question: Question, _ explanation: AnswerExplanation) -> JSONValue {

@@ -1,5 +1,6 @@
 import Basics
 import DNSClient
+import DNSServer
 import DNSWire
 import NIOCore
 
@@ -11,9 +12,9 @@ extension Explainer {
         guard var request = ForwardRequest(query: query.bytes, transport: .udp, limit: WireFormat.maxTCPSize) else {
             return .failure(.formErr, nil)
         }
-        let snapshot = deferred.snapshot
+        let (snapshot, forwarder) = (deferred.snapshot, deferred.forwarder)
         request.rotatesAddresses = snapshot.rotatesAddresses
-        if let zone = stubs?.zone(for: notes.question, notes: notes) {
+        if let zone = deferred.stubs?.zone(for: notes.question, caller: notes.caller) {
             let servers = zone.servers.map { HostPort.text($0.ipAddress ?? "?", $0.port ?? 0) }.joined(separator: ", ")
             notes.note(
                 .forward,
@@ -49,7 +50,7 @@ extension Explainer {
         } else if route.zone == nil {
             notes.note(.domain, "\(name) is outside this server's domains and zones.")
         }
-        guard let zone = route.zone, snapshot.allows(notes.client) else { return }
+        guard let zone = route.zone, snapshot.allows(notes.caller.client) else { return }
         notes.note(
             .forward,
             "\(name) is in the forward zone \(zone.textWithoutFinalDot), which is forwarded to "
@@ -62,8 +63,8 @@ extension Explainer {
         }
         notes.note(
             .access, "Only clients in \(Self.text(snapshot.clients)) may resolve external names (--allow-recursion).")
-        let bytes = notes.client.octets
-        if !snapshot.allows(notes.client), let own = IPNetwork(octets: bytes, prefixLength: 8 * bytes.count) {
+        let bytes = notes.caller.client.octets
+        if !snapshot.allows(notes.caller.client), let own = IPNetwork(octets: bytes, prefixLength: 8 * bytes.count) {
             notes.note(.access, "Your address, \(own), is not allowed.")
         }
     }

@@ -1,4 +1,5 @@
 import Basics
+import DNSServer
 import DNSWire
 import RegistryStore
 import Synchronization
@@ -9,44 +10,32 @@ import Synchronization
 /// tenant's own clients see, and only the unrestricted names of other tenants. External names are forwarded only if the
 /// caller's address is allowed recursion.
 final class Explainer: Sendable {
-    private let view: DNSView
     private let registry: Registry
     private let engine: Mutex<EngineBox>
     let deferred: DeferredAnswers
-    let forwarder: any QueryForwarder
-    let stubs: StubMatcher?
-    private let clock: RegistryClock
 
-    init(
-        view: DNSView, registry: Registry, engine: EngineBox, deferred: DeferredAnswers, forwarder: any QueryForwarder,
-        stubs: StubMatcher?, clock: RegistryClock
-    ) {
-        self.view = view
+    private var view: DNSView { deferred.view }
+
+    init(registry: Registry, engine: EngineBox, deferred: DeferredAnswers) {
         self.registry = registry
         self.engine = Mutex(engine)
         self.deferred = deferred
-        self.forwarder = forwarder
-        self.stubs = stubs
-        self.clock = clock
     }
 
     /// - Parameter client: The caller's address.
     func explain(
-        _ question: Question, for namespace: Namespace, from client: ClientAddress
+        _ question: Question, for namespace: Namespace, from client: IPAddress
     ) async -> AnswerExplanation {
         let notes = AnswerNotes(
             question.name.folded.wire, domains: view.domains, derivedNames: view.names.derivedNames,
             tenant: view.domains.number(of: namespace), client: client)
         guard let message = try? Message(reading: await answer(question, notes)) else {
             // Not expected: the engine stays silent only for messages that are not queries.
-            return AnswerExplanation(message: Self.failure(question), source: .none, reasons: [])
+            let failure = Message(id: 0, flags: .response, rcode: .servFail, questions: [question])
+            return AnswerExplanation(message: failure, source: .none, reasons: [])
         }
         return AnswerExplanation(
             message: message, source: source(of: message, notes), reasons: reasons(message, question, notes, namespace))
-    }
-
-    static func failure(_ question: Question) -> Message {
-        Message(id: 0, flags: .response, rcode: .servFail, questions: [question])
     }
 
     // MARK: Resolving
@@ -56,10 +45,11 @@ final class Explainer: Sendable {
             .finish()
         let query = DeferredQuery(
             bytes: bytes, deferral: .forward, transport: .tcp,
-            path: .tcp(MessageEndpoints(client: notes.client), { _ in }))
+            path: .tcp(MessageEndpoints(from: notes.caller.client), { _ in }))
         var known: [ExternalQuestion: ExternalAnswer] = [:]
         for _ in 0...DeferredAnswers.maxRounds {
-            switch compose(bytes, known, notes) {
+            let outcome = engine.withLock { deferred.run($0) { $0.explain(bytes, externals: known, notes: notes) } }
+            switch outcome {
             case .response(let response): return response
             case .drop: return []
             case .deferred(.external(let missing)): known.merge(await deferred.answers(to: missing)) { $1 }
@@ -77,39 +67,21 @@ final class Explainer: Sendable {
         return deferred.failure(.servFail, nil, query)
     }
 
-    private func compose(
-        _ query: [UInt8], _ known: [ExternalQuestion: ExternalAnswer], _ notes: AnswerNotes
-    ) -> EngineBox.Outcome {
-        let now = clock.monotonicMilliseconds()
-        let seconds = clock.unixMilliseconds() / 1000
-        return engine.withLock { engine in
-            engine.value.enter(now: now, unixSeconds: seconds)
-            defer { engine.value.leave() }
-            return engine.explain(query, externals: known, notes: notes)
-        }
-    }
-
     static func text(_ networks: [IPNetwork]) -> String {
         networks.map(\.description).joined(separator: ", ")
     }
 
     // MARK: Reasons
 
-    private func source(of message: Message, _ notes: AnswerNotes) -> AnswerExplanation.Source {
+    private func source(of message: Message, _ notes: AnswerNotes) -> AnswerSource {
         switch message.rcode {
         case .noError, .nxDomain, .yxDomain: break
         default: return .none
         }
         if let source = notes.contents.source { return source }
-        if let provided = providedDomain(containing: notes.question) { return provided.source }
+        if let provided = view.nameScheme(containing: notes.question) as? ProvidedDomain { return provided.source }
         let isInRegistryDomain = view.domains.owner(of: notes.question) != nil
         return isInRegistryDomain ? .registry : .zone
-    }
-
-    private func providedDomain(containing name: [UInt8]) -> ProvidedDomain? {
-        view.domains.domainOffset(name).flatMap {
-            view.configuration.nameScheme(of: Array(name[$0...])) as? ProvidedDomain
-        }
     }
 
     private func reasons(
@@ -123,7 +95,7 @@ final class Explainer: Sendable {
         }
         let context = AnswerNotes.Context(
             type: question.type, configuration: view.configuration, deadlines: registry.deadlines,
-            now: clock.monotonicMilliseconds(), answers: message.answers)
+            now: deferred.clock.monotonicMilliseconds(), answers: message.answers)
         let absent = AbsentRegistrations(of: notes.question, view, registry, namespace)
         let unserved = (absent?.unserved() ?? []).map { entry, why in
             AnswerReason(.leftOut, "\(notes.label(entry)) is omitted: \(why).", entry: entry)
@@ -158,9 +130,8 @@ final class Explainer: Sendable {
             let zone = zones.zones[number]
         else { return nil }
         let apex = notes.text(zone.authority.apex)
-        let keys =
-            zones.signing?.onlineZone(zone).map { "with the keys of \(apex) (--dnssec-denial \($0.mode.rawValue))" }
-            ?? "in the zone file of \(apex)"
+        let online = zones.signing.flatMap { $0.signsOnline(zone) ? $0.denialName : nil }
+        let keys = online.map { "with the keys of \(apex) (--dnssec-denial \($0))" } ?? "in the zone file of \(apex)"
         return AnswerReason(.domain, "The response is signed \(keys). Queries with the DO bit get its DNSSEC records.")
     }
 
@@ -194,7 +165,7 @@ final class Explainer: Sendable {
             ExtendedErrorCode(rawValue: UInt16($0.data[0]) << 8 | UInt16($0.data[1]))
         }
         switch code {
-        case .notReady? where providedDomain(containing: notes.question) != nil:
+        case .notReady? where view.nameScheme(containing: notes.question) is ProvidedDomain:
             return "\(name) cannot be resolved until the data of its domain has been loaded."
         case .notReady?: return "The registry has not finished loading or may be out of date."
         case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."
@@ -204,5 +175,12 @@ final class Explainer: Sendable {
             return isFromOtherServer
                 ? "No server that the query was forwarded to gave a usable response." : "\(name) could not be resolved."
         }
+    }
+}
+
+extension DNSView {
+    /// Returns the name scheme of the domain that contains a lowercased name, if it has one.
+    func nameScheme(containing name: [UInt8]) -> (any NameScheme)? {
+        domains.domainOffset(name).flatMap { configuration.nameScheme(of: Array(name[$0...])) }
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import DNSServer
 import RegistryStore
 
 /// Describes the health of the instances in an explanation, and whether their services are failing open.

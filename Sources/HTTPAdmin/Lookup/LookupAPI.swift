@@ -18,7 +18,7 @@ package struct LookupAPI: Sendable {
     /// The error message for a failed lookup.
     package static let failure = "Failed to look up the name"
 
-    /// - Parameter explain: Queries the DNS server, which this module does not depend on.
+    /// - Parameter explain: Queries the DNS server.
     package init(explain: @escaping Explain) { self.explain = explain }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {

@@ -2,8 +2,9 @@ package import APISupport
 package import HTTPServer
 import JSON
 package import Metrics
+import RegistryService
 package import RegistryStore
-package import ServerRuntime
+import ServerRuntime
 
 /// Serves health and readiness to everyone, and metrics and status to operators.
 package struct OperationsAPI: Sendable {
@@ -22,40 +23,13 @@ package struct OperationsAPI: Sendable {
         }
     }
 
-    /// Server state supplied by the composition root. The closures are called per request, from any thread.
-    package struct Providers: Sendable {
-        /// Why the node is not ready; empty when it is.
-        package var notReady: @Sendable () -> [String] = { [] }
-        /// Returns the components that have hung or exited and need a restart, or an empty array. Must not block on
-        /// anything that could hang.
-        package var livenessFailures: @Sendable () -> [String] = { [] }
-        /// Facts for `/healthz`, in order: `store`, `sync`, ….
-        package var statusFields: @Sendable () -> [(name: String, value: String)] = { [] }
-        /// Returns the problems that `/readyz` and `/api/v1/status` report as `degraded`, without affecting readiness.
-        package var degradations: @Sendable () -> [Degradation] = { [] }
-        /// Returns warnings about settings that are permissive or ineffective and may be unintended.
-        package var warnings: @Sendable () -> [String] = { [] }
-        /// Returns additional statistics for `/api/v1/status` in display order, such as queries per second and members.
-        package var statistics: @Sendable () -> [(name: String, value: Double)] = { [] }
-        /// Returns the 1, 5 and 15 minute load averages.
-        package var loadAverages: @Sendable () -> [Double] = { LoadAverage.read() }
-        /// Returns the status of the discovery sources, for `/api/v1/sources`.
-        package var catalogs: @Sendable () -> [Catalog] = { [] }
-        /// Returns the status of the upstream DNS servers, for `/api/v1/status`.
-        package var upstreams: @Sendable () -> [Upstream] = { [] }
-        /// Flushes the forwarding cache, for `/api/v1/cache`.
-        package var flushCache: FlushCache = { ($0, 0) }
-        package var metrics: [MetricProvider] = []
-        package init() {}
-    }
-
     private let registry: Registry
     private let build: Build
-    let providers: Providers
+    let providers: StatusProviders
     private let clock: RegistryClock
     private let startedAt: Int64
 
-    package init(registry: Registry, build: Build, providers: Providers, clock: RegistryClock = .system) {
+    package init(registry: Registry, build: Build, providers: StatusProviders, clock: RegistryClock = .system) {
         self.registry = registry
         self.build = build
         self.providers = providers
@@ -80,7 +54,7 @@ package struct OperationsAPI: Sendable {
         add("/readyz", "Ready", head: true) { readiness() }
         add("/metrics", "Metrics", head: true, forOperators: true) { metrics() }
         let statusPage = Operation("Status", access: .tenant) { _ in status() }
-        let sourcesPage = Operation("Sources", access: .tenant) { _ in catalogs() }
+        let sourcesPage = Operation("Sources", access: .tenant) { _ in sources() }
         routes.add(.get, "/api/v1/status", statusPage.forOperators.operational)
         routes.add(.get, "/api/v1/sources", sourcesPage.forOperators.operational)
         let flush = Operation("FlushCache", access: .tenant) { invocation async throws(APIError) in
@@ -97,7 +71,7 @@ package struct OperationsAPI: Sendable {
 
     /// Returns Amalgam8's health page.
     private func uptime() -> HTTPResponse {
-        let loads = providers.loadAverages()
+        let loads = providers.loadAverages?() ?? LoadAverage.read()
         return .json(.ok) { json in
             json.name("UPTIME")
             json.beginObject()

@@ -41,7 +41,7 @@ package final class HTTPPart: Service, ServerPart {
         self.hangReport = hangReport
         tls = configuration.tls
         var limits = HTTPLimits()
-        limits.fit(.httpBuffers, of: context.memory)
+        limits.fit(.httpBuffers, of: context.memory, connections: context.connectionMemory)
         memory = context.memory
         for (path, bytes) in bodyBytesByPath { limits.bodyBytesByPath[path[...]] = bytes }
         // A client that connects and sends nothing gets the same timeout as for its first request head.
@@ -94,14 +94,14 @@ package final class HTTPPart: Service, ServerPart {
     /// Returns the HTTP/2 metrics of the HTTP port, which serves no gRPC calls.
     private func http2Metrics(_ counters: GRPCCounters) -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_http2_connections_cut_total", .counter,
-                help: "HTTP/2 connections to the HTTP port that the server closed forcibly, by reason.",
-                samples: counters.forcedCloses.map { MetricSample($0.count, labels: [("reason", $0.reason)]) }),
-            MetricFamily(
-                "regdns_http2_requests_refused_total", .counter,
-                help: "HTTP/2 requests to the HTTP port rejected because of the request memory limit.",
-                value: counters.memoryOverLimit),
+            .counter(
+                "regdns_http2_connections_cut_total",
+                "HTTP/2 connections to the HTTP port that the server closed forcibly, by reason.", by: "reason",
+                counters.forcedCloses),
+            .counter(
+                "regdns_http2_requests_refused_total",
+                "HTTP/2 requests to the HTTP port rejected because of the request memory limit.",
+                counters.memoryOverLimit),
         ]
     }
 }

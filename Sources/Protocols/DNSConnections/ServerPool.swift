@@ -100,6 +100,7 @@ final class ServerPool {
 
     private func dispatch() {
         let now = state.loop.now
+        drainSilentConnections(now: now)
         let isSingleUse = now < singleUseUntil
         for connection in connections where connection.hasRoom {
             while connection.hasRoom, let query = waiting.popFirst() {
@@ -118,6 +119,16 @@ final class ServerPool {
         let capacity = expectedCapacity.map { isSingleUse ? 1 : $0 } ?? waiting.count
         let needed = (waiting.count + capacity - 1) / capacity - connections.count { !$0.isEstablished }
         for _ in 0..<max(0, min(needed, state.limits.maxConnections - connections.count)) { connect() }
+    }
+
+    /// A NAT or a change of address drops connections without notice, and usually all of them. So once one has gone
+    /// silent, new queries and retries avoid every connection that has received nothing since then.
+    private func drainSilentConnections(now: NIODeadline) {
+        let cutoff = now - state.limits.silenceTimeout
+        guard let since = connections.lazy.compactMap(\.silentSince).filter({ $0 <= cutoff }).max() else { return }
+        for connection in connections where connection.isUsable && connection.lastReceived <= since {
+            connection.drain()
+        }
     }
 
     private func connect() {

@@ -36,6 +36,10 @@ final class UpstreamConnection {
     /// The connect timeout, and then the idle timeout.
     private var timer: Scheduled<Void>?
     private var lastUsed = NIODeadline.distantPast
+    /// When the handshake completed or the last response arrived.
+    private(set) var lastReceived = NIODeadline.distantPast
+    /// When a query was last sent while none was in flight.
+    private var busySince = NIODeadline.distantPast
     /// The number of responses so far.
     private var receivedCount = 0
     /// True from the end of the setup until the waiting queries have been dispatched.
@@ -49,6 +53,9 @@ final class UpstreamConnection {
     var isEstablished: Bool { transport != nil }
     var isUsable: Bool { phase == .usable }
     var hasRoom: Bool { isUsable && inFlight.count < transport?.capacity ?? 0 }
+
+    /// Since when the connection has owed a response and received none, or nil if no query is in flight.
+    var silentSince: NIODeadline? { inFlight.isEmpty ? nil : max(busySince, lastReceived) }
 
     /// The error for a timeout in the current step of the setup, or nil after the setup.
     var setupTimeoutError: UpstreamError? {
@@ -129,7 +136,7 @@ final class UpstreamConnection {
         self.transport = transport
         phase = .usable
         timer?.cancel()
-        lastUsed = loop.now
+        (lastUsed, lastReceived) = (loop.now, loop.now)
         closeIfIdle()
         server.connectionEstablished(capacity: transport.capacity)
         hasJustOpened = true
@@ -139,6 +146,7 @@ final class UpstreamConnection {
     // MARK: Queries
 
     func send(_ query: PendingQuery) {
+        if inFlight.isEmpty { busySince = loop.now }
         inFlight[query.number] = query
         query.connection = self
         query.receivedCountAtSend = receivedCount
@@ -151,6 +159,7 @@ final class UpstreamConnection {
     func complete(_ query: PendingQuery, with result: Result<[UInt8], UpstreamError>) {
         guard query.connection === self else { return }
         receivedCount += 1
+        lastReceived = loop.now
         remove(query)
         query.finish(result)
     }

@@ -1,4 +1,5 @@
 package import DNSClient
+import Metrics
 package import NIOCore
 import Synchronization
 
@@ -22,6 +23,8 @@ package final class UpstreamConnections: Sendable {
         package var maxWaitingQueries = 4096
         /// The timeout for connecting, including the TLS handshake.
         package var connectTimeout = TimeAmount.seconds(5)
+        /// How long a connection may owe a response and receive none before it gets no further queries.
+        package var silenceTimeout = TimeAmount.seconds(1)
         /// How long an unused TCP connection stays open (RFC 7766 §6.2.3).
         package var idleTimeout = TimeAmount.seconds(10)
         /// How long an unused TLS or HTTPS connection stays open. These cost more to establish.
@@ -30,14 +33,20 @@ package final class UpstreamConnections: Sendable {
         package init() {}
     }
 
-    package struct Statistics: Hashable, Sendable {
+    package struct Statistics: Hashable, Sendable, MetricSet {
+        package static let metricPrefix: String = "regdns_forward_"
+
         /// The connections that are open or being established.
+        @Metric(.gauge("connections", "Open TCP, TLS and HTTPS connections to upstreams."))
         package var openConnections = 0
-        /// The connection attempts so far.
+        @Metric(.counter("connection_attempts", "Attempts to connect to an upstream."))
         package var connectionAttempts = 0
-        /// The queries that were sent again because their connection closed.
+        @Metric(.counter("connection_retries", "Queries sent again because their connection closed."))
         package var retries = 0
-        /// The queries that were rejected because all connections to their server were full.
+        @Metric(
+            .counter(
+                "connection_rejections",
+                "Queries rejected because too many were waiting for a connection to their upstream."))
         package var rejectedQueries = 0
     }
 

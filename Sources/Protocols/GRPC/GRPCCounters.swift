@@ -1,22 +1,27 @@
+import Metrics
 import Synchronization
 
-/// A snapshot of a gRPC server's counters.
-package struct GRPCCounters: Sendable, Equatable {
+/// A snapshot of a gRPC server's counters. The declared metrics are exported only for the etcd port.
+package struct GRPCCounters: Sendable, Equatable, MetricSet {
+    package static let metricPrefix: String = "regdns_grpc_"
+    private static let refused: MetricDescriptor = .counter(
+        "calls_refused", "etcd v3 gRPC calls rejected or aborted, by reason.", by: "reason")
+
     /// Completed calls by status. Calls that the client abandoned count as `cancelled`.
     package var calls: [GRPCStatusCode: Int] = [:]
-    /// The number of calls in flight.
-    package var callsOpen = 0
+    @Metric(.gauge("calls", "etcd v3 gRPC calls in progress.")) package var callsOpen = 0
+    @Metric(.counter("messages_received", "gRPC messages received from etcd v3 clients."))
     package var messagesReceived = 0
-    package var messagesSent = 0
+    @Metric(.counter("messages_sent", "gRPC messages sent to etcd v3 clients.")) package var messagesSent = 0
     /// Requests rejected as not being gRPC calls, because of their content type, method or headers.
-    package var notCalls = 0
-    package var messagesOverLimit = 0
+    @Metric(refused["not_grpc"]) package var notCalls = 0
+    @Metric(refused["message_size"]) package var messagesOverLimit = 0
     /// Calls rejected because the memory budget for requests and responses was exhausted.
-    package var memoryOverLimit = 0
+    @Metric(refused["memory"]) package var memoryOverLimit = 0
     /// Calls that timed out sending their request (`deadlinesReceiving`) or reading their response
     /// (`deadlinesSending`).
-    package var deadlinesReceiving = 0
-    package var deadlinesSending = 0
+    @Metric(refused["slow_request"]) package var deadlinesReceiving = 0
+    @Metric(refused["unread_answer"]) package var deadlinesSending = 0
     /// Connections closed for being idle, for not acknowledging pings, and for not reading, respectively.
     package var deadlinesIdle = 0
     package var deadlinesKeepalive = 0

@@ -46,6 +46,13 @@ import NIOCore
         return Int64(days) * 86_400 + Int64(seconds)
     }
 
+    /// The seconds until a certificate expires, which are negative if it has.
+    @unsafe static func secondsUntilExpiry(of certificate: OpaquePointer) -> Int64 {
+        var (days, seconds): (Int32, Int32) = (0, 0)
+        guard unsafe ASN1_TIME_diff(&days, &seconds, nil, X509_get0_notAfter(certificate)) == 1 else { return 0 }
+        return Int64(days) * 86_400 + Int64(seconds)
+    }
+
     @unsafe private static func read(_ time: UnsafePointer<ASN1_TIME>?) -> (isPast: Bool, text: String) {
         var parts = unsafe tm()
         guard unsafe ASN1_TIME_to_tm(time, &parts) == 1 else { return (false, "an invalid time") }

@@ -11,7 +11,14 @@ package final class ServerTLS: Sendable {
     private let protocols: [String]
     private let clients: ClientCertificates
     private let handshakeLimit: TimeAmount?
-    private let context: Mutex<TLSContext>
+    private let state: Mutex<State>
+
+    private struct State {
+        var context: TLSContext
+        var authorities: [UInt8]?
+        /// The open connections, if clients present certificates.
+        var channels: [ObjectIdentifier: any Channel] = [:]
+    }
 
     /// - Parameters:
     ///   - material: The certificate and key, and the CA bundle if client certificates are requested.
@@ -25,14 +32,21 @@ package final class ServerTLS: Sendable {
         self.protocols = protocols
         self.clients = clients
         self.handshakeLimit = handshakeLimit
-        context = Mutex(try Self.context(material, clients, protocols))
+        state = Mutex(State(context: try Self.context(material, clients, protocols), authorities: material.authorities))
     }
 
     /// Replaces the certificates for new connections, which can no longer resume earlier sessions. Existing connections
-    /// are unaffected. If this throws, nothing changes.
+    /// stay open, unless a changed CA bundle no longer accepts their client certificate. If this throws, nothing
+    /// changes.
     package func renew(_ material: TLSMaterial) throws(TLSMaterialError) {
         let new = try Self.context(material, clients, protocols)
-        context.withLock { $0 = new }
+        let affected = state.withLock { state in
+            defer { (state.context, state.authorities) = (new, material.authorities) }
+            return state.authorities == material.authorities ? [] : Array(state.channels.values)
+        }
+        for channel in affected {
+            channel.eventLoop.execute { TLSHandler.closeUnlessTrusted(channel, by: new) }
+        }
     }
 
     /// Adds TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSHandshakeResult` event
@@ -42,8 +56,16 @@ package final class ServerTLS: Sendable {
     package func secure(
         _ channel: any Channel, position: ChannelPipeline.SynchronousOperations.Position = .last
     ) throws {
+        let id = ObjectIdentifier(channel)
+        let context = state.withLock { state in
+            if clients != .none { state.channels[id] = channel }
+            return state.context
+        }
+        if clients != .none {
+            channel.closeFuture.whenComplete { [self] _ in state.withLock { $0.channels[id] = nil } }
+        }
         try TLSHandler.secure(
-            channel, context.withLock { $0 }, host: nil, handshakeLimit: handshakeLimit, position: position)
+            channel, context, host: nil, handshakeLimit: handshakeLimit, position: position)
     }
 
     private static func context(

@@ -141,6 +141,9 @@ final class TLSHandler: ChannelDuplexHandler {
     private func completeHandshake(_ context: ChannelHandlerContext) {
         timer?.cancel()
         state = .active
+        // OpenSSL does not check the expiry when it resumes a session.
+        closeWhenClientExpires(context)
+        guard state == .active else { return }
         let handshakeResult = session.handshakeResult
         self.handshakeResult = handshakeResult
         context.fireUserInboundEventTriggered(handshakeResult)
@@ -149,6 +152,27 @@ final class TLSHandler: ChannelDuplexHandler {
             let promise = pendingShutdown.promise
             pendingShutdown.promise = nil
             close(context: context, mode: .output, promise: promise)
+        }
+    }
+
+    // MARK: Client certificates
+
+    /// Closes a server's connection if the CAs of `trust` reject its client. A handshake that is still in progress uses
+    /// the previous CAs, so it fails too. Must be called on the channel's event loop.
+    static func closeUnlessTrusted(_ channel: any Channel, by trust: TLSContext) {
+        guard let context = try? channel.pipeline.syncOperations.context(handlerType: TLSHandler.self),
+            let handler = context.handler as? TLSHandler, handler.session.context !== trust,
+            handler.state != .active || !handler.session.isClientTrusted(by: trust)
+        else { return }
+        handler.fail(context, TLSError("the CA bundle has changed, and no longer accepts the client's certificate"))
+    }
+
+    private func closeWhenClientExpires(_ context: ChannelHandlerContext) {
+        guard !session.context.side.isClient, let seconds = session.peerLifetimeSeconds else { return }
+        guard seconds > 0 else { return fail(context, TLSError("the client's certificate has expired")) }
+        // Check at least hourly, because the wall clock may be stepped.
+        timer = context.eventLoop.assumeIsolated().scheduleTask(in: .seconds(min(seconds, 3_600))) {
+            self.closeWhenClientExpires(context)
         }
     }
 
@@ -309,6 +333,7 @@ final class TLSHandler: ChannelDuplexHandler {
         let sent = context.eventLoop.makePromise(of: Void.self)
         if mode == .all {
             state = .closed
+            timer?.cancel()
             // Limit the wait for a peer that does not read.
             timer = context.eventLoop.scheduleTask(in: Self.closeTimeout) { sent.succeed() }
         }

@@ -8,6 +8,7 @@ import NIOCore
 // - BIO_write, BIO_read, SSL_write and SSL_read copy the bytes, retain no pointer, and are given the buffers' sizes.
 // - The SSL's ex data (`SSL_get_ex_data`) is either nil or one reference to a rejected certificate, which `TLSContext`
 //   stores at most once.
+// - Certificates and chains that are borrowed from the SSL are used only within the function that gets them.
 
 /// The TLS state of one connection, without I/O: an OpenSSL SSL object over two memory BIOs.
 @safe final class TLSSession {
@@ -154,6 +155,32 @@ import NIOCore
             version: unsafe String(cString: SSL_get_version(ssl)), applicationProtocol: name.isEmpty ? nil : name,
             serverName: unsafe host.map { unsafe String(cString: $0) }, peer: peer?.names,
             isResumed: unsafe SSL_session_reused(ssl) == 1)
+    }
+
+    /// The seconds until the peer's certificate or one of its issuers expires, or nil if it presented none.
+    var peerLifetimeSeconds: Int64? {
+        guard let peer = unsafe SSL_get0_peer_certificate(ssl) else { return nil }
+        // A resumed session has no chain.
+        let chain = unsafe SSL_get0_verified_chain(ssl)
+        var lifetime = unsafe Certificate.secondsUntilExpiry(of: peer)
+        for index in 0..<max(0, unsafe OPENSSL_sk_num(chain)) {
+            guard let issuer = unsafe OpaquePointer(OPENSSL_sk_value(chain, index)) else { continue }
+            lifetime = min(lifetime, unsafe Certificate.secondsUntilExpiry(of: issuer))
+        }
+        return lifetime
+    }
+
+    /// Whether the CAs of `other` accept the client's certificate. True if it presented none.
+    func isClientTrusted(by other: TLSContext) -> Bool {
+        guard let peer = unsafe SSL_get0_peer_certificate(ssl) else { return true }
+        guard let check = unsafe X509_STORE_CTX_new() else { return false }
+        defer {
+            unsafe X509_STORE_CTX_free(check)
+            ERR_clear_error()
+        }
+        let store = unsafe SSL_CTX_get_cert_store(other.pointer)
+        return unsafe X509_STORE_CTX_init(check, store, peer, SSL_get_peer_cert_chain(ssl)) == 1
+            && X509_STORE_CTX_set_default(check, "ssl_client") == 1 && X509_verify_cert(check) == 1
     }
 
     /// Empties this thread's error queue. `ERR_clear_error` is slow even if the queue is empty, which it nearly always

@@ -1,3 +1,5 @@
+import DNSWire
+
 /// The host and port of an endpoint value, if they can be represented in DNS records.
 ///
 /// The APIs treat endpoint values as opaque strings. The forms `host`, `host:port`, `[v6]:port` and
@@ -32,7 +34,7 @@ package enum EndpointAddress: Equatable, Sendable {
         if authority.hasPrefix("[") {
             guard let end = authority.firstIndex(of: "]") else { return .unusable(reason: "\"[\" without \"]\"") }
             let inner = authority[authority.index(after: authority.startIndex)..<end]
-            guard inner.contains(":"), address(inner) != nil else {
+            guard inner.contains(":"), IPAddress(text: String(inner)) != nil else {
                 return .unusable(reason: "\"\(inner)\" is not a valid IPv6 address")
             }
             return with(host: inner, port: authority[authority.index(after: end)...], defaultPort: defaultPort)
@@ -58,17 +60,9 @@ package enum EndpointAddress: Equatable, Sendable {
             number = parsed
         }
         if host.isEmpty { return .unusable(reason: "no host before the port") }
-        if let address = address(host) { return .parsed(host: address, port: number) }
+        if let address = IPAddress(text: String(host)) { return .parsed(host: address.host, port: number) }
         if let problem = hostNameError(host) { return .unusable(reason: problem) }
         return .parsed(host: .name(String(host)), port: number)
-    }
-
-    private static func address(_ text: Substring) -> ServiceHost? {
-        switch ServiceHost(text: String(text)) {
-        case .ipv4(let bits): .ipv4(bits)
-        case .ipv6(let high, let low): .ipv6(high, low)
-        case .none, .name: nil
-        }
     }
 
     /// Returns why `text` is not a valid host name (RFC 1123 section 2.1, with underscores allowed), or nil if it is

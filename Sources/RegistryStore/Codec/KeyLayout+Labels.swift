@@ -14,7 +14,7 @@ extension KeyLayout {
     /// The result is truncated to 63 bytes, and is empty only if the name is empty.
     package static func dnsLabel(_ original: String) -> [UInt8] {
         let lower = original.utf8.map { (0x41...0x5a).contains($0) ? $0 + 32 : $0 }
-        if isLabel(lower) { return lower }
+        if isLabel(lower.span) { return lower }
         return aLabel(original) ?? asciiLabel(lower)
     }
 
@@ -22,6 +22,7 @@ extension KeyLayout {
     /// collapsing runs of `-`.
     package static func asciiLabel(_ lower: some Collection<UInt8>) -> [UInt8] {
         var label: [UInt8] = []
+        label.reserveCapacity(min(lower.count, maxLabelBytes))
         for byte in lower {
             let mapped = isLabelByte(byte) ? byte : hyphen
             if mapped == hyphen, label.last == mapped { continue }

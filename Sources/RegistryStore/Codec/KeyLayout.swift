@@ -86,7 +86,12 @@ package struct KeyLayout: Sendable {
 
     /// Percent-encodes a path segment. The segments `.` and `..` are escaped too, because path normalization would
     /// remove them.
-    package static func encode(_ part: some Collection<UInt8>) -> [UInt8] { encode(part, where: isPlain) }
+    package static func encode(_ part: some Collection<UInt8>) -> [UInt8] { encode(bytes: Array(part)) }
+
+    /// The same, but not generic. Other modules call an unspecialized copy of a generic function, which is slow.
+    package static func encode(bytes: [UInt8]) -> [UInt8] {
+        bytes.count > 2 && bytes.allSatisfy(isPlain) ? bytes : encode(bytes, where: isPlain)
+    }
 
     private static func encode(_ part: some Collection<UInt8>, where isPlain: (UInt8) -> Bool) -> [UInt8] {
         if part.elementsEqual(".".utf8) { return Array("%2E".utf8) }
@@ -96,18 +101,21 @@ package struct KeyLayout: Sendable {
 
     /// `A-Z a-z 0-9 - . _ ~ : @ ! $ & ' ( ) * + , ; =`
     private static func isPlain(_ byte: UInt8) -> Bool {
-        PercentText.isUnreserved(byte) || ":@!$&'()*+,;=".utf8.contains(byte)
+        switch Unicode.Scalar(byte) {
+        case ":", "@", "!", "$", "&", "'", "(", ")", "*", "+", ",", ";", "=": true
+        default: PercentText.isUnreserved(byte)
+        }
     }
 
-    /// Decodes a path segment. `%00` and a `%` that starts no valid escape are left as is, and invalid UTF-8 becomes
-    /// U+FFFD.
-    package static func decode(_ part: some Collection<UInt8>) -> String {
+    /// Decodes a path segment. A `%` that starts no valid escape is left as is, and so is `%00` without `allowsNUL`.
+    /// Invalid UTF-8 becomes U+FFFD.
+    package static func decode(_ part: some Collection<UInt8>, allowsNUL: Bool = false) -> String {
         if !part.contains(UInt8(ascii: "%")) { return String(decoding: part, as: UTF8.self) }
         let bytes = Array(part)
         var result: [UInt8] = []
         var index = 0
         while index < bytes.count {
-            if let escaped = PercentText.escaped(in: bytes[...], at: index), escaped != 0 {
+            if let escaped = PercentText.escaped(in: bytes[...], at: index), escaped != 0 || allowsNUL {
                 result.append(escaped)
                 index += 3
             } else {

@@ -37,8 +37,8 @@ struct ChangeFeed {
     private(set) var compactedRevision: Int64 = 0
     /// The number of events discarded since startup.
     private(set) var dropped = 0
-    /// Equal puts (writes that left the content unchanged) that were evicted before being persisted. The persister has
-    /// no other way to learn of them.
+    /// Same-value puts (writes that left the content unchanged) that were evicted before being persisted. The persister
+    /// has no other way to learn of them.
     private var unpersistedPuts: [Entry] = []
     /// Whether `unpersistedPuts` overflowed.
     private(set) var hasLostPuts = false
@@ -128,8 +128,8 @@ struct ChangeFeed {
         if unpersistedPuts.count < maxEvents { unpersistedPuts.append(entry) } else { hasLostPuts = true }
     }
 
-    /// Records that changes through `revision` are persisted, and returns the equal puts evicted since the last call.
-    /// From now on, equal puts that are evicted before being persisted are collected.
+    /// Records that changes through `revision` are persisted, and returns the same-value puts evicted since the last
+    /// call. From now on, same-value puts that are evicted before being persisted are collected.
     mutating func takeUnpersistedPuts(persistedThrough revision: Int64) -> [Entry] {
         defer { (unpersistedPuts, hasLostPuts, persistedThrough) = ([], false, revision) }
         return unpersistedPuts

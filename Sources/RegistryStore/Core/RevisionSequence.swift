@@ -19,10 +19,10 @@ package enum RevisionStatus: Hashable, Sendable {
 /// changes a second.
 ///
 /// The nodes of a gossip cluster share one number space (`ClusterRevisions`). Each node picks clock-based numbers that
-/// contain its *mark*, an 8-bit node tag. A later change thus has a higher revision on any node, and each revision
-/// identifies its node. A request with another node's revision is rejected with an error that names a higher revision,
-/// so a client that resumes from the highest revision it has seen can continue here. If necessary, the sequence *leaps*
-/// for this: it skips to a revision at which nothing changed.
+/// contain its *revision marker*, an 8-bit node ID. A later change thus has a higher revision on any node, and each
+/// revision identifies its node. A request with another node's revision is rejected with an error that names a higher
+/// revision, so a client that resumes from the highest revision it has seen can continue here. If necessary, the
+/// sequence *leaps* for this: it skips to a revision at which nothing changed.
 ///
 /// The sequence also leaps after an unclean shutdown, because clients may have seen changes that were not persisted. It
 /// therefore consists of *ranges*. No change is missing within a range; revisions between two ranges were lost
@@ -40,18 +40,19 @@ struct RevisionSequence: Sendable {
     private var clientRangeCount = 0
     private static let maxClientRanges = 4
     /// The seconds that this node's cluster revisions use. It is not persisted, because it follows from the membership.
-    var lane = RevisionLane.whole
+    var timeSlot = RevisionTimeSlot.whole
 
     /// Whether this node issues clock-based cluster revisions.
     var followsClock: Bool { unixMilliseconds != nil }
 
     /// Returns the revision for the next batch.
     func next(after revision: Int64) -> Int64 {
-        guard let unixMilliseconds, let mark = revisionRanges.last?.mark, mark != 0 else {
+        guard let unixMilliseconds, let marker = revisionRanges.last?.marker, marker != 0 else {
             // An external store may have reported the maximum revision. Reuse it instead of overflowing.
             return revision == .max ? .max : revision + 1
         }
-        return ClusterRevisions.next(after: revision, mark: mark, lane: lane, unixMilliseconds: unixMilliseconds())
+        return ClusterRevisions.next(
+            after: revision, marker: marker, timeSlot: timeSlot, unixMilliseconds: unixMilliseconds())
     }
 
     /// Classifies a client's revision, given the store's `current` revision.
@@ -61,15 +62,15 @@ struct RevisionSequence: Sendable {
         }
         guard number <= current else {
             let isLocal =
-                last.mark == 0
+                last.marker == 0
                 // Revisions from a cluster that this node was in, or from older releases that marked theirs, differ in
                 // the high bits.
                 ? number >> ClusterRevisions.markedBits == current >> ClusterRevisions.markedBits
-                : number == current + 1 && ClusterRevisions.mark(of: number) == last.mark
+                : number == current + 1 && ClusterRevisions.marker(of: number) == last.marker
             return isLocal ? .future : .unknown
         }
         guard let range = revisionRanges.last(where: { $0.first <= number }), number <= range.last ?? current,
-            range.mark == 0 || ClusterRevisions.isIssued(number, by: range.mark, in: lane)
+            range.marker == 0 || ClusterRevisions.isIssued(number, by: range.marker, in: timeSlot)
         else { return .unknown }
         return .known
     }
@@ -81,18 +82,18 @@ struct RevisionSequence: Sendable {
         return number > .min && number <= current && status(of: number - 1, current: current) == .known
     }
 
-    /// Continues the sequence from `revision` with the given mark (0 for a standalone node), and returns the new
+    /// Continues the sequence from `revision` with the given marker (0 for a standalone node), and returns the new
     /// current revision.
     mutating func continueSequence(
-        from revision: Int64, mark: UInt8, unixMilliseconds: @escaping @Sendable () -> Int64
+        from revision: Int64, marker: UInt8, unixMilliseconds: @escaping @Sendable () -> Int64
     ) -> Int64 {
-        self.unixMilliseconds = mark == 0 ? nil : unixMilliseconds
-        guard let last = revisionRanges.last else { return begin(after: revision, last: revision, mark: mark) }
-        if mark == 0, last.mark == 0 { return revision }
-        // Other nodes issued revisions while this one was down, possibly with the same mark. Starting from the clock
+        self.unixMilliseconds = marker == 0 ? nil : unixMilliseconds
+        guard let last = revisionRanges.last else { return begin(after: revision, last: revision, marker: marker) }
+        if marker == 0, last.marker == 0 { return revision }
+        // Other nodes issued revisions while this one was down, possibly with the same marker. Starting from the clock
         // puts the new revisions above theirs.
         let known = ClusterRevisions.byClock(like: revision, unixMilliseconds: unixMilliseconds())
-        return begin(after: max(revision, known &- 1), last: revision, mark: mark)
+        return begin(after: max(revision, known &- 1), last: revision, marker: marker)
     }
 
     /// Skips to a revision above `number` without making a change, starts a new range there, and returns that
@@ -100,7 +101,7 @@ struct RevisionSequence: Sendable {
     ///
     /// - Parameter last: The last revision that was issued and not lost.
     mutating func leap(above number: Int64, last: Int64) -> Int64 {
-        begin(after: max(number, last), last: last, mark: revisionRanges.last?.mark ?? 0)
+        begin(after: max(number, last), last: last, marker: revisionRanges.last?.marker ?? 0)
     }
 
     /// Like `leap`, at a client's request. Beyond a few such leaps the oldest of their gaps is closed, so that clients
@@ -120,21 +121,21 @@ struct RevisionSequence: Sendable {
         return first
     }
 
-    private mutating func begin(after number: Int64, last: Int64, mark: UInt8) -> Int64 {
+    private mutating func begin(after number: Int64, last: Int64, marker: UInt8) -> Int64 {
         clientRangeCount = 0
         if let open = revisionRanges.indices.last { revisionRanges[open].last = last }
-        revisionRanges.append(RevisionRange(first: number, last: nil, mark: mark))
+        revisionRanges.append(RevisionRange(first: number, last: nil, marker: marker))
         let first = next(after: number)
         revisionRanges[revisionRanges.count - 1].first = first
         if revisionRanges.count > Self.maxRanges { revisionRanges.removeFirst(revisionRanges.count - Self.maxRanges) }
         return first
     }
 
-    /// Restores the ranges persisted before a restart. Their last mark stays in use until a new one is set.
+    /// Restores the ranges persisted before a restart. Their last marker stays in use until a new one is set.
     mutating func restore(_ revisionRanges: [RevisionRange], unixMilliseconds: @escaping @Sendable () -> Int64) {
         self.revisionRanges = revisionRanges
         clientRangeCount = 0
-        self.unixMilliseconds = (revisionRanges.last?.mark ?? 0) == 0 ? nil : unixMilliseconds
+        self.unixMilliseconds = (revisionRanges.last?.marker ?? 0) == 0 ? nil : unixMilliseconds
     }
 }
 
@@ -145,20 +146,21 @@ package struct RevisionRange: Hashable, Sendable {
     /// The last revision, or nil while this is the current range.
     package var last: Int64?
     /// The node tag contained in all of the range's revisions, or 0 for a standalone node, which uses every number.
-    package var mark: UInt8
+    package var marker: UInt8
 
-    package init(first: Int64, last: Int64?, mark: UInt8) {
+    package init(first: Int64, last: Int64?, marker: UInt8) {
         self.first = first
         self.last = last
-        self.mark = mark
+        self.marker = marker
     }
 }
 
 /// The layout of the revision numbers that the nodes of a gossip cluster share.
 ///
-/// - Bits 45 to 52 are all ones, so that every revision is above those of the older release that stored the mark there.
+/// - Bits 45 to 52 are all ones, so that every revision is above those of the older release that stored the marker
+///   there.
 /// - Bits 14 to 44 are the seconds since 2020, which lasts until 2088.
-/// - Bits 6 to 13 are the node's mark.
+/// - Bits 6 to 13 are the node's marker.
 /// - Bits 0 to 5 count that node's changes within the second.
 ///
 /// A node that makes more changes in a second than fit borrows revisions from future seconds. A sustained 1,000 changes
@@ -177,34 +179,35 @@ enum ClusterRevisions {
         min(max(0, unixMilliseconds &- epoch) / 1000, maxSeconds)
     }
 
-    /// Returns the first revision with the given mark in the given second.
-    private static func start(of second: Int64, _ mark: UInt8) -> Int64 {
-        base | second << secondBits | Int64(mark) << countBits
+    /// Returns the first revision with the given marker in the given second.
+    private static func start(of second: Int64, _ marker: UInt8) -> Int64 {
+        base | second << secondBits | Int64(marker) << countBits
     }
 
-    /// Returns the mark in a cluster revision, or 0 for any other number.
-    static func mark(of number: Int64) -> UInt8 {
+    /// Returns the marker in a cluster revision, or 0 for any other number.
+    static func marker(of number: Int64) -> UInt8 {
         number >= base ? UInt8(truncatingIfNeeded: number >> countBits) : 0
     }
 
-    /// Returns whether a number is a cluster revision of the node with this mark and lane.
-    static func isIssued(_ number: Int64, by mark: UInt8, in lane: RevisionLane) -> Bool {
-        number >= base && self.mark(of: number) == mark && lane.contains(second: (number - base) >> secondBits)
+    /// Returns whether a number is a cluster revision of the node with this marker and time slot.
+    static func isIssued(_ number: Int64, by marker: UInt8, in timeSlot: RevisionTimeSlot) -> Bool {
+        number >= base && self.marker(of: number) == marker && timeSlot.contains(second: (number - base) >> secondBits)
     }
 
-    /// Returns the smallest revision with `mark` in `lane` that is greater than `revision` and not earlier than the
-    /// current second.
-    static func next(after revision: Int64, mark: UInt8, lane: RevisionLane, unixMilliseconds: Int64) -> Int64 {
+    /// Returns the smallest revision with `marker` in `timeSlot` that is greater than `revision` and not earlier than
+    /// the current second.
+    static func next(after revision: Int64, marker: UInt8, timeSlot: RevisionTimeSlot, unixMilliseconds: Int64) -> Int64
+    {
         let known = revision < base ? 0 : (revision - base) >> secondBits
-        let second = max(min(lane.first(from: max(seconds(at: unixMilliseconds), known)), maxSeconds), known)
-        let first = start(of: second, mark)
+        let second = max(min(timeSlot.first(from: max(seconds(at: unixMilliseconds), known)), maxSeconds), known)
+        let first = start(of: second, marker)
         if revision < first { return first }
         // Leave the last number of each second unused. A client that has seen the previous one watches from this
-        // number, so it must carry this node's mark.
+        // number, so it must carry this node's marker.
         let count = revision & (1 << countBits - 1)
         if revision >> countBits == first >> countBits, count < 1 << countBits - 2 { return revision + 1 }
         guard second < maxSeconds else { return revision == .max ? .max : revision + 1 }
-        return start(of: min(lane.first(from: second + 1), maxSeconds), mark)
+        return start(of: min(timeSlot.first(from: second + 1), maxSeconds), marker)
     }
 
     /// Returns the highest foreign revision that is plausible: halfway between the clock and the end of the number

@@ -20,10 +20,11 @@ extension StoreCore {
             modRevision: batch.revision, putCount: previous.putCount &+ 1, registeredAt: previous.registeredAt,
             derivedIdentity: identity(
                 of: draft.content, key: key, version: version, modRevision: batch.revision, over: previous, in: index))
-        // Quotas do not apply. The only limit is the one beyond which peers, or a mirror, would reject the result.
+        // Health may exceed the limits on puts, up to the one beyond which peers, or a mirror, would reject the result.
         let growth = current.cost - previous.cost
         let maxBytes = isMirror ? limits.maxMemoryBytes : limits.remoteMemoryBytes
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, maxBytes) }
+        try checkAmendQuota(of: index.namespace, growth: growth)
         try checkCeiling(for: current, over: previous, usesReserve: true)
         let before = batch.changes.count
         replace(previous, by: current, in: index, &batch)
@@ -111,22 +112,22 @@ extension [Intent] {
     /// while persistence is failing, and its writer need not wait for the disk.
     ///
     /// It may have amendments, expiries, and writes in `Namespace.Kind.health` other than drains. Along with an
-    /// amendment or expiry, it may also write Consul's records.
+    /// amendment or expiry, it may also write an API's records.
     package var isHealthUpdate: Bool {
-        var (amends, reports, writesConsulRecords) = (false, false, false)
+        var (amends, reports, writesAPIRecords) = (false, false, false)
         for intent in self {
             switch intent {
             case .amend, .expire: amends = true
             case .renew, .reassert, .require: break
             case .put, .delete, .deleteRange:
                 switch intent.namespace.kind {
-                case .consul: writesConsulRecords = true
+                case let kind? where kind.holdsAPIRecords: writesAPIRecords = true
                 case .health where !intent.mayWriteDrainKey: reports = true
                 default: return false
                 }
             }
         }
-        return amends || reports && !writesConsulRecords
+        return amends || reports && !writesAPIRecords
     }
 }
 

@@ -165,7 +165,7 @@ extension StoreCore {
             if loser === neighbor { neighbor = nil }
         }
         let lease = try acquireLease(request, in: namespace, of: previous, isSameValue: draft.isSame, &batch, now: now)
-        // An equal put repeats the entry's current value and lease.
+        // A same-value put repeats the entry's current value and lease.
         let isEqual = draft.isSame && lease.isSame && previous != nil
         let version: Version
         if let previous, isEqual, keepsVersion(previous, isRenewal: value == nil, &batch, now: now) {
@@ -201,7 +201,7 @@ extension StoreCore {
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(namespace: namespace, key: key, reason: reason)
         }
-        // An equal write with a new version can take over a contested instance ID.
+        // A same-value put with a new version can take over a contested instance ID.
         let isChanged = !isEqual || version != previous?.version && resolution.identity != previous?.derivedIdentity
         batch.changes.append(
             Change(
@@ -209,10 +209,11 @@ extension StoreCore {
                 isRenewal: value == nil && request.isSingleEntry && previous?.lease == lease.id))
     }
 
-    /// Returns whether an equal put leaves the entry's version unchanged. A put without a value only renews the lease.
+    /// Returns whether a same-value put leaves the entry's version unchanged. A put without a value only renews the
+    /// lease.
     private mutating func keepsVersion(_ entry: Entry, isRenewal: Bool, _ batch: inout Batch, now: Moment) -> Bool {
         guard !isRenewal else { return true }
-        let order = order(ofEqualWriteOver: entry, now: now)
+        let order = order(ofSameValuePutOver: entry, now: now)
         if order == .recordedTime {
             batch.repeats.append((EntryKey(entry), clock.advance(over: entry.version.hlc, now: now)))
         }
@@ -231,6 +232,7 @@ extension StoreCore {
     private func checkRoom(
         for current: Entry, over previous: Entry?, in index: NamespaceIndex
     ) throws(RegistryError) {
+        guard !limits.apis.releasesLock(current) else { return }
         let growth = current.cost - (previous?.cost ?? 0)
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
         if previous == nil { try Validation.checkLimit("entries", entryCount + 1, limits.maxEntries) }

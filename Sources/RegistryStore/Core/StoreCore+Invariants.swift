@@ -40,7 +40,7 @@ extension StoreCore {
     private func checkCatalogs() -> String? {
         var witnessCount = 0
         for change in snapshot().changes {
-            guard let entry = change.current, let origin = entry.catalogOrigin else { continue }
+            guard let entry = change.current, let origin = entry.sourceOrigin else { continue }
             witnessCount += origin.witnesses.count
             let probe = LeaseKeyOrder.sortBytes(of: entry).joined
             let isFound = origin.owners.allSatisfy { catalogs.entries(ownedBy: $0).find(probe) === entry }
@@ -71,6 +71,8 @@ extension StoreCore {
         if let problem = index.byKey.checkInvariants() { return "keys: \(problem)" }
         if let problem = index.byID.checkInvariants() { return "ids: \(problem)" }
         if let problem = index.byService.checkInvariants() { return "services: \(problem)" }
+        if let problem = index.byHost.checkInvariants() { return "hosts: \(problem)" }
+        if index.byHost.count != index.byID.count { return "ids and hosts do not agree" }
         var visible = 0
         var problem: String?
         index.byKey.forEach { entry in
@@ -83,6 +85,7 @@ extension StoreCore {
             if entry.overlaidDrain != (entry.isRawInstance ? drains.drain(for: entry) : nil) {
                 problem = "the drain overlay of \(id) is outdated"
             }
+            if index.byHost.find(HostOrder.sortBytes(of: entry).joined) !== entry { problem = "\(id) has no host" }
             if index.find(id: id) !== entry { problem = "id \(id) does not lead to its entry" }
             return problem == nil
         }

@@ -12,8 +12,11 @@ extension StoreCore {
     }
 
     /// Renews an instance's lease only if this node owns it. Returns false and does nothing if another node does.
-    mutating func renewOwnedLease(_ namespace: Namespace, id: String, now: Moment) throws(RegistryError) -> Bool {
+    mutating func renewOwnedLease(
+        _ namespace: Namespace, id: String, now: Moment, if isAllowed: (Entry) -> Bool = { _ in true }
+    ) throws(RegistryError) -> Bool {
         let entry = try renewableEntry(namespace, id: id)
+        guard isAllowed(entry) else { return false }
         guard entry.lease != nil else { return true }
         guard leases.isOwnedLocally(entry.deadlineSlot) else { return false }
         counters.renewals += 1
@@ -24,7 +27,7 @@ extension StoreCore {
     /// Returns the entry that a client's heartbeat refers to. Entries from a source are reported as not found, so that
     /// a client that believes it registered one registers again.
     private func renewableEntry(_ namespace: Namespace, id: String) throws(RegistryError) -> Entry {
-        guard let entry = namespaces[namespace]?.find(id: id), !entry.isFromCatalog else {
+        guard let entry = namespaces[namespace]?.find(id: id), !entry.isFromSource else {
             throw .notFound(key: Array(id.utf8.prefix(limits.maxKeyBytes)))
         }
         return entry

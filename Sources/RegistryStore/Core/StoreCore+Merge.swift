@@ -34,6 +34,8 @@ extension StoreCore {
             guard !wins || hasRoom(for: operation, over: current) else {
                 refused += 1
                 counters.remoteBeyondLimit += 1
+                let dot = operation.version.dot
+                refusedThrough[dot.origin] = max(refusedThrough[dot.origin] ?? 0, dot.sequence)
                 continue
             }
             clock.observe(operation.version.hlc, unix: now.unix)

@@ -1,12 +1,12 @@
 /// Per-tenant limits on local writes. Replicated and restored entries are never rejected by them.
 extension StoreCore {
     /// A tenant may hold this many times what is still free, so a single tenant gets at most 7/8 of a limit.
-    private static let shareFactor = 7
+    static let shareFactor = 7
 
     /// Throws `limitExceeded` if the put would exceed the namespace capacity or the tenant's share of the store.
     func checkQuotas(for current: Entry, over previous: Entry?, in index: NamespaceIndex) throws(RegistryError) {
         // Sources are configured by the operator, so their entries are exempt.
-        guard !current.isFromCatalog else { return }
+        guard !current.isFromSource else { return }
         if limits.namespaceCapacity >= 0, let count = capacityUsed(by: current, over: previous, in: index) {
             try Validation.checkLimit("namespace_capacity", count + 1, limits.namespaceCapacity)
         }
@@ -46,8 +46,18 @@ extension StoreCore {
     ///   - total: what all tenants hold after the write.
     ///   - tenantUsage: what the writing tenant holds after the write; only computed when the store is nearly full.
     func checkShare(_ name: String, total: Int, limit: Int, tenantUsage: () -> Int) throws(RegistryError) {
-        let share = min(max(limit - total, 0), .max / Self.shareFactor) * Self.shareFactor
+        let share = Self.share(total: total, limit: limit)
         if total > share { try Validation.checkLimit(name, tenantUsage(), share) }
+    }
+
+    /// Returns the most that one tenant may hold while all together hold `total`.
+    static func share(total: Int, limit: Int) -> Int { min(max(limit - total, 0), .max / shareFactor) * shareFactor }
+
+    /// Throws `limitExceeded` if health would let a tenant take more than half of what its share leaves to the others.
+    func checkAmendQuota(of tenant: Namespace, growth: Int) throws(RegistryError) {
+        let limit = limits.maxMemoryBytes - limits.maxMemoryBytes / (2 * (Self.shareFactor + 1))
+        guard limits.hasTenants, growth > 0, entryBytes + growth > limit else { return }
+        try Validation.checkLimit("namespace_memory_bytes", sum(of: tenant) { $0.entryBytes } + growth, limit)
     }
 
     func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {
@@ -62,26 +72,29 @@ extension StoreCore {
     /// category.
     private func capacityUsed(by current: Entry, over previous: Entry?, in index: NamespaceIndex) -> Int? {
         if current.isVisibleInstance {
-            if let previous, previous.isVisibleInstance, !previous.isFromCatalog { return nil }
+            if let previous, previous.isVisibleInstance, !previous.isFromSource { return nil }
             return index.byID.count - catalogs.count(in: index.namespace)
         }
         if let previous, !previous.isVisibleInstance { return nil }
         switch index.namespace.kind {
         case .definitions, .records: return index.byKey.count
         case .registrations: return plainKeyCount(of: index.namespace)
-        case .consul: return Self.paths.contains(current.key) ? plainKeyCount(of: index.namespace) : nil
+        case let kind? where kind.holdsAPIRecords:
+            return Self.paths.contains(current.key) ? plainKeyCount(of: index.namespace) : nil
         default: return nil
         }
     }
 
-    /// With an external store, Consul KV keys are stored among Consul's records, where only they begin with a slash.
+    /// The keys of clients among an API's records.
     private static let paths = KeyRange(prefix: [UInt8(ascii: "/")])
+    private static let recordKinds: [Namespace.Kind] = Namespace.Kind.allCases.filter(\.holdsAPIRecords)
 
-    /// The tenant's etcd and Consul KV keys that are not instances.
+    /// The keys that the tenant's clients wrote and that are not instances.
     private func plainKeyCount(of tenant: Namespace) -> Int {
         let keys = namespaces[tenant.with(.registrations)].map { $0.byKey.count - $0.byID.count }
-        let consul = namespaces[tenant.with(.consul)]?.byKey.count(from: Self.paths.lower, to: Self.paths.upper)
-        return (keys ?? 0) + (consul ?? 0)
+        return Self.recordKinds.reduce(keys ?? 0) { count, kind in
+            count + (namespaces[tenant.with(kind)]?.byKey.count(from: Self.paths.lower, to: Self.paths.upper) ?? 0)
+        }
     }
 }
 

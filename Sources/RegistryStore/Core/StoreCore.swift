@@ -1,3 +1,5 @@
+import Basics
+
 /// The store's deterministic state machine. It has no clock, threads or randomness: it takes intents and `now`, and
 /// returns changes.
 ///
@@ -10,6 +12,8 @@ struct StoreCore: ~Copyable {
     let layout: KeyLayout
     let isMirror: Bool
     var limits: RegistryLimits
+    /// The budget that borrows the memory which the entries do not use.
+    var borrower: MemoryBudget?
     private(set) var namespaces: [Namespace: NamespaceIndex] = [:]
     /// The most recently written namespace, cached because the next write usually goes there too.
     private var lastIndex: NamespaceIndex?
@@ -31,8 +35,8 @@ struct StoreCore: ~Copyable {
     var context: CausalContext
     /// The error to return while persistence is failing. Nil if persistence works or is off.
     var persistenceFailure: RegistryError?
-    /// While persistence is failing, the highest revision that an equal put may still use.
-    var equalPutsThrough = Int64.max
+    /// While persistence is failing, the highest revision that a same-value put may still use.
+    var sameValuePutsThrough = Int64.max
     /// Whether health updates are accepted while persistence is failing.
     var acceptsHealthUpdates = true
     /// For each origin in the context that has no entries or tombstones, since when, in monotonic milliseconds.
@@ -69,7 +73,13 @@ struct StoreCore: ~Copyable {
     private(set) var entryCount = 0
     private(set) var entryBytes = 0
     /// Stays empty without `RegistryLimits.ceilings`.
-    private(set) var overhead = EntryOverhead()
+    private(set) var overhead: EntryOverhead
+    /// The part of `overhead.bytes` in each namespace. Stays empty without `RegistryLimits.hasTenants`.
+    private(set) var namespaceOverheads: [Namespace: Int] = [:]
+    /// For each tenant that is using the reserve, the bytes that it held when it began to.
+    var reserveBaselines: [Namespace: Int] = [:]
+    /// For each origin, the highest sequence number of a write that did not fit.
+    var refusedThrough: [UInt64: UInt64] = [:]
     /// The value of `usedBytes` after the persisted state was restored.
     var restoredBytes = 0
     private(set) var instanceCount = 0
@@ -107,6 +117,7 @@ struct StoreCore: ~Copyable {
         self.layout = layout
         self.isMirror = isMirror
         self.limits = limits
+        overhead = EntryOverhead(apis: limits.apis)
         leases = LeaseTable(node: node, origin: origin, maxSlots: limits.maxLeases)
         tombstones = TombstoneTable(limits: limits)
         feed = ChangeFeed(limits: limits)
@@ -138,7 +149,7 @@ struct StoreCore: ~Copyable {
         var reasserted: [EntryKey] = []
         /// Entries that got a new version and nothing else. These are not among `changes`.
         var restamps: [Change] = []
-        /// Times of equal writes for `repeatedWrites`.
+        /// Times of same-value puts for `repeatedWrites`.
         var repeats: [(EntryKey, UInt64)] = []
         /// Tombstones of missing keys, which are stored on commit.
         var unseenDeletes: [(EntryKey, Version)] = []
@@ -202,13 +213,14 @@ struct StoreCore: ~Copyable {
         for key in batch.reasserted { reassert(key, &batch, now: now) }
         assignFreedIDs(&batch)
         updateOverlays(&batch)
+        if !reserveBaselines.isEmpty { endReserveUse(after: batch) }
         for slot in batch.slotsToRelease { leases.release(slot) }
         releaseEmptyRemoteLeases(batch.emptiedSlots)
         counters.renewals += batch.renewals
         for slot in batch.forwarded { _ = forward(slot, now: now) }
         if !batch.hasTombstones { updateTombstones(batch.changes[...], run: batch.run, now: now) }
         commitUnseenDeletes(batch, now: now)
-        let restamps = commitEqualWrites(batch)
+        let restamps = commitSameValuePuts(batch)
         let hasUnseenDeletes = !batch.unseenDeletes.isEmpty
         guard !batch.changes.isEmpty else {
             return Outcome(
@@ -333,6 +345,7 @@ struct StoreCore: ~Copyable {
         steps.add()
         if let replica { Self.updateReplicaIndex(previous, current, in: replica) }
         catalogs.replace(previous, by: current)
+        let overheadBefore = overhead.bytes
         if let previous {
             entryCount -= 1
             entryBytes -= previous.cost
@@ -346,6 +359,10 @@ struct StoreCore: ~Copyable {
             if limits.ceilings != nil { overhead.add(current) }
             if current.isVisibleInstance { instanceCount += 1 } else { drains.insert(current) }
             if current.isRawInstance { rawInstanceCount += 1 }
+        }
+        if overhead.bytes != overheadBefore, limits.hasTenants, let namespace = (current ?? previous)?.namespace {
+            let bytes = namespaceOverheads[namespace, default: 0] + overhead.bytes - overheadBefore
+            namespaceOverheads[namespace] = bytes == 0 ? nil : bytes
         }
     }
 

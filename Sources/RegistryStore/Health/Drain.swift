@@ -50,7 +50,7 @@ package struct DrainRecord: Hashable, Sendable {
         /// Returns nil if the key is not a drain's.
         package init?(key: [UInt8]) {
             if key.starts(with: DrainRecord.instancePrefix) {
-                self = .instance(id: KeyLayout.decode(key.dropFirst(DrainRecord.instancePrefix.count)))
+                self = .instance(id: KeyLayout.decode(key.dropFirst(DrainRecord.instancePrefix.count), allowsNUL: true))
             } else if key.starts(with: DrainRecord.hostPrefix) {
                 self = .host(ServiceHost(text: KeyLayout.decode(key.dropFirst(DrainRecord.hostPrefix.count))))
             } else {
@@ -63,6 +63,8 @@ package struct DrainRecord: Hashable, Sendable {
     package var drain: Drain
     /// Since when the drained instance has not been registered, in Unix milliseconds. Nil while it exists.
     package var absentSince: Int64?
+    /// If set, the drain does not apply to another service that takes over the instance's ID.
+    package var service: String?
 
     /// The prefix of every drain's key.
     package static let keyPrefix = Array("drain/".utf8)
@@ -77,16 +79,25 @@ package struct DrainRecord: Hashable, Sendable {
 
     /// Returns nil if the entry is not a drain.
     package init?(_ entry: Entry) {
-        guard entry.namespace.kind == .health, let target = Target(key: entry.key),
-            let json = entry.storedValue.flatMap({ try? JSONValue.parse($0) }), let drain = Drain(json)
-        else { return nil }
+        guard entry.namespace.kind == .health, let value = entry.storedValue else { return nil }
+        self.init(key: entry.key, value: value)
+    }
+
+    package init?(key: [UInt8], value: [UInt8]) {
+        guard let target = Target(key: key), let json = try? JSONValue.parse(value), let drain = Drain(json) else {
+            return nil
+        }
         self.target = target
         self.drain = drain
         absentSince = json.member("absent_since")?.int64Value
+        service = json.member("service")?.stringValue
     }
 
     /// The value to store at `target.key`.
     package var value: [UInt8] {
-        JSONValue.object(drain.fields + (absentSince.map { [("absent_since", .integer(Int($0)))] } ?? [])).serialized()
+        var fields = drain.fields
+        if let absentSince { fields.append(("absent_since", .integer(Int(absentSince)))) }
+        if let service { fields.append(("service", .string(service))) }
+        return JSONValue.object(fields).serialized()
     }
 }

@@ -46,7 +46,7 @@ extension StoreCore {
         drains.hasChanged = false
         guard rawInstanceCount > 0 else { return }
         var instances: [(namespace: Namespace, id: String)] = []
-        var hosts: [Namespace: Set<ServiceHost>] = [:]
+        var hosts: [(namespace: Namespace, host: ServiceHost)] = []
         for position in batch.changes.indices {
             let change = batch.changes[position]
             guard let entry = change.current ?? change.previous else { continue }
@@ -56,15 +56,17 @@ extension StoreCore {
                 let tenant = entry.namespace.with(.registrations)
                 switch target {
                 case .instance(let id): instances.append((tenant, id))
-                case .host(let host): hosts[tenant, default: []].insert(host)
+                case .host(let host): hosts.append((tenant, host))
                 }
             }
         }
         for (namespace, id) in instances {
             if let entry = entry(namespace, id: id) { appendOverlayChange(of: entry, &batch) }
         }
-        for (namespace, hosts) in hosts.sorted(by: { $0.key < $1.key }) {
-            for entry in rawInstances(on: hosts, in: namespace) { appendOverlayChange(of: entry, &batch) }
+        for (namespace, host) in hosts {
+            let entries = namespaces[namespace]?.byHost.instances(on: host) ?? []
+            steps.add(entries.count)
+            for entry in entries where entry.isRawInstance { appendOverlayChange(of: entry, &batch) }
         }
     }
 
@@ -95,21 +97,5 @@ extension StoreCore {
         let current = entry.overlaid(with: drain)
         swap(entry, for: current, in: ensureIndex(for: entry.namespace))
         return current
-    }
-
-    /// Scans a namespace. An index by host would slow down every write for the sake of a rare operator command.
-    ///
-    /// - Parameter hosts: The hosts, with names in lowercase.
-    private func rawInstances(on hosts: Set<ServiceHost>, in namespace: Namespace) -> [Entry] {
-        guard let instances = namespaces[namespace]?.byID else { return [] }
-        steps.add(instances.count)
-        var found: [Entry] = []
-        instances.forEach { entry in
-            guard entry.isRawInstance, var host = entry.host?.canonical else { return true }
-            if case .name(let name) = host { host = .name(name.lowercased()) }
-            if hosts.contains(host) { found.append(entry) }
-            return true
-        }
-        return found
     }
 }

@@ -131,6 +131,7 @@ extension HealthCheck {
     private static func headers(_ input: JSONField) throws(RegistryError) -> [Header] {
         guard case .object(let fields) = input.value else { throw input.error(expected: "an object of header values") }
         var headers: [Header] = []
+        var size = 0
         for (name, values) in fields {
             guard name.isHTTPToken else { throw .invalid(input.location, .string(name), expected: "a header name") }
             guard !Header.reservedNames.contains(name.lowercased()) else {
@@ -141,6 +142,10 @@ extension HealthCheck {
                     .string("a string without control characters") { text in
                         !text.utf8.contains { $0 < 0x20 && $0 != 0x09 || $0 == 0x7f }
                     }
+                size += name.utf8.count + text.utf8.count
+                guard size <= Header.maxTotalBytes else {
+                    throw .invalid(input.location, .string(name), expected: "at most 256 KiB of headers")
+                }
                 headers.append(Header(name: name, value: text))
             }
         }

@@ -8,6 +8,8 @@ package struct HealthCheck: Hashable, Sendable {
     }
 
     package struct Header: Hashable, Sendable {
+        /// The most bytes of headers in a probe, in which each value repeats its name.
+        package static let maxTotalBytes = 256 << 10
         /// The lowercase names of the connection and framing headers, which the probe sets itself.
         package static let reservedNames: Set<String> = ["connection", "content-length", "transfer-encoding"]
 

@@ -1,6 +1,6 @@
 /// An instance's checks, their results and its drain. It is separate from the status that the instance's owner sets.
 package struct InstanceHealth: Hashable, Sendable {
-    /// The check definitions. Empty for a Consul service, which stores them in Consul's format.
+    /// The check definitions. Empty if the instance's API stores them in `extra`.
     package var checks: [HealthCheck]
     /// The result of each check, and of the node if it has failed.
     package var results: [CheckResult]

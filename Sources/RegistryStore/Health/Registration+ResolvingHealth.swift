@@ -1,6 +1,6 @@
 extension Registration {
     /// Returns the registration as a client's put stores it. Resolving the same put over its own result changes
-    /// nothing, so a repeated registration is an equal put.
+    /// nothing, so a repeated registration is a same-value put.
     ///
     /// - Each check inherits its result from `previous` if the address and the check's target are the same. Otherwise
     ///   it keeps the result that the put gives, or else is pending.
@@ -83,7 +83,7 @@ extension StoreCore {
         now: Moment
     ) -> Registration {
         guard let instance = registration.instance else { return registration }
-        let drain = drains.drain(id: instance.id, host: registration.host, in: namespace)
+        let drain = drains.drain(id: instance.id, service: instance.service, host: registration.host, in: namespace)
         guard drain != nil || instance.hasHealth else { return registration }
         var holder = previous?.claims(instance.id) == true ? previous : entry(namespace, id: instance.id)
         if holder == nil, let last = earlier.last, last.current == nil, last.namespace == namespace,

@@ -47,8 +47,8 @@ final class StoredHealth: Sendable {
             let checks = try? HealthCheck.list(from: json.member("checks") ?? .null)
         else { return nil }
         let health = InstanceHealth(
-            checks: checks, results: (json.member("results")?.arrayValue ?? []).compactMap(result),
-            node: json.member("node")?.stringValue ?? "", home: json.member("home")?.stringValue,
+            checks: checks, results: json.elements("results").compactMap(result),
+            node: json.text("node"), home: json.member("home")?.stringValue,
             localRegistrant: json.member("registrant")?.stringValue, drain: json.member("drain").flatMap { Drain($0) })
         let rest = document.dropFirst(prefix.count + reader.offset)
         // If the status is not the one that health implies, an owner changed it through an earlier version.
@@ -70,9 +70,9 @@ final class StoredHealth: Sendable {
     private static func result(_ json: JSONValue) -> CheckResult? {
         guard let id = json.member("id")?.stringValue else { return nil }
         return CheckResult(
-            id: id, type: json.member("type")?.stringValue ?? "",
+            id: id, type: json.text("type"),
             state: json.member("state")?.stringValue.flatMap(HealthState.init) ?? .critical,
-            output: json.member("output")?.stringValue ?? "", since: json.member("since")?.int64Value ?? 0,
+            output: json.text("output"), since: json.member("since")?.int64Value ?? 0,
             isPending: json.member("pending")?.boolValue ?? false)
     }
 }

@@ -1,4 +1,4 @@
-/// An index of the entries that came from discovery sources, by source and witness (see `CatalogOrigin`).
+/// An index of the entries that came from discovery sources, by source and witness (see `SourceOrigin`).
 ///
 /// Without sources it is empty and costs one origin check per write. Each change costs O(log n) per witness.
 struct CatalogIndex {
@@ -9,8 +9,8 @@ struct CatalogIndex {
     private(set) var changes = 0
 
     mutating func replace(_ previous: Entry?, by current: Entry?) {
-        if let previous, let origin = previous.catalogOrigin { remove(previous, origin) }
-        if let current, let origin = current.catalogOrigin { insert(current, origin) }
+        if let previous, let origin = previous.sourceOrigin { remove(previous, origin) }
+        if let current, let origin = current.sourceOrigin { insert(current, origin) }
     }
 
     /// Returns an O(1) snapshot of the entries of one witness of a source, sorted by namespace and key.
@@ -21,13 +21,13 @@ struct CatalogIndex {
     /// The total number of (entry, witness) pairs.
     var witnessCount: Int { byOwner.values.reduce(0) { $0 + $1.count } }
 
-    private mutating func insert(_ entry: Entry, _ origin: CatalogOrigin) {
+    private mutating func insert(_ entry: Entry, _ origin: SourceOrigin) {
         changes &+= 1
         counts[entry.namespace, default: 0] += 1
         for owner in origin.owners { byOwner[owner, default: OrderedTree()].insert(entry) }
     }
 
-    private mutating func remove(_ entry: Entry, _ origin: CatalogOrigin) {
+    private mutating func remove(_ entry: Entry, _ origin: SourceOrigin) {
         changes &+= 1
         counts[entry.namespace] = counts[entry.namespace].flatMap { $0 > 1 ? $0 - 1 : nil }
         for owner in origin.owners {
@@ -41,7 +41,7 @@ extension Registry {
     /// Returns the entries that `witness` sees in `source`, sorted by namespace and key. The lock is held only to take
     /// a snapshot.
     package func entries(ownedBy witness: String, of source: String) -> [Entry] {
-        locked { $0.core.catalogs.entries(ownedBy: CatalogOrigin.text(source, [witness])) }.elements
+        locked { $0.core.catalogs.entries(ownedBy: SourceOrigin.text(source, [witness])) }.elements
     }
 
     /// A counter that changes whenever an entry from any source changes.
@@ -49,6 +49,6 @@ extension Registry {
 
     /// Returns the number of entries that `witness` sees in `source`. O(1).
     package func entryCount(ownedBy witness: String, of source: String) -> Int {
-        locked { $0.core.catalogs.entries(ownedBy: CatalogOrigin.text(source, [witness])) }.count
+        locked { $0.core.catalogs.entries(ownedBy: SourceOrigin.text(source, [witness])) }.count
     }
 }

@@ -41,6 +41,24 @@ enum ServiceOrder: TreeOrder {
     static func end(_ service: String) -> [UInt8] { Array(service.utf8) + [1] }
 }
 
+/// Orders a namespace's instances by host, then by key. Only the grouping matters, not the order of the hosts.
+enum HostOrder: TreeOrder {
+    static func sortBytes(of element: Entry) -> SortBytes { SortBytes(tag(element.host ?? .none), then: element.key) }
+
+    /// Returns the search keys that enclose the instances of a host.
+    static func bounds(of host: ServiceHost) -> (start: [UInt8], end: [UInt8]) {
+        let tag = Array(tag(host).utf8)
+        return (tag + [0], tag + [1])
+    }
+
+    /// A text that is too short to need an allocation. Two hosts rarely have the same.
+    private static func tag(_ host: ServiceHost) -> String {
+        let host = host.folded
+        if case .ipv4(let address) = host { return String(address, radix: 32) }
+        return String(UInt(bitPattern: host.hashValue), radix: 32)
+    }
+}
+
 /// Orders entries by namespace and key. A granted lease's entries are deleted in this order.
 enum LeaseKeyOrder: TreeOrder {
     static func sortBytes(of element: Entry) -> SortBytes { SortBytes(element.namespace.text, then: element.key) }

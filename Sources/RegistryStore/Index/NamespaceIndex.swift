@@ -1,12 +1,13 @@
 import Basics
 
-/// The entries of one namespace, indexed by key, by instance ID and by service. Every change costs O(log n).
+/// The entries of one namespace, indexed by key, by instance ID, by service and by host. Every change costs O(log n).
 final class NamespaceIndex {
     /// The namespace, as an object that the entries share.
     let namespaceBox: NamespaceBox
     private(set) var byKey = OrderedTree<KeyOrder>()
     private(set) var byID = OrderedTree<IDOrder>()
     private(set) var byService = OrderedTree<ServiceOrder>()
+    private(set) var byHost = OrderedTree<HostOrder>()
     /// The number of distinct service names.
     private(set) var serviceCount = 0
     /// The estimated size of all entries, in bytes.
@@ -45,6 +46,7 @@ final class NamespaceIndex {
         wait(current)
         byKey.insert(current)
         if let previous, Self.hasSameIndexPositions(previous, current) {
+            if previous.host != current.host { byHost.remove(HostOrder.sortBytes(of: previous).joined) }
             insertIntoLookups(current)
         } else {
             if let previous { unlist(previous) }
@@ -55,13 +57,14 @@ final class NamespaceIndex {
     /// The number of entries from which building the indexes in parallel is faster.
     private static let longCount = 10_000
 
-    /// A copy of the three indexes to which entries are added in bulk. It can be built on any thread.
+    /// A copy of the indexes to which entries are added in bulk. It can be built on any thread.
     struct Addition: Sendable {
         /// The entries that were left out because their IDs are contested.
         private(set) var contested: [Entry] = []
         fileprivate var byKey: OrderedTree<KeyOrder>
         fileprivate var byID: OrderedTree<IDOrder>
         fileprivate var byService: OrderedTree<ServiceOrder>
+        fileprivate var byHost: OrderedTree<HostOrder>
         /// The services that had no instance before.
         fileprivate private(set) var newServices: [String] = []
         fileprivate private(set) var addedBytes = 0
@@ -81,6 +84,7 @@ final class NamespaceIndex {
                 return add(entries.filter { !others.contains(ObjectIdentifier($0)) })
             }
             let listed = BackgroundResult(isLong: isLong) { [byService] in byService.with(all: services) }
+            let hosts = BackgroundResult(isLong: isLong) { [byHost] in byHost.with(all: HostOrder.sorted(instances)) }
             var last: String?
             for service in services.lazy.compactMap(\.indexedService) {
                 guard last.map({ !ByteOrder.same($0, service) }) ?? true else { continue }
@@ -90,6 +94,7 @@ final class NamespaceIndex {
             for entry in entries { addedBytes += entry.cost }
             byID = byID.with(all: ids)
             byService = listed.take()
+            byHost = hosts.take()
             byKey = keys.take()
         }
 
@@ -110,11 +115,11 @@ final class NamespaceIndex {
     }
 
     /// An empty bulk addition based on the current indexes.
-    var addition: Addition { Addition(byKey: byKey, byID: byID, byService: byService) }
+    var addition: Addition { Addition(byKey: byKey, byID: byID, byService: byService, byHost: byHost) }
 
-    /// Replaces the three indexes with those of a completed bulk addition.
+    /// Replaces the indexes with those of a completed bulk addition.
     func take(_ addition: Addition) {
-        (byKey, byID, byService) = (addition.byKey, addition.byID, addition.byService)
+        (byKey, byID, byService, byHost) = (addition.byKey, addition.byID, addition.byService, addition.byHost)
         entryBytes += addition.addedBytes
         serviceCount += addition.newServices.count
         for service in addition.newServices { spellings.insert(service) }
@@ -141,6 +146,7 @@ final class NamespaceIndex {
         }
         let instances = visibleCount == entries.count ? entries : entries.filter(\.isVisibleInstance)
         byID.remove(scattered: instances)
+        byHost.remove(scattered: instances)
         byService.remove(all: isInOrder ? instances : ServiceOrder.sorted(instances))
         if !isInOrder { services = services.sorted { ByteOrder.compare($0, $1) < 0 } }
         for (position, service) in services.enumerated() where !hasInstance(of: service) {
@@ -150,8 +156,8 @@ final class NamespaceIndex {
         }
     }
 
-    /// A snapshot of all three trees. Holding it defers freeing the nodes that are removed later.
-    var treeSnapshot: any Sendable { (byKey, byID, byService) }
+    /// A snapshot of all trees. Holding it defers freeing the nodes that are removed later.
+    var treeSnapshot: any Sendable { (byKey, byID, byService, byHost) }
 
     private static func hasSameIndexPositions(_ a: Entry, _ b: Entry) -> Bool {
         if let identity = a.derivedIdentity, identity === b.derivedIdentity { return true }
@@ -191,7 +197,7 @@ final class NamespaceIndex {
         waiting.isEmpty ? nil : waiting[Array(id.utf8)]?.first
     }
 
-    /// Adds an instance to the ID and service indexes, and counts its service if that is new.
+    /// Adds an instance to the ID, service and host indexes, and counts its service if that is new.
     private func list(_ entry: Entry, beside neighbor: Entry?) {
         if let service = entry.indexedService,
             !(neighbor?.indexedService.map { ByteOrder.same($0, service) } ?? false), !hasInstance(of: service)
@@ -202,18 +208,21 @@ final class NamespaceIndex {
         insertIntoLookups(entry)
     }
 
-    /// Inserts an entry into the ID and service indexes, replacing any entry at the same position.
+    /// Inserts an entry into the ID, service and host indexes, replacing any entry at the same position.
     private func insertIntoLookups(_ entry: Entry) {
         IDOrder.sortBytes(of: entry).write(into: &probe)
         byID.insert(entry, probe: probe)
         ServiceOrder.sortBytes(of: entry).write(into: &probe)
         byService.insert(entry, probe: probe)
+        HostOrder.sortBytes(of: entry).write(into: &probe)
+        byHost.insert(entry, probe: probe)
     }
 
-    /// Removes an instance from the ID and service indexes, and its service if no instance remains.
+    /// Removes an instance from the ID, service and host indexes, and its service if no instance remains.
     private func unlist(_ entry: Entry) {
         guard let id = entry.indexedID else { return }
         byID.remove(IDOrder.probe(id))
+        byHost.remove(HostOrder.sortBytes(of: entry).joined)
         byService.remove(ServiceOrder.sortBytes(of: entry).joined)
         if let service = entry.indexedService, !hasInstance(of: service) { endService(service) }
     }
@@ -241,6 +250,35 @@ final class NamespaceIndex {
     }
 }
 
+extension OrderedTree<HostOrder> {
+    /// Returns the instances of a host in key order.
+    func instances(on host: ServiceHost) -> [Entry] {
+        var found: [Entry] = []
+        forEachInstance(on: host) { entry in
+            found.append(entry)
+            return true
+        }
+        return found
+    }
+
+    /// Visits the instances of a host in key order, until `body` returns false.
+    func forEachInstance(on host: ServiceHost, _ body: (Entry) -> Bool) {
+        var remaining: Int = instanceCount(on: host)
+        guard remaining > 0 else { return }
+        let host: ServiceHost = host.folded
+        forEach(from: HostOrder.bounds(of: host).start) { entry in
+            remaining -= 1
+            return (entry.host?.folded != host || body(entry)) && remaining > 0
+        }
+    }
+
+    /// Returns an upper bound on the number of instances of a host. O(log n).
+    func instanceCount(on host: ServiceHost) -> Int {
+        let (start, end) = HostOrder.bounds(of: host)
+        return rank(end) - rank(start)
+    }
+}
+
 extension OrderedTree<ServiceOrder> {
     func hasInstance(of service: String) -> Bool {
         last(before: ServiceOrder.end(service)).map { ByteOrder.same($0.indexedService ?? "", service) } ?? false
@@ -249,11 +287,13 @@ extension OrderedTree<ServiceOrder> {
     /// Returns the instances of one service in key order, or all instances in service order if `service` is nil.
     func instances(of service: String?) -> [Entry] {
         guard let service else { return elements }
+        let count: Int = instanceCount(of: service)
+        guard count > 0 else { return [] }
         var result: [Entry] = []
+        result.reserveCapacity(count)
         forEach(from: ServiceOrder.start(service)) { entry in
-            guard ByteOrder.same(entry.indexedService ?? "", service) else { return false }
             result.append(entry)
-            return true
+            return result.count < count
         }
         return result
     }

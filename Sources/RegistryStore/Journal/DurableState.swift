@@ -258,7 +258,7 @@ package struct DurableContent: Hashable, Sendable {
     package var tombstones: [DurableTombstone] = []
     /// Granted leases.
     package var leases: [DurableLease] = []
-    /// The hybrid time of the latest equal write of periodically rewritten entries.
+    /// The hybrid time of the latest same-value put of periodically rewritten entries.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
     /// The causal context, keyed by origin.
     package var origins: [UInt64: DurableOrigin] = [:]
@@ -288,8 +288,8 @@ package enum JournalRecord: Sendable {
     }
 }
 
-/// The changes to a store since the persister last collected them. They must be written atomically, as one *group*.
-package struct DurableGroup: Sendable {
+/// The changes to a store since the persister last collected them. One group commit writes them atomically.
+package struct CommitGroup: Sendable {
     /// Whether the group is a full snapshot that replaces everything persisted so far.
     package var isFullSnapshot = false
     /// The entry changes in write order. The last one for a key wins.

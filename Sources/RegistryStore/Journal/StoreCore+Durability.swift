@@ -7,9 +7,9 @@ extension StoreCore {
             tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times)
     }
 
-    /// Returns a `DurableGroup` with only the store-wide state and no per-key changes.
-    func emptyGroup(now: Moment) -> DurableGroup {
-        DurableGroup(
+    /// Returns a `CommitGroup` with only the store-wide state and no per-key changes.
+    func emptyCommitGroup(now: Moment) -> CommitGroup {
+        CommitGroup(
             context: context, floors: tombstones.floors,
             clock: DurableClock(
                 hlc: clock.last, origin: clock.origin, sequence: clock.sequence,
@@ -22,7 +22,7 @@ extension StoreCore {
     /// on disk. Health updates are exempt, like expiries.
     func checkPersistence(_ batch: Batch) throws(RegistryError) {
         guard let persistenceFailure, !batch.changes.isEmpty, !batch.ignoresPersistenceFailure else { return }
-        if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) {
+        if batch.revision > sameValuePutsThrough || batch.changes.contains(where: \.contentChanged) {
             throw persistenceFailure
         }
     }
@@ -35,8 +35,8 @@ struct StoreContent: Sendable {
     let tombstones: OrderedTree<TombstoneOrder>
     let repeatedWrites: [EntryKey: UInt64]
 
-    /// Turns a group from `emptyGroup` into a full snapshot.
-    func fill(_ group: inout DurableGroup) {
+    /// Turns a group from `emptyCommitGroup` into a full snapshot.
+    func fill(_ group: inout CommitGroup) {
         group.isFullSnapshot = true
         for (_, entries) in spaces.sorted(by: { $0.namespace < $1.namespace }) {
             entries.forEach { entry in

@@ -1,3 +1,5 @@
+import Basics
+
 /// The memory that entries take beyond `Entry.cost`: their decoded fields, their names in the DNS view and the state of
 /// their checks. The store tracks it only if it has `MemoryCeilings`.
 ///
@@ -18,22 +20,22 @@ struct EntryOverhead {
     private static let checkBytes = 700
     /// In addition, the scheduled probe of a check other than a TTL check.
     private static let probeBytes = 1_800
-    /// The Eureka API's state for an instance.
-    private static let eurekaInstanceBytes = 300
-    /// The Consul API's indexes of a service, and of a node, check or session. The latter also have a decoded copy.
-    private static let consulServiceBytes = 600
-    private static let consulRecordBytes = 300
+    /// A decoded header of a check, in an array that was built by appending.
+    private static let headerBytes = 64
     /// The nodes of a name that comes from a key: a raw service value or a dynamic record.
     private static let keyNameBytes = 300
     /// Each label of such a name beyond the usual depth, because other names may not share its node.
     private static let labelBytes = 520
 
+    private let apis: [APIProfile]
     private(set) var bytes = 0
     /// The number of instances under each `SERVICE.TAG` name, by the hash of that name.
     private var tagNames: [Int: Int] = [:]
 
+    init(apis: [APIProfile]) { self.apis = apis }
+
     mutating func add(_ entry: Entry) {
-        bytes += Self.ownBytes(of: entry)
+        bytes += ownBytes(of: entry)
         Self.forEachTagName(of: entry) { name in
             let count = tagNames[name, default: 0]
             if count == 0 { bytes += Self.tagNameBytes }
@@ -42,7 +44,7 @@ struct EntryOverhead {
     }
 
     mutating func remove(_ entry: Entry) {
-        bytes -= Self.ownBytes(of: entry)
+        bytes -= ownBytes(of: entry)
         Self.forEachTagName(of: entry) { name in
             guard let count = tagNames[name] else { return }
             if count == 1 { bytes -= Self.tagNameBytes }
@@ -52,13 +54,16 @@ struct EntryOverhead {
 
     /// Returns an upper bound on the growth of `bytes` when `current` replaces `previous`.
     func growth(from previous: Entry?, to current: Entry) -> Int {
-        var growth = Self.ownBytes(of: current) - (previous.map(Self.ownBytes) ?? 0)
+        var growth = ownBytes(of: current) - (previous.map(ownBytes) ?? 0)
         Self.forEachTagName(of: current) { if tagNames[$0] == nil { growth += Self.tagNameBytes } }
         return growth
     }
 
     /// The overhead that an entry does not share with others.
-    private static func ownBytes(of entry: Entry) -> Int {
+    private func ownBytes(of entry: Entry) -> Int { Self.decodedBytes(of: entry) + (apis.bytes(of: entry) ?? 0) }
+
+    /// The part of `ownBytes` in the store, the DNS view and the health monitor.
+    private static func decodedBytes(of entry: Entry) -> Int {
         var bytes = entry.common.tags.count * tagBytes
         guard let rare = entry.rare else { return bytes }
         bytes += rareFieldsBytes + unusedBytes(of: rare.metadata) + unusedBytes(of: rare.extra)
@@ -67,19 +72,16 @@ struct EntryOverhead {
             // The cost has the document, but not the decoded copy of its strings.
             bytes += health.document.capacity + max(health.value.checks.count, health.value.results.count) * checkBytes
             bytes += probeCount(of: health.value) * probeBytes
+            bytes += health.value.checks.reduce(0) { $0 + $1.headers.count } * headerBytes
         }
-        guard let value = rare.storedValue else {
-            if entry.common.origin == "eureka" { return bytes + eurekaInstanceBytes }
-            return entry.common.origin == "consul" ? bytes + consulServiceBytes : bytes
-        }
-        if entry.isConsulRecord { return bytes + consulRecordBytes + value.count }
+        guard rare.storedValue != nil, !entry.isAPIRecord else { return bytes }
         // The usual depths are those of `/skydns/local/skydns/web/1` and `local.skydns.laptop`.
         if entry.isService { return bytes + nameBytes(of: entry.key, separator: "/", usualCount: 5) }
         return entry.namespace.kind == .records
             ? bytes + nameBytes(of: entry.key, separator: ".", usualCount: 2) : bytes
     }
 
-    /// A Consul service has only the results here, because it stores its check definitions in Consul's format.
+    /// An instance has only the results here if its API stores the check definitions in `extra`.
     private static func probeCount(of health: InstanceHealth) -> Int {
         guard health.checks.isEmpty else { return health.checks.count { $0.kind != .ttl } }
         return health.results.count { HealthCheck.Kind(rawValue: $0.type) ?? .ttl != .ttl }
@@ -103,9 +105,4 @@ struct EntryOverhead {
             body(name.finalize())
         }
     }
-}
-
-extension Entry {
-    /// Whether this is one of Consul's records, such as a node or a check. Only KV keys begin with a slash.
-    var isConsulRecord: Bool { namespace.kind == .consul && key.first != UInt8(ascii: "/") }
 }

@@ -1,6 +1,8 @@
+package import Basics
+
 /// Admits writes under `MemoryCeilings`. Without ceilings, every check here passes.
 extension StoreCore {
-    /// The most that a status change, or the update of a Consul check, may add to an entry out of the reserve.
+    /// The most that a status change, or the update of an API's record, may add to an entry out of the reserve.
     private static let maxStatusGrowth = 8_192
 
     /// The estimated memory of the entries, services and leases, in bytes.
@@ -12,27 +14,43 @@ extension StoreCore {
     /// Throws `limitExceeded` if a local write does not fit.
     ///
     /// - Parameter usesReserve: Whether the write records health or completes a delete.
-    func checkCeiling(for current: Entry, over previous: Entry?, usesReserve: Bool) throws(RegistryError) {
+    mutating func checkCeiling(for current: Entry, over previous: Entry?, usesReserve: Bool) throws(RegistryError) {
         guard let ceilings = limits.ceilings else { return }
-        let growth = growth(from: previous, to: current)
-        guard growth > 0, usedBytes + growth > ceilings.clientBytes / 2 else { return }
-        if usesReserve || growth <= Self.maxStatusGrowth && Self.changesStatus(current, of: previous) {
+        let growth = growth(from: previous, to: current) + drainGrowth(from: previous, to: current)
+        let clientBytes = lendFreeMemory(ceilings)
+        guard growth > 0, usedBytes + growth > clientBytes / 2 else { return }
+        let kind = current.namespace.kind
+        // The operator controls sources and settings.
+        let hasShare = limits.hasTenants && !current.isFromSource && kind != .settings
+        if usesReserve || growth <= Self.maxStatusGrowth && changesStatus(current, of: previous) {
             // A mirror's own writes come back as replicated ones, and must fit then.
             let reserve = isMirror ? ceilings.reserveBytes / 2 : ceilings.reserveBytes
-            if usedBytes + growth <= reserveStart(ceilings) + reserve { return }
+            let free = reserveStart(ceilings) + reserve - usedBytes - growth
+            if free >= 0 {
+                // A full tenant must be able to delete.
+                guard hasShare, kind != .directories, kind != .updateLog else { return }
+                return try checkReserveShare(for: current, growth: growth, leaving: free, ceilings)
+            }
         }
-        try Validation.checkLimit(MemoryCeilings.limitName, usedBytes + growth, ceilings.clientBytes)
-        // The same entries are exempt as in `checkQuotas`.
-        let kind = current.namespace.kind
-        guard !current.isFromCatalog, kind != .directories, kind != .settings else { return }
-        try checkShare(of: current.namespace, growth: growth, ceilings)
+        try Validation.checkLimit(MemoryCeilings.limitName, usedBytes + growth, clientBytes)
+        if hasShare { try checkShare(of: current.namespace, growth: growth, ceilings) }
+    }
+
+    /// Offers `borrower` three quarters of the free memory, so that writes always keep some room.
+    ///
+    /// - Returns: The ceiling for client writes, without what has been borrowed.
+    @discardableResult
+    func lendFreeMemory(_ ceilings: MemoryCeilings) -> Int {
+        guard let borrower else { return ceilings.clientBytes }
+        borrower.lend((ceilings.clientBytes - usedBytes) / 4 * 3)
+        return ceilings.clientBytes - borrower.borrowed
     }
 
     /// Throws `limitExceeded` if one more granted lease does not fit.
     func checkCeiling(forLeaseOf tenant: Namespace) throws(RegistryError) {
         guard let ceilings = limits.ceilings else { return }
         try Validation.checkLimit(
-            MemoryCeilings.limitName, usedBytes + EntryOverhead.grantedLeaseBytes, ceilings.clientBytes)
+            MemoryCeilings.limitName, usedBytes + EntryOverhead.grantedLeaseBytes, lendFreeMemory(ceilings))
         try checkShare(of: tenant, growth: EntryOverhead.grantedLeaseBytes, ceilings)
     }
 
@@ -40,11 +58,7 @@ extension StoreCore {
     private func checkShare(of tenant: Namespace, growth: Int, _ ceilings: MemoryCeilings) throws(RegistryError) {
         guard limits.hasTenants else { return }
         try checkShare(MemoryCeilings.tenantLimitName, total: usedBytes + growth, limit: ceilings.clientBytes) {
-            // The overhead is not tracked per tenant, so it is attributed in proportion to the entries.
-            let part = Double(sum(of: tenant) { $0.entryBytes }) / Double(max(1, entryBytes))
-            let shared = usedBytes - leases.tenants.total * EntryOverhead.grantedLeaseBytes
-            return Int(part * Double(shared)) + leases.tenants.count(of: tenant) * EntryOverhead.grantedLeaseBytes
-                + growth
+            usedBytes(of: tenant) + growth
         }
     }
 
@@ -67,16 +81,16 @@ extension StoreCore {
 
     /// Returns whether a batch may use the reserve. It is evaluated only when the store is filling up.
     func usesReserve(_ intents: [Intent]) -> Bool {
-        guard let ceilings = limits.ceilings, usedBytes > ceilings.clientBytes / 2 else { return false }
+        guard let ceilings = limits.ceilings, usedBytes > lendFreeMemory(ceilings) / 2 else { return false }
         return intents.isHealthUpdate || intents.onlyDrainsOrDeletes
     }
 
     private func reserveStart(_ ceilings: MemoryCeilings) -> Int { max(ceilings.replicatedBytes, restoredBytes) }
 
-    /// Whether a put changes an instance's status or one of Consul's records other than a KV key, such as a TTL check.
-    private static func changesStatus(_ current: Entry, of previous: Entry?) -> Bool {
-        guard let previous else { return false }
-        return current.isConsulRecord || current.instance?.status != previous.instance?.status
+    /// Whether a put changes an instance's status or an API's record, such as a TTL check, or releases a lock.
+    private func changesStatus(_ current: Entry, of previous: Entry?) -> Bool {
+        guard let previous else { return limits.apis.releasesLock(current) }
+        return current.isAPIRecord || current.instance?.status != previous.instance?.status
     }
 }
 
@@ -103,6 +117,26 @@ extension [Intent] {
 }
 
 extension Registry {
+    /// Lets `budget` borrow the memory that the entries do not use, which client writes then lack. Those writes adjust
+    /// the loan; call this regularly so that it also follows deletes and replicated writes.
+    package func lendFreeMemory(to budget: MemoryBudget) {
+        locked { state in
+            state.core.borrower = budget
+            if let ceilings = state.core.limits.ceilings { state.core.lendFreeMemory(ceilings) }
+        }
+    }
+
     /// The number of writes from peers or an external store that this node had no room for.
     package var replicatedWritesBeyondLimit: Int { locked { $0.core.counters.remoteBeyondLimit } }
+
+    /// Whether a write of a peer that did not fit may have been neither applied nor superseded since.
+    package var lacksRefusedWrites: Bool {
+        locked { state in
+            let context = state.core.context
+            return state.core.refusedThrough.contains { context.completeHead(origin: $0.key) < $0.value }
+        }
+    }
+
+    /// Resets `lacksRefusedWrites`, once the node is known to be complete.
+    package func forgetRefusedWrites() { locked { $0.core.refusedThrough = [:] } }
 }

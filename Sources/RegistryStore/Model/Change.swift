@@ -6,8 +6,8 @@ package struct Change: Sendable {
     package let previous: Entry?
     /// The entry after the change, or nil if the key was removed.
     package let current: Entry?
-    /// False for an equal put (one that repeats the current value and lease), which changes only revisions and, in a
-    /// cluster, possibly the version.
+    /// False for a same-value put (one that repeats the current value and lease), which changes only revisions and, in
+    /// a cluster, possibly the version.
     package let contentChanged: Bool
     /// The version of the operation: the tombstone's for a removal, and `current.version` for a write.
     package let version: Version

@@ -83,7 +83,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             instance = registration.instance?.record
             flags |= instance == nil ? Flag.service : Flag.service | Flag.instance
             if registration.isAnswered { flags |= Flag.answered }
-            if storedValue == nil, registration.instance?.isFromCatalog == true { flags |= Flag.fromCatalog }
+            if storedValue == nil, registration.instance?.isFromSource == true { flags |= Flag.fromCatalog }
             let plain = registration.isPlain ? PackedAddress(registration.host, port: registration.port) : nil
             // Store the endpoint's address if it is packed, and otherwise the registration's.
             if let instance, instance.rare?.endpoint == nil {
@@ -154,7 +154,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     package var isAnswered: Bool { flags & Flag.answered != 0 }
 
     /// Whether the entry came from a discovery source and has not been overwritten through an etcd API.
-    package var isFromCatalog: Bool { flags & Flag.fromCatalog != 0 }
+    package var isFromSource: Bool { flags & Flag.fromCatalog != 0 }
 
     /// The number of puts since the key was created, starting at 1 (etcd's version).
     package var putCount: Int64 {
@@ -206,7 +206,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     package var isVisibleInstance: Bool { flags & Flag.instance != 0 || derivedIdentity != nil }
 
     /// The instance ID under which the entry is indexed.
-    var indexedID: String? { derivedIdentity?.id ?? instance?.id }
+    package var indexedID: String? { derivedIdentity?.id ?? instance?.id }
 
     /// The service under which the entry is indexed.
     package var indexedService: String? { derivedIdentity?.service ?? instance?.service }

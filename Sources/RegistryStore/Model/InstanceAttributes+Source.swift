@@ -1,6 +1,5 @@
 import Basics
 import JSON
-package import RegistryStore
 
 /// The names of the fields that sources set in `InstanceAttributes.extra`. They are stored and replicated, so they
 /// must not change.
@@ -30,20 +29,20 @@ extension InstanceAttributes {
     /// replaced.
     package var kubernetesHostName: String? {
         // Most instances have none, and searching is much cheaper than parsing.
-        guard let extra, CatalogOrigin.mayBe(origin), extra.contains(text: ExtraField.hostName) else { return nil }
+        guard let extra, SourceOrigin.mayBe(origin), extra.contains(text: ExtraField.hostName) else { return nil }
         return field(ExtraField.hostName, in: extra)?.stringValue
     }
 
     /// The names that a Kubernetes service gives to the instance's port.
     package var kubernetesPortNames: [String] {
-        guard let extra, CatalogOrigin.mayBe(origin) else { return [] }
+        guard let extra, SourceOrigin.mayBe(origin) else { return [] }
         return field(ExtraField.portNames, in: extra)?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
     /// The Kubernetes namespace in which a source discovered the instance, or nil for all other instances.
     package var kubernetesNamespace: String? {
         // Fast path: this runs for every change, and most instances have no such data.
-        guard let extra, CatalogOrigin.mayBe(origin) else { return nil }
+        guard let extra, SourceOrigin.mayBe(origin), extra.contains(text: ExtraField.namespace) else { return nil }
         return field(ExtraField.namespace, in: extra)?.stringValue
     }
 
@@ -56,9 +55,16 @@ extension InstanceAttributes {
 }
 
 extension Entry {
+    /// The endpoint as it was registered, or else the host and port.
+    package var endpointText: String {
+        if let endpoint = instance?.endpoint, !endpoint.isEmpty { return endpoint }
+        guard let registration else { return "" }
+        return SkyDNSMessage.defaultEndpoint(registration.host, registration.port)
+    }
+
     /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
     package var mirroredLeaseSeconds: Int64? {
-        guard isFromCatalog, let extra = instance?.extra else { return nil }
+        guard isFromSource, let extra = instance?.extra else { return nil }
         return field(ExtraField.leaseSeconds, in: extra)?.int64Value
     }
 }

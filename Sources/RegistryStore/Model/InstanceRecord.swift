@@ -42,7 +42,7 @@ final class CommonAttributes: Sendable {
         isAnswering = Self.isUp(status)
         textBytes =
             service.utf8.count + status.utf8.count + endpointType.utf8.count + origin.utf8.count
-            + tags.reduce(0) { $0 + $1.utf8.count + 16 }
+            + tags.reduce(0) { $0 + $1.utf8.count + RegistryLimits.tagOverheadBytes }
     }
 
     /// Returns whether a status lets an instance resolve: it is `UP` in any case, or empty.

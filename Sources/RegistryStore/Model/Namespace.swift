@@ -24,6 +24,10 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case records = 0x75
         /// Leased entries about recent dynamic updates, which detect replays and concurrent writes.
         case updateLog = 0x77
+
+        /// Whether the entries are an API's own records, which the store does not interpret. Those that begin with a
+        /// slash are the keys of that API's clients. Every build has every kind, so all nodes apply the same quotas.
+        var holdsAPIRecords: Bool { self == .consul }
     }
 
     /// The unique encoding of the namespace on disk and between nodes.
@@ -49,7 +53,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
                 return
             }
             needsMark = true
-        case .definitions, .consul, .settings, .leaseAliases, .health, .policies, .records, .updateLog: needsMark = true
+        default: needsMark = true
         }
         text = needsMark ? String(decoding: [Self.mark, kind.rawValue], as: UTF8.self) + tenant : tenant
     }

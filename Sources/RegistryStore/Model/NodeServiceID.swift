@@ -13,7 +13,7 @@ package struct NodeServiceID: Hashable, Sendable {
 
     package init(_ text: String) {
         node = Self.node(of: text)
-        id = String(text.utf8.drop { $0 != Self.colon }.dropFirst()) ?? ""
+        id = Self.id(of: text)
     }
 
     package var text: String {
@@ -21,7 +21,26 @@ package struct NodeServiceID: Hashable, Sendable {
     }
 
     /// Returns only the node name, which is cheaper than parsing the whole ID.
-    package static func node(of text: String) -> String { KeyLayout.decode(text.utf8.prefix { $0 != colon }) }
+    package static func node(of text: String) -> String {
+        let (end, hasEscapes) = endOfNode(in: text)
+        let node: Substring.UTF8View = text.utf8.prefix(end)
+        return hasEscapes ? KeyLayout.decode(node, allowsNUL: true) : String(Substring(node))
+    }
+
+    /// Returns only the ID on the node.
+    package static func id(of text: String) -> String {
+        String(Substring(text.utf8.dropFirst(endOfNode(in: text).end + 1)))
+    }
+
+    private static func endOfNode(in text: String) -> (end: Int, hasEscapes: Bool) {
+        let bytes: Span<UInt8> = text.utf8Span.span
+        var (end, hasEscapes) = (0, false)
+        while end < bytes.count, bytes[end] != colon {
+            if bytes[end] == UInt8(ascii: "%") { hasEscapes = true }
+            end += 1
+        }
+        return (end, hasEscapes)
+    }
 
     private static let colon = UInt8(ascii: ":")
 }

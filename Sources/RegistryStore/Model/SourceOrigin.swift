@@ -5,7 +5,7 @@ import Basics
 ///
 /// If each node watches its own source, a witness is a node name. If all nodes watch the same source, it is one name
 /// that they share. The entry remains until its last witness withdraws.
-package struct CatalogOrigin: Hashable, Sendable {
+package struct SourceOrigin: Hashable, Sendable {
     /// The name of the source, such as `files` or `docker`.
     package let source: String
     /// The witnesses, most recently added first.
@@ -47,10 +47,10 @@ package struct CatalogOrigin: Hashable, Sendable {
 }
 
 extension Entry {
-    /// Nil where `isFromCatalog` is false.
-    package var catalogOrigin: CatalogOrigin? { isFromCatalog ? instance.flatMap { CatalogOrigin($0.origin) } : nil }
+    /// Nil where `isFromSource` is false.
+    package var sourceOrigin: SourceOrigin? { isFromSource ? instance.flatMap { SourceOrigin($0.origin) } : nil }
 }
 
 extension InstanceAttributes {
-    var isFromCatalog: Bool { CatalogOrigin.mayBe(origin) && CatalogOrigin(origin) != nil }
+    var isFromSource: Bool { SourceOrigin.mayBe(origin) && SourceOrigin(origin) != nil }
 }

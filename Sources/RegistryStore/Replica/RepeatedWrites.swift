@@ -1,4 +1,4 @@
-/// The hybrid time of the latest equal write of each key that clients rewrite periodically.
+/// The hybrid time of the latest same-value put of each key that clients rewrite periodically.
 ///
 /// These times are not replicated. They stand in for a new version until a conflicting older operation arrives. There
 /// is at most one per entry, so `RegistryLimits.maxEntries` limits them too.
@@ -9,7 +9,7 @@ struct RepeatedWrites {
 
     var isEmpty: Bool { times.isEmpty }
 
-    /// Records an equal write that this node acknowledged.
+    /// Records a same-value put that this node acknowledged.
     mutating func record(_ key: EntryKey, at hlc: UInt64) {
         times[key] = hlc
         unsaved?[key] = hlc

@@ -2,11 +2,11 @@
 /// not arrived yet, so it gets a new version. Peers adopt that version silently: no revision, no watch event.
 ///
 /// Clients that use re-registration as their heartbeat would flood the cluster that way. For an entry with a running
-/// lease, only the first equal write gets a version. Repeats record their time locally (`RepeatedWrites`), which
+/// lease, only the first same-value put gets a version. Repeats record their time locally (`RepeatedWrites`), which
 /// becomes a version only if a conflicting older operation arrives.
 extension StoreCore {
-    /// How an equal write is ordered against operations of other nodes.
-    enum EqualWriteOrder {
+    /// How a same-value put is ordered against operations of other nodes.
+    enum SameValuePutOrder {
         /// No ordering is needed or possible: there are no other nodes, a source owns the entry, or this node's clock
         /// is wrong.
         case unordered
@@ -16,9 +16,9 @@ extension StoreCore {
         case recordedTime
     }
 
-    func order(ofEqualWriteOver entry: Entry, now: Moment) -> EqualWriteOrder {
-        guard replica != nil, fence == nil, !entry.isFromCatalog else { return .unordered }
-        // Equal writes are accepted while the disk fails, but a new version could not be persisted.
+    func order(ofSameValuePutOver entry: Entry, now: Moment) -> SameValuePutOrder {
+        guard replica != nil, fence == nil, !entry.isFromSource else { return .unordered }
+        // Same-value puts are accepted while the disk fails, but a new version could not be persisted.
         guard persistenceFailure == nil else { return .recordedTime }
         guard entry.lease != nil, !leases.isSuspended(entry.deadlineSlot),
             let last = repeatedWrites.times[EntryKey(entry)],
@@ -30,7 +30,7 @@ extension StoreCore {
     /// Carries out `Intent.reassert` for a batch that can no longer be rolled back.
     mutating func reassert(_ key: EntryKey, _ batch: inout Batch, now: Moment) {
         guard let entry = self.entry(key.namespace, key: key.key) else { return }
-        switch order(ofEqualWriteOver: entry, now: now) {
+        switch order(ofSameValuePutOver: entry, now: now) {
         case .unordered: break
         case .recordedTime: batch.repeats.append((key, clock.advance(over: entry.version.hlc, now: now)))
         case .newVersion: restamp(entry, as: clock.next(.write, over: entry.version.hlc, now: now), &batch)
@@ -91,10 +91,10 @@ extension StoreCore {
         return isRecent || isRenewedLocally(entry, now: now)
     }
 
-    /// Records the equal writes of a finished batch.
+    /// Records the same-value puts of a finished batch.
     ///
     /// - Returns: the restamps that no later step of the batch has replaced.
-    mutating func commitEqualWrites(_ batch: Batch) -> [Change] {
+    mutating func commitSameValuePuts(_ batch: Batch) -> [Change] {
         if !repeatedWrites.isEmpty {
             let changes = batch.changes.span
             for index in changes.indices where changes[index].contentChanged && !changes[index].isRenewal {

@@ -26,6 +26,8 @@ package struct ClockSkewMonitor: Sendable {
     var allowsSkew: Bool
     private var samples: [String: [Sample]] = [:]
     private var isFenced = false
+    /// This node's wall clock minus its monotonic clock, as of the last `noticeStep`.
+    private var ownDifference: Int64?
 
     private struct Sample: Sendable {
         let at: Int64
@@ -52,15 +54,33 @@ package struct ClockSkewMonitor: Sendable {
 
     /// Returns the median of the peers' clocks minus this node's in milliseconds, or nil without recent samples.
     ///
-    /// Each peer contributes its sample with the lowest transit time. With one peer it is unknown whose clock is wrong.
-    /// With an even number, the middle offset closer to zero is used.
+    /// With one peer it is unknown whose clock is wrong. With an even number, the middle offset closer to zero is used.
     package func offset(now: Moment) -> Int64? {
-        let offsets = samples.values.compactMap { recent($0, now: now.monotonic).map(\.difference).max() }
-            .compactMap { offset(of: $0, now: now) }.sorted()
+        let offsets = samples.values.compactMap { offset(ofPeer: recent($0, now: now.monotonic), now: now) }.sorted()
         guard !offsets.isEmpty else { return nil }
         let middle = offsets.count / 2
         guard offsets.count.isMultiple(of: 2) else { return offsets[middle] }
         return offsets[middle - 1].magnitude <= offsets[middle].magnitude ? offsets[middle - 1] : offsets[middle]
+    }
+
+    /// Transit time makes a peer's clock seem behind, so the largest sample is the most accurate. But it may predate a
+    /// backward step of that clock, so a peer counts as ahead only as far as its newest sample confirms.
+    private func offset(ofPeer samples: [Sample], now: Moment) -> Int64? {
+        guard let largest = samples.map(\.difference).max().flatMap({ offset(of: $0, now: now) }) else { return nil }
+        let newest = samples.last.flatMap { offset(of: $0.difference, now: now) } ?? largest
+        return min(largest, max(newest, 0))
+    }
+
+    /// Returns whether this node's wall clock was stepped since the last call, which outdates the peers' samples of it.
+    ///
+    /// A backward step discards the samples, because the peers may have been corrected too. Waiting for new ones is
+    /// safe, because versions never go back. A forward step must stop writes immediately.
+    mutating func noticeStep(now: Moment) -> Bool {
+        let difference = now.unix &- now.monotonic
+        let step = difference &- (ownDifference ?? difference)
+        ownDifference = difference
+        if step < -Self.fenceAt { samples = [:] }
+        return step.magnitude > UInt64(Self.warnAt)
     }
 
     private func offset(of difference: Int64, now: Moment) -> Int64? {

@@ -1,3 +1,4 @@
+import Metrics
 package import RegistryStore
 
 /// Manages lease ownership on one node: forwards heartbeats to lease owners, takes over the leases of absent owners and
@@ -29,16 +30,21 @@ package struct LeaseManager: Sendable {
     package private(set) var counts = Counts()
 
     /// Counters since the start.
-    package struct Counts: Hashable, Sendable {
-        /// Leases whose ownership this node took.
-        package var adopted = 0
-        /// Heartbeat batches that were sent, retried and never acknowledged.
+    package struct Counts: Hashable, Sendable, MetricSet {
+        package static let metricPrefix: String = "regdns_replication_"
+
+        @Metric(.counter("leases_adopted", "Leases that this node took over from other nodes.")) package var adopted = 0
+        @Metric(.counter("heartbeat_batches", "Heartbeat batches forwarded to the nodes that own the leases."))
         package var batches = 0
+        @Metric(.counter("heartbeat_batches_repeated", "Heartbeat batches retransmitted because they got no response."))
         package var repeats = 0
+        @Metric(.counter("heartbeat_batches_unanswered", "Heartbeat batches that never got a response."))
         package var unanswered = 0
-        /// Overdue leases that were preserved, each counted once.
-        package var preserved = 0
-        /// Leases of absent owners that this node expired.
+        @Metric(.counter("leases_preserved", "Expired leases that --preservation retained.")) package var preserved = 0
+        @Metric(
+            .counter(
+                "leases_ended_as_steward",
+                "Leases that this node expired as the successor of a failed or departed owner."))
         package var expiredAsSuccessor = 0
         /// Handover entries dropped at the limit. These leases get their full duration again.
         package var handedOverBeyondLimit = 0

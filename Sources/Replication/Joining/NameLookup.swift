@@ -44,7 +44,7 @@ package struct NameLookup: Sendable {
 
     /// Resolves a `--join-dns` name to the addresses of its SRV targets, or to its own addresses if it has no SRV
     /// records.
-    func members(named name: Seed) async throws -> [GossipAddress] {
+    package func members(named name: Seed) async throws -> [GossipAddress] {
         switch name {
         case .address(let address): return [address]
         case .host(let host, let port):

@@ -6,6 +6,8 @@ struct OverflowState: Sendable {
     var rejections = 0
     /// When a write was last rejected, in monotonic milliseconds, or nil if the node has synced since.
     var rejectedAt: Int64?
+    /// Whether an earlier run rejected writes, so that nothing records which ones are missing.
+    var isInherited = false
     /// The earliest time of the next pull.
     var nextPull = Int64.min
 }
@@ -25,14 +27,14 @@ extension Replicator {
     mutating func tickOverflow() {
         detectOverflow()
         guard let rejectedAt = overflow.rejectedAt else { return }
-        // A peer that is not ready may lack the same writes, so it proves nothing unless all peers agree.
-        let ready = peers.filter(bootstrap.isReady)
-        let unconfirmed = (ready.isEmpty ? peers : ready).filter { repair.agreedAt[$0] ?? .min <= rejectedAt }
-        guard !unconfirmed.isEmpty, unconfirmed.count >= ready.count else {
-            overflow.rejectedAt = nil
-            return
-        }
-        if let peer = unconfirmed.randomElement(using: &generator) { _ = pull(from: peer, for: .catchUp) }
+        guard confirmData(since: rejectedAt, with: peers) else { return }
+        // Peers that are incomplete themselves may all lack the same writes.
+        if !completePeers.isEmpty || !overflow.isInherited && !registry.lacksRefusedWrites { endOverflow() }
+    }
+
+    mutating func endOverflow() {
+        (overflow.rejectedAt, overflow.isInherited) = (nil, false)
+        registry.forgetRefusedWrites()
     }
 
     /// Returns whether a pull may start now. Heartbeats and DNS responses wait for some pulls, so those always may.

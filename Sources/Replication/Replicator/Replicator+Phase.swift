@@ -73,6 +73,10 @@ extension Replicator {
         let isEnough = synced.count >= min(ReplicatorSettings.bootstrapPeers, peers.count)
         guard !hasContent || !(isEnough || hasFailedTooOften && !synced.isEmpty) else {
             phase = .ready
+            let complete = completePeers
+            if synced.contains(where: { complete.isEmpty ? !isFull($0) : complete.containsSorted($0) }) {
+                hasNeverSynced = false
+            }
             return
         }
         guard !isBootstrapping else { return }

@@ -43,6 +43,10 @@ package struct Replicator: Sendable {
     var bootstrap = BootstrapState()
     var stall = StallState()
     var overflow = OverflowState()
+    /// Whether the node started empty and has yet to sync with the peers that it expects.
+    package internal(set) var hasNeverSynced: Bool
+    /// The peers that advertise the same, sorted bytewise.
+    var neverSyncedPeers: [String] = []
     /// When the once-a-second work (the clock skew check and tombstone cleanup) is due next.
     private var nextSecond: Int64
 
@@ -63,6 +67,10 @@ package struct Replicator: Sendable {
         budgetRefilledAt = now.monotonic
         seenRevision = registry.revision
         nextSecond = now.monotonic
+        hasNeverSynced = settings.initialGaps.contains(.neverSynced)
+        if settings.initialGaps.contains(.refusedEntries) {
+            (overflow.rejectedAt, overflow.isInherited) = (now.monotonic, true)
+        }
         self.now = now
     }
 
@@ -91,6 +99,10 @@ package struct Replicator: Sendable {
             setPeers(names, ready: ready)
             advancePhase()
         case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
+        case .neverSyncedPeers(let names): neverSyncedPeers = names.sorted(by: precedes)
+        case .declareComplete:
+            hasNeverSynced = false
+            endOverflow()
         case .tick: tick()
         case .message(let bytes): receive(bytes)
         case .pulled(let id, let outcome):
@@ -112,6 +124,7 @@ package struct Replicator: Sendable {
         collectLocalChanges()
         announce()
         tickOverflow()
+        tickFirstSync()
         tickRepair()
         tickPulls()
         recoverFromStall()
@@ -154,6 +167,11 @@ package struct Replicator: Sendable {
     func isPeer(_ name: String) -> Bool { peers.containsSorted(name) }
 
     private mutating func checkClockSkew() {
+        if clocks.noticeStep(now: now) {
+            // If all clocks were corrected together, peers refuse writes until they have new samples.
+            speedUpDigests()
+            needsDigests = true
+        }
         clockVerdict = clocks.verdict(now: now)
         if case .fence(let fence) = clockVerdict { registry.setFence(fence) } else { registry.setFence(nil) }
     }

@@ -1,3 +1,4 @@
+import Metrics
 import RegistryStore
 
 /// An input to `Replicator`.
@@ -6,6 +7,10 @@ package enum ReplicatorEvent: Sendable {
     case peers([String], ready: [String] = [])
     /// The peers that advertise that the replicated state does not fit in their memory.
     case fullPeers([String])
+    /// The peers that advertise that they started empty and have never synced.
+    case neverSyncedPeers([String])
+    /// The node's data counts as complete from now on, although no peer has confirmed that.
+    case declareComplete
     /// Sent about every 50 ms, and before any other event after a stall.
     case tick
     /// A message from a peer.
@@ -50,42 +55,53 @@ package enum ReplicatorPhase: String, Hashable, Sendable {
 }
 
 /// Counters of a `Replicator` since it started.
-package struct ReplicatorCounters: Hashable, Sendable {
-    /// Received operations that were new, already known, and rejected.
-    package var applied = 0
-    package var known = 0
-    package var refused = 0
+package struct ReplicatorCounters: Hashable, Sendable, MetricSet {
+    package static let metricPrefix: String = "regdns_replication_"
+    private static let operations: MetricDescriptor = .counter(
+        "operations", "Changes received from other nodes, by outcome: applied, already known, or refused.",
+        by: "outcome")
+    private static let unannounced: MetricDescriptor = .counter(
+        "announcements_dropped", "Changes that were not announced and are left to anti-entropy, by reason.",
+        by: "reason")
+    private static let dropped: MetricDescriptor = .counter(
+        "messages_dropped", "Replication messages from other nodes that were rejected, by reason.", by: "reason")
+
+    @Metric(operations["applied"]) package var applied = 0
+    @Metric(operations["known"]) package var known = 0
+    @Metric(operations["refused"]) package var refused = 0
+    @Metric(.counter("announcements_sent", "Messages sent to announce changes to other nodes."))
     package var announcementsSent = 0
-    /// Announcements dropped because they waited too long, the queue was full or they did not fit in a packet. Peers
-    /// find these changes through digests.
-    package var announcementsLate = 0
-    package var announcementsBeyondLimit = 0
-    package var announcementsTooLong = 0
-    package var digestsSent = 0
+    @Metric(unannounced["late"]) package var announcementsLate = 0
+    @Metric(unannounced["limit"]) package var announcementsBeyondLimit = 0
+    @Metric(unannounced["too_long"]) package var announcementsTooLong = 0
+    @Metric(.counter("digests_sent", "Anti-entropy digests sent to other nodes.")) package var digestsSent = 0
+    @Metric(.counter("digest_mismatch", "Anti-entropy digests received that did not match this node's state."))
     package var digestMismatches = 0
-    /// Sync sessions requested over UDP, and those of them that were void, were refused or timed out.
+    @Metric(.counter("packet_sessions", "Requests for missing changes sent to a peer over UDP."))
     package var packetSessions = 0
+    @Metric(
+        .counter(
+            "packet_sessions_failed", "Times the missing changes did not fit in UDP packets and were fetched over TCP.")
+    )
     package var packetSessionsFailed = 0
     package var pulls = 0
     package var pullsFailed = 0
     package var pullsBusy = 0
-    /// Repair pulls started because of a divergence.
-    package var repairs = 0
-    /// Times that a peer had the same causal context but different entries.
+    @Metric(.counter("repairs", "Full syncs from a peer to repair a divergence.")) package var repairs = 0
+    @Metric(.counter("divergence", "Times this node and a peer had seen the same writes but held different entries."))
     package var divergences = 0
-    package var badFrames = 0
-    package var unknownVersions = 0
-    package var unknownKinds = 0
+    @Metric(dropped["malformed"]) package var badFrames = 0
+    @Metric(dropped["version"]) package var unknownVersions = 0
+    @Metric(dropped["kind"]) package var unknownKinds = 0
     /// Messages from a node that is not a known peer.
-    package var strangers = 0
-    /// Leases that this node failed to take over.
+    @Metric(dropped["stranger"]) package var strangers = 0
+    @Metric(.counter("adoptions_failed", "Leases of failed or departed nodes that this node could not take over."))
     package var adoptionsFailed = 0
     /// Leases taken over without the usual sync, because too many were already waiting for one.
     package var adoptionsBeyondLimit = 0
-    /// Returns to the cluster after a long isolation (`Rejoin`).
+    @Metric(.counter("fresh_starts", "Times this node rejoined the cluster after more than a day without a sync."))
     package var freshStarts = 0
-    /// Process stalls.
-    package var stalls = 0
+    @Metric(.counter("standstills", "Process pauses after which leases were extended.")) package var stalls = 0
     /// The age of new operations on arrival.
     package var staleness = StalenessHistogram()
 

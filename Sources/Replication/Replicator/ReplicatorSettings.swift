@@ -1,3 +1,5 @@
+package import RegistryStore
+
 /// The configuration of a `Replicator`. All times are in milliseconds.
 package struct ReplicatorSettings: Sendable {
     /// This node's name in the cluster.
@@ -7,6 +9,8 @@ package struct ReplicatorSettings: Sendable {
     package var expectsPeers: Bool
     /// The number of peers required before the node can become ready.
     package var minPeers = 0
+    /// Why the registry is incomplete at startup, apart from loading.
+    package var initialGaps: Set<Completeness.Gap> = []
     package var soloAfter: Int64 = 10_000
     /// The maximum size in bytes of a message sent in a packet.
     package var maxPayloadBytes = 1_300

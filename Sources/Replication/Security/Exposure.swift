@@ -34,6 +34,11 @@ package enum Exposure {
         return best.with(port: bind.port)
     }
 
+    /// Returns the address that a node without `--advertise` advertises on this machine.
+    package static func advertised(for bind: GossipAddress) -> GossipAddress {
+        advertised(for: bind, among: (try? interfaces(if: bind)) ?? [])
+    }
+
     /// Checks that a node without a key uses only private addresses.
     ///
     /// - Throws: `publicWithoutKey` with the first public address.
@@ -60,7 +65,7 @@ package enum Exposure {
         }
     }
 
-    private static func isLoopback(_ address: GossipAddress) -> Bool {
+    package static func isLoopback(_ address: GossipAddress) -> Bool {
         privateNetworks.first?.contains(address) == true || address.ip == [UInt8](repeating: 0, count: 15) + [1]
     }
 

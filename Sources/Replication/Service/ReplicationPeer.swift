@@ -27,6 +27,11 @@ package enum ReplicationTags {
 
     static func isFull(_ member: Member) -> Bool { MemberTags.decode(member.meta)?[fullTag] != nil }
 
+    /// The tag that a node sends while it has started empty and never synced with a peer.
+    package static let neverSyncedTag = "n"
+
+    static func hasNeverSynced(_ member: Member) -> Bool { MemberTags.decode(member.meta)?[neverSyncedTag] != nil }
+
     /// Returns whether a member's tags advertise a compatible version of this protocol.
     package static func isPeer(_ member: Member) -> Bool {
         guard let tags = MemberTags.decode(member.meta), tags["role"] == "regdns", let range = tags["rd"] else {

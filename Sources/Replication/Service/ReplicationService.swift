@@ -57,6 +57,7 @@ package final class ReplicationService: GossipApplication {
         self.sync = sync
         state = Mutex(State(replicator: Replicator(settings, registry: registry, now: clock.now)))
         (pulls, pullRequests) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(16))
+        for gap in settings.initialGaps { registry.completeness.set(gap, to: true) }
     }
 
     // MARK: GossipApplication
@@ -126,17 +127,19 @@ package final class ReplicationService: GossipApplication {
         var addresses: [String: GossipAddress] = [:]
         var ready: [String] = []
         var full: [String] = []
+        var neverSynced: [String] = []
         for member in members where !member.state.isDeadOrLeft && member.name != node.name {
             guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
+            if ReplicationTags.hasNeverSynced(member) { neverSynced.append(name) }
             if ReplicationTags.isReady(member) {
                 ready.append(name)
             } else if ReplicationTags.isFull(member) {
                 full.append(name)
             }
         }
-        step([.fullPeers(full)], node)
+        step([.fullPeers(full), .neverSyncedPeers(neverSynced)], node)
         setPeers(addresses, ready: ready, node)
     }
 
@@ -160,6 +163,10 @@ package final class ReplicationService: GossipApplication {
         let effects = state.withLock { state in
             // Under the lock, because waiting for the lock is not a stall either.
             state.replicator.recordRunning(until: monitor.runningUntil)
+            defer {
+                registry.completeness.set(.refusedEntries, to: state.replicator.lacksRoom)
+                registry.completeness.set(.neverSynced, to: state.replicator.hasNeverSynced)
+            }
             return events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
         }
         perform(effects, node)
@@ -305,6 +312,23 @@ package final class ReplicationService: GossipApplication {
     package func preserve(_ rules: Preservation?, on node: GossipNode) { step([.preserve(rules)], node) }
 
     package func allowSkew(_ isAllowed: Bool, on node: GossipNode) { step([.allowSkew(isAllowed)], node) }
+
+    /// Reports that the node's seeds name only itself, so that there is no peer to sync with.
+    package func expectNoPeers(on node: GossipNode) { step([.declareComplete], node) }
+
+    /// Makes the node's data count as complete, unless it can still get the missing data from a peer.
+    ///
+    /// - Returns: Why that was refused, or nil on success.
+    package func declareComplete(on node: GossipNode) -> String? {
+        let (phase, source) = state.withLock { ($0.replicator.phase, $0.replicator.completePeers.first) }
+        guard phase == .ready else { return "this node is still \(phase.rawValue); 'regdns ready' shows why" }
+        if let source, let gap = registry.completeness.gap {
+            let remedy = gap == .refusedEntries ? "delete entries or raise --memory-limit" : "wait for the sync"
+            return "\(source) has the cluster's data, and this node lacks some of it; \(remedy)"
+        }
+        step([.declareComplete], node)
+        return nil
+    }
 
     /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? { state.withLock { $0.replicator.notReady } }

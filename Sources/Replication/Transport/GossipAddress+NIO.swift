@@ -11,14 +11,8 @@ extension GossipAddress {
 
     /// Returns nil unless `text` is an IP address.
     package init?(ipText text: String, port: UInt16) {
-        let text = text.prefix { $0 != "%" }.utf8
-        if let four = IPAddressText.ipv4(Array(text)) {
-            self.init(ip: four.bytes, port: port)
-        } else if let (high, low) = IPAddressText.ipv6(Array(text)) {
-            self.init(ip: high.bytes + low.bytes, port: port)
-        } else {
-            return nil
-        }
+        guard let address = IPAddress(text: String(text.prefix { $0 != "%" })) else { return nil }
+        self.init(ip: address.octets, port: port)
     }
 
     /// - Parameter isIPv6: Whether the socket is IPv6. An IPv4 address is then mapped to IPv6.

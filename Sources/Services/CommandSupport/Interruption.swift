@@ -1,3 +1,6 @@
+package import Logging
+import ServerRuntime
+package import Settings
 package import UnixSignals
 
 /// Runs work that a signal can cancel.
@@ -13,6 +16,20 @@ package enum Interruption {
             // Errors that `work` throws after cancellation are ignored.
             defer { group.cancelAll() }
             try await group.next()
+        }
+    }
+
+    /// Runs a replaced program that logs to standard error, until SIGINT or SIGTERM.
+    package static func run(
+        program name: String, _ work: @escaping @Sendable (Logger) async throws -> Void
+    ) async throws(UserError) {
+        ProcessLimits.ignoreBrokenPipes()
+        let logs = LogFactory(format: .text, level: .info)
+        logs.bootstrap()
+        do {
+            try await run { try await work(logs.logger(name)) }
+        } catch {
+            throw error as? UserError ?? UserError(what: name, why: "\(error)", remedy: "restart the program")
         }
     }
 }

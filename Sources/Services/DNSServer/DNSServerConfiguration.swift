@@ -21,7 +21,7 @@ package struct DNSServerConfiguration: Sendable {
     /// The default name server identifier (NSID).
     var nodeName = ""
     /// The taps that receive queries for the query log and dnstap.
-    package var taps: [QueryTap] = []
+    package var taps: [QueryRecorderFactory] = []
     /// The handlers for messages that the engine does not serve. The first one that accepts a message serves it.
     package var handlers: [any MessageHandler] = []
     /// The TXT value of `version.bind`.
@@ -60,7 +60,7 @@ package struct UDPSizes: Sendable {
     /// The largest UDP payload over IPv4, in bytes.
     package static let maxPayload = 65_507
     /// The size limit for ANY responses regardless of the client's advertised size, to prevent amplification.
-    static let maxAnyResponse = 512
+    package static let maxAnyResponse = 512
 
     /// The limit in bytes for clients outside `nearNetworks`.
     package var remote: Int
@@ -82,14 +82,14 @@ package struct UDPSizes: Sendable {
 
     /// Returns the maximum size in bytes of the response to a query, before its cookie is added.
     @inline(__always)
-    func limit(_ parsed: ParsedQuery, client: @autoclosure () -> ClientAddress) -> Int {
+    func limit(_ parsed: ParsedQuery, client: @autoclosure () -> IPAddress) -> Int {
         guard parsed.hasEDNS else { return 512 }
         var size = max(parsed.udpPayloadSize, 512)
         if size > min(remote, near) { size = min(size, isNear(client()) ? near : remote) }
         return size &- parsed.cookieOptionSize
     }
 
-    private func isNear(_ client: ClientAddress) -> Bool { nearNetworks.contains { $0.contains(client) } }
+    private func isNear(_ client: IPAddress) -> Bool { nearNetworks.contains { $0.contains(client) } }
 }
 
 /// A startup error of the DNS server, with the flag and value that caused it.

@@ -1,4 +1,5 @@
 import CDatagram
+import DNSClient
 package import DNSWire
 package import Logging
 package import NIOCore
@@ -15,10 +16,10 @@ package final class DNSServerService: Service {
     package let totals = EngineTotals()
     package let protection: ResponseProtection
     private let configuration: DNSServerConfiguration
-    let registry: Registry
-    let clock: RegistryClock
+    package let registry: Registry
+    package let clock: RegistryClock
     private let forwarder: any QueryForwarder
-    let stubs: StubMatcher?
+    package let stubs: StubMatcher?
     private let logger: Logger
     private let handlers: HandlerTable
     private let resources: Mutex<Resources?> = Mutex(nil)
@@ -32,7 +33,7 @@ package final class DNSServerService: Service {
         var tcp: TCPServer
         var channels: [any Channel]
         var deferred: DeferredAnswers
-        var explainer: Explainer
+        var spareEngine: EngineBox
     }
 
     /// Creates the service and subscribes its view to the registry.
@@ -61,6 +62,7 @@ package final class DNSServerService: Service {
         // The stub zones come first, so that a response that is cached after the view has changed has seen them.
         if let stubs { registry.addObserver(stubs) }
         registry.addObserver(view)
+        registry.completeness.observe { [view] in view.setLacksEntries($0.has(.refusedEntries)) }
         // Return the memory used for loading the registry and filling the view to the system.
         _ = malloc_trim(0)
     }
@@ -90,10 +92,8 @@ package final class DNSServerService: Service {
         let tcp = try await TCPServer(
             group: group, deferred: deferred, totals: totals, clock: clock,
             limits: configuration.tcp, makeEngine: { try self.makeEngine() })
-        let explainer = Explainer(
-            view: view, registry: registry, engine: try makeEngine(stepBudget: nil), deferred: deferred,
-            forwarder: forwarder, stubs: stubs, clock: clock)
-        var resources = Resources(workers: [], tcp: tcp, channels: [], deferred: deferred, explainer: explainer)
+        var resources = Resources(
+            workers: [], tcp: tcp, channels: [], deferred: deferred, spareEngine: try makeEngine(stepBudget: nil))
         let ordinary = configuration.xdp.isEmpty ? nil : OrdinarySockets()
         var addresses: [SocketAddress] = []
         for wanted in configuration.listen {
@@ -236,7 +236,7 @@ package final class DNSServerService: Service {
                 flag: "--dns-threads", value: "\(configuration.threads)",
                 reason: "needs more than \(Epochs.maxReaders) threads and event loops; use fewer threads or addresses")
         }
-        let box = EngineBox(engine, taps: configuration.taps.map { $0.makeRing() })
+        let box = EngineBox(engine, taps: configuration.taps.map { $0() })
         box.value.stepBudget = stepBudget
         box.value.handlers = [handlers]
         latencies.withLock { $0.append(box.latency) }
@@ -268,19 +268,6 @@ package final class DNSServerService: Service {
             }
             group.cancelAll()
         }
-    }
-
-    /// Resolves a question on behalf of a namespace and explains the response. Returns SERVFAIL before `bind`.
-    ///
-    /// - Parameter client: The caller's IP address, which decides whether external names are forwarded.
-    package func explain(
-        _ question: Question, for namespace: Namespace, from client: String?
-    ) async -> AnswerExplanation {
-        guard let explainer = resources.withLock({ $0?.explainer }) else {
-            return AnswerExplanation(message: Explainer.failure(question), source: .none, reasons: [])
-        }
-        let address = client.flatMap { try? SocketAddress(ipAddress: $0, port: 0) }
-        return await explainer.explain(question, for: namespace, from: ClientAddress(address))
     }
 
     private func stop(_ resources: Resources) {
@@ -384,6 +371,11 @@ package final class DNSServerService: Service {
 
     /// The server for queries over connections, which the encrypted transports share. Nil until `bind` returns.
     package var streams: TCPServer? { resources.withLock { $0?.tcp } }
+
+    /// The server's slow path, and an engine for one caller that explains responses. Nil until `bind` returns.
+    package var slowPath: (deferred: DeferredAnswers, engine: EngineBox)? {
+        resources.withLock { $0.map { ($0.deferred, $0.spareEngine) } }
+    }
 
     /// The TCP listener channels. Empty until `bind` returns.
     package var listeners: [any Channel] { resources.withLock { $0?.channels ?? [] } }

@@ -1,55 +1,63 @@
-package import DNSServer
-package import EtcdAPI
 package import Logging
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
-import Settings
+package import Settings
 
 /// Runs the connection to the external store (etcd or Redis) that this node mirrors, and reports its status.
 package struct ExternalStoreService: Service, ServerPart {
-    package let connection: StoreConnection
+    package let store: any ExternalStore
+    /// Nil if the connection does not use TLS.
+    private let tls: StoreTLS?
     /// The name of the store, used in the help text of metrics.
     private let noun: String
-    private let view: DNSView
+    /// The mirror of the store.
+    private let registry: Registry
     private let logger: Logger
-    /// The key of the shared settings, if they could not be read at startup, and the mirror in which they will appear.
-    private let unreadSettings: (key: [UInt8], copy: Registry)?
+    /// The key of the shared settings, if they could not be read at startup.
+    private let unreadSettings: [UInt8]?
+    /// Tells the DNS server whether the mirror has been loaded.
+    private let setHasContent: @Sendable (Bool) -> Void
 
     package init(
-        _ connection: StoreConnection, noun: String, view: DNSView, logger: Logger,
-        unreadSettings: (key: [UInt8], copy: Registry)? = nil
+        _ store: any ExternalStore, tls: StoreTLS? = nil, noun: String, registry: Registry, logger: Logger,
+        unreadSettings: [UInt8]? = nil, setHasContent: @escaping @Sendable (Bool) -> Void
     ) {
-        self.connection = connection
+        self.store = store
+        self.tls = tls
         self.noun = noun
-        self.view = view
+        self.registry = registry
         self.logger = logger
         self.unreadSettings = unreadSettings
-        view.setHasContent(false)
+        self.setHasContent = setHasContent
+        setHasContent(false)
+        completeness.set(.loading, to: true)
     }
 
-    package var store: any ExternalStore { connection.store }
-
-    /// Access to the store on behalf of etcd clients, or nil unless the store is etcd.
-    package var etcdAccess: EtcdClientAccess? { connection.etcd }
+    private var completeness: Completeness { registry.completeness }
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await store.run() }
+                group.addTask {
+                    repeat {
+                        completeness.set(.refusedEntries, to: store.status.lacksRoom)
+                    } while (try? await Task.sleep(for: .milliseconds(50))) != nil
+                }
                 await waitUntilReady()
-                view.setHasContent(store.status.hasContent)
+                let status = store.status
+                completeness.set(.refusedEntries, to: status.lacksRoom)
+                completeness.set(.loading, to: !status.hasContent)
+                setHasContent(status.hasContent)
                 warnAboutUnreadSettings()
-                repeat {
-                    view.setLacksEntries(store.status.lacksRoom)
-                } while (try? await Task.sleep(for: .milliseconds(250))) != nil
             }
         }
     }
 
     private func warnAboutUnreadSettings() {
-        guard let (key, copy) = unreadSettings, copy.entry(namespace: .default, key: key) != nil else { return }
+        guard let key = unreadSettings, registry.entry(namespace: .default, key: key) != nil else { return }
         logger.warning(
             "the store has shared settings that were unavailable at startup; restart to apply them",
             metadata: ["key": "\(String(decoding: key, as: UTF8.self))"])
@@ -76,7 +84,7 @@ package struct ExternalStoreService: Service, ServerPart {
     }
 
     /// Reloads the TLS files for future connections.
-    package func reload() async { connection.tls?.reload(logger) }
+    package func reload() async { tls?.reload(logger) }
 
     package var degradations: [Degradation] {
         var list: [Degradation] = []
@@ -86,27 +94,20 @@ package struct ExternalStoreService: Service, ServerPart {
             list.append(
                 .init(what: "store", why: "out of sync for \(Int(seconds)) s, serving cached data\(why)"))
         }
-        if let problem = connection.tls?.problem { list.append(.init(what: "certificates", why: problem)) }
+        if let problem = tls?.problem { list.append(.init(what: "certificates", why: problem)) }
         return list
     }
 
     package func metrics() -> [MetricFamily] {
         let status = store.status
         return [
-            MetricFamily(
-                "regdns_store_stale_seconds", .gauge,
-                help: "Seconds since this node was last in sync with \(noun); 0 while it is in sync.",
-                value: Int(status.staleSeconds ?? 0)),
-            MetricFamily(
-                "regdns_store_revision", .gauge,
-                help: "Latest revision of \(noun) that this node has applied.",
-                value: Int(clamping: status.revision)),
-        ]
-            + store.extraMetrics.map { metric in
-                MetricFamily(
-                    "regdns_store_\(metric.name)" + (metric.isCounter ? "_total" : ""),
-                    metric.isCounter ? .counter : .gauge,
-                    help: metric.help, value: metric.value)
-            }
+            .gauge(
+                "regdns_store_stale_seconds",
+                "Seconds since this node was last in sync with \(noun); 0 while it is in sync.",
+                Int(status.staleSeconds ?? 0)),
+            .gauge(
+                "regdns_store_revision", "Latest revision of \(noun) that this node has applied.",
+                Int(clamping: status.revision)),
+        ] + store.extraMetrics
     }
 }

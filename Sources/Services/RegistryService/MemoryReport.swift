@@ -1,28 +1,39 @@
+package import Basics
 package import Logging
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
 
-/// Reports the memory limit and how much of it the registry uses, and logs when the registry fills up.
+/// Reports the memory limit and how much of it is used, logs when the registry fills up, and lends its free memory
+/// to the connections.
 package struct MemoryReport: Service, ServerPart {
     private let limit: MemoryLimit
     private let plan: MemoryPlan
     private let registry: Registry
+    private let connections: MemoryBudget?
     private let logger: Logger
 
     /// The registry counts as full above this part of its limit, because the next entry rarely fits exactly.
     private static let fullPercent = 98
     /// A registry that was full is logged as having room again below this part, so that the log does not flap.
     private static let recoveredPercent = 90
+    /// The status warns above this part, before a tenant can reach its share of seven eighths.
+    private static let warningPercent = 85
+    /// The status warns above this part of the connections' budget. Waiting requests are rejected from seven eighths.
+    private static let connectionsPercent = 75
     private static let remedy = "delete entries or raise --memory-limit"
 
     /// Logs a warning if the data that has been loaded into `registry` exceeds the limit.
-    package init(_ limit: MemoryLimit, plan: MemoryPlan, registry: Registry, logger: Logger) {
+    package init(
+        _ limit: MemoryLimit, plan: MemoryPlan, registry: Registry, connections: MemoryBudget?, logger: Logger
+    ) {
         self.limit = limit
         self.plan = plan
         self.registry = registry
+        self.connections = connections
         self.logger = logger
+        if let connections { registry.lendFreeMemory(to: connections) }
         guard let usage, usage.used > usage.limit else { return }
         logger.warning(
             "the stored data exceeds the memory limit; all of it is loaded, but new entries are rejected",
@@ -37,6 +48,7 @@ package struct MemoryReport: Service, ServerPart {
         await cancelWhenGracefulShutdown {
             var isFull = false
             while (try? await Task.sleep(for: .seconds(1))) != nil, let usage {
+                if let connections { registry.lendFreeMemory(to: connections) }
                 guard isFull != Self.exceeds(usage, isFull ? Self.recoveredPercent : Self.fullPercent) else { continue }
                 isFull.toggle()
                 if isFull {
@@ -56,8 +68,19 @@ package struct MemoryReport: Service, ServerPart {
     }
 
     package var degradations: [Degradation] {
-        guard let usage, Self.exceeds(usage, Self.fullPercent) else { return [] }
-        return [.init(what: "memory", why: "the registry is full (\(Self.text(usage))); \(Self.remedy)")]
+        var problems: [String] = []
+        if let usage, Self.exceeds(usage, Self.warningPercent) {
+            let state = Self.exceeds(usage, Self.fullPercent) ? "full" : "almost full"
+            problems.append("the registry is \(state) (\(Self.text(usage))); \(Self.remedy)")
+        }
+        if let connections, case let usage = (connections.count, connections.limit),
+            Self.exceeds(usage, Self.connectionsPercent)
+        {
+            problems.append(
+                "little memory is left for connections and waiting requests (\(Self.text(usage))); raise --memory-limit"
+            )
+        }
+        return problems.map { .init(what: "memory", why: $0) }
     }
 
     package func metrics() -> [MetricFamily] {
@@ -70,19 +93,29 @@ package struct MemoryReport: Service, ServerPart {
             .gauge(
                 "regdns_memory_registry_limit_bytes",
                 "Value of regdns_memory_registry_bytes at which client writes are rejected.", usage.limit),
+            .gauge(
+                "regdns_memory_connections_bytes",
+                "Estimated memory of open connections and waiting requests, in bytes.",
+                connections?.count ?? 0),
+            .gauge(
+                "regdns_memory_connections_limit_bytes",
+                "Value of regdns_memory_connections_bytes at which new connections are rejected.",
+                connections?.limit ?? 0),
             MetricFamily(
                 "regdns_memory_share_bytes", .gauge, help: "Part of the memory limit for each cache and buffer pool.",
-                samples: MemoryShare.allCases.filter { !plan.unused.contains($0) }.map {
-                    MetricSample(plan.bytes(for: $0), labels: [("share", $0.rawValue)])
+                samples: MemoryShare.allCases.map {
+                    MetricSample(plan.unused.contains($0) ? 0 : plan.bytes(for: $0), labels: [("share", $0.rawValue)])
                 }),
         ]
     }
 
-    /// The registry's estimated size and the size at which client writes stop, in bytes.
+    /// An estimated size and the size at which requests are rejected, in bytes.
     private typealias Usage = (used: Int, limit: Int)
 
     /// Nil without a memory limit.
-    private var usage: Usage? { registry.limits.ceilings.map { (registry.counts().usedBytes, $0.clientBytes) } }
+    private var usage: Usage? {
+        registry.limits.ceilings.map { (registry.counts().usedBytes, $0.clientBytes - (connections?.borrowed ?? 0)) }
+    }
 
     private static func exceeds(_ usage: Usage, _ percent: Int) -> Bool { usage.used > usage.limit / 100 * percent }
 

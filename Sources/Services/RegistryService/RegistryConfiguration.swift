@@ -1,5 +1,5 @@
-package import APISupport
 import Basics
+package import RegistryStore
 package import Settings
 
 /// The limits on leases and on the size of a namespace.

@@ -1,5 +1,4 @@
 package import DNSWire
-import HTTPAdmin
 package import Logging
 package import Metrics
 package import RegistryStore

@@ -1,5 +1,3 @@
-package import APISupport
-import HTTPServer
 package import RegistryStore
 package import ServerRuntime
 package import Settings

@@ -1,4 +1,3 @@
-import HTTPAdmin
 import Logging
 import RegistryStore
 import Synchronization

@@ -29,14 +29,27 @@ package struct CivilTime: Equatable, Sendable {
 
     /// The time in RFC 3339 format without trailing zeros in the fraction, as Go writes it: `2026-01-02T03:04:05.06Z`.
     package var rfc3339: String {
-        var text =
-            "\(year)-\(twoDigits(month))-\(twoDigits(day))T\(twoDigits(hour)):\(twoDigits(minute)):\(twoDigits(second))"
-        if millisecond > 0 {
-            var digits = "\(1000 + millisecond)".dropFirst()
-            while digits.last == "0" { digits.removeLast() }
-            text += ".\(digits)"
+        var text: [UInt8] = []
+        text.reserveCapacity(24)
+        func append(_ number: Int, then mark: Unicode.Scalar? = nil) {
+            text.append(UInt8(ascii: "0") + UInt8(number / 10))
+            text.append(UInt8(ascii: "0") + UInt8(number % 10))
+            if let mark { text.append(UInt8(ascii: mark)) }
         }
-        return text + "Z"
+        append(year / 100)
+        append(year % 100, then: "-")
+        append(month, then: "-")
+        append(day, then: "T")
+        append(hour, then: ":")
+        append(minute, then: ":")
+        append(second, then: millisecond > 0 ? "." : nil)
+        if millisecond > 0 {
+            append(millisecond / 10)
+            text.append(UInt8(ascii: "0") + UInt8(millisecond % 10))
+            while text.last == UInt8(ascii: "0") { text.removeLast() }
+        }
+        text.append(UInt8(ascii: "Z"))
+        return String(decoding: text, as: UTF8.self)
     }
 
     /// Parses an RFC 3339 time with any UTC offset into milliseconds since 1970, truncating finer digits. Returns nil

@@ -1,7 +1,7 @@
 /// Helpers for text that is written to a terminal or a log.
 package enum PlainText {
     /// Replaces every control character with a visible escape, so that the text stays on one line and cannot control
-    /// the terminal.
+    /// the terminal or reorder what it shows.
     package static func oneLine(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: isControl) else { return text }
         var result = ""
@@ -31,7 +31,12 @@ package enum PlainText {
         String(text.drop(while: shouldTrim).reversed().drop(while: shouldTrim).reversed())
     }
 
-    private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-        scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
+    /// Whether a character is a C0 or C1 control, DEL, a line or paragraph separator, or a bidirectional control
+    /// (Unicode's `Bidi_Control` property).
+    package static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case ..<0x20, 0x7F...0x9F, 0x61C, 0x200E, 0x200F, 0x2028...0x202E, 0x2066...0x2069: true
+        default: false
+        }
     }
 }

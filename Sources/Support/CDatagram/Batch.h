@@ -17,7 +17,7 @@ struct cdatagram_batch {
 /// Returns NULL if the kernel lacks UDP_SEGMENT or memory runs out. Every response is then sent individually.
 struct coalescer *coalescer_create(int fd, int count);
 void coalescer_destroy(struct coalescer *coalescer);
-/// Sleeps briefly if that is likely to produce a fuller batch. See Joining.c.
+/// Sleeps briefly if that is likely to produce a fuller batch. See Coalescer.c.
 void coalescer_wait(struct coalescer *coalescer);
 /// Like cdatagram_flush, but coalesces. Returns false, sending nothing, if no two responses can be coalesced.
 bool coalescer_flush(cdatagram_batch *batch, int count, cdatagram_sent *sent);

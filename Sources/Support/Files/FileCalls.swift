@@ -1,8 +1,8 @@
 import Glibc
 
-// SAFETY: `open`, `stat`, `statvfs`, `mkdir`, `rename` and `unlink` only read their path strings, which outlive the
-// call. `status` is a local of the type that the call fills. `pread` and `pwrite` get an array that outlives the call,
-// and its length. Only `OpenFile` owns descriptors, and it closes each exactly once.
+// SAFETY: `open`, `stat`, `statvfs`, `mkdir`, `chmod`, `rename` and `unlink` only read their path strings, which
+// outlive the call. `status` is a local of the type that the call fills. `pread` and `pwrite` get an array that
+// outlives the call, and its length. Only `OpenFile` owns descriptors, and it closes each exactly once.
 
 /// An open file descriptor, which is closed on deinitialization.
 @safe package final class OpenFile: Sendable {
@@ -60,6 +60,13 @@ package enum FileOperations {
             return unsafe mkdir(path, 0o700) == 0 || errno == EEXIST
         default: return false
         }
+    }
+
+    /// Removes all permissions of the group and of other users. Returns true if the file has none now, or is missing.
+    package static func restrictToOwner(_ path: String) -> Bool {
+        var status = stat()
+        guard unsafe stat(path, &status) == 0, status.st_mode & 0o077 != 0 else { return true }
+        return unsafe chmod(path, status.st_mode & 0o700) == 0
     }
 
     /// Renames a file. Fails if the destination exists.

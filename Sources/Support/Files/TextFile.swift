@@ -29,6 +29,13 @@ package enum TextFile {
         try TextDecoder.decode(read(path, maxBytes: maxBytes), invalidBytes: invalidBytes)
     }
 
+    /// Whether a file starts with the byte order mark of UTF-8 or UTF-16, or is UTF-16 without one. False if it cannot
+    /// be read.
+    package static func hasByteOrderMarkOrIsUTF16(_ path: String, maxBytes: Int) -> Bool {
+        guard let bytes = try? read(path, maxBytes: maxBytes) else { return false }
+        return bytes.starts(with: [0xef, 0xbb, 0xbf]) || TextDecoder.Encoding(of: bytes) != .utf8
+    }
+
     /// The undecoded bytes of a regular file of at most `maxBytes`. Follows symbolic links and never blocks on a pipe.
     package static func read(_ path: String, maxBytes: Int) throws(ReadError) -> [UInt8] {
         var content: [UInt8] = []

@@ -59,6 +59,7 @@ package struct JSONReader {
         case UInt8(ascii: "{"):
             var fields: [(String, JSONValue)] = []
             try readFields(depth: depth) { (name, _, reader) throws(JSONError) in
+                if fields.isEmpty { fields.reserveCapacity(4) }
                 fields.append((name, try reader.readValue(depth: depth + 1)))
             }
             return .object(fields)
@@ -166,6 +167,7 @@ package struct JSONReader {
 
     private mutating func skipString() throws(JSONError) {
         guard take(UInt8(ascii: "\"")) else { throw fail("a string") }
+        skipPlainText()
         while let byte = current {
             offset += 1
             if byte == UInt8(ascii: "\"") { return }
@@ -174,10 +176,20 @@ package struct JSONReader {
         throw fail("the end of the string")
     }
 
-    private mutating func readLiteral(_ word: StaticString) throws(JSONError) {
-        let text = word.description
-        guard bytes[offset...].starts(with: text.utf8) else { throw fail("a value") }
-        offset += text.utf8.count
+    /// Skips the part of a string before its first quote, backslash or control character.
+    private mutating func skipPlainText() {
+        let bytes: [UInt8] = bytes
+        let text: Span<UInt8> = bytes.span
+        var end: Int = offset
+        while end < text.count, text[end] >= 0x20, text[end] != UInt8(ascii: "\""), text[end] != UInt8(ascii: "\\") {
+            end &+= 1
+        }
+        offset = end
+    }
+
+    private mutating func readLiteral(_ word: String) throws(JSONError) {
+        let start: Int = offset
+        for byte in word.utf8 where !take(byte) { throw JSONError(offset: start, expected: "a value") }
     }
 
     private mutating func readBool() throws(JSONError) -> Bool {
@@ -219,7 +231,7 @@ package struct JSONReader {
     package mutating func readString() throws(JSONError) -> String {
         guard take(UInt8(ascii: "\"")) else { throw fail("a string") }
         let start = offset
-        while let byte = current, byte != UInt8(ascii: "\""), byte != UInt8(ascii: "\\"), byte >= 0x20 { offset += 1 }
+        skipPlainText()
         if take(UInt8(ascii: "\"")) { return String(decoding: bytes[start..<(offset - 1)], as: UTF8.self) }
         var text = Array(bytes[start..<offset])
         while let byte = current {

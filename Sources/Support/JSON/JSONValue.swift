@@ -31,6 +31,13 @@ public enum JSONValue: Sendable {
         return writer.bytes
     }
 
+    /// Returns the value that `write` writes, or `null` if that is not valid JSON.
+    package static func written(by write: (inout JSONWriter) -> Void) -> JSONValue {
+        var writer = JSONWriter()
+        write(&writer)
+        return (try? parse(writer.bytes)) ?? .null
+    }
+
     /// Returns the value that Go would decode into a struct field named `name`.
     ///
     /// Matching ignores case, the last match wins, and a `null` does not override an earlier value. Returns nil if this
@@ -125,7 +132,9 @@ package enum JSONText {
     /// Returns whether Go decodes the JSON field `name` into the struct field `field` (ASCII). Go uses simple case
     /// folding, under which U+017F matches s and U+212A matches k.
     package static func matches(_ name: String, field: String) -> Bool {
-        if same(name, field) { return true }
+        // Folding never makes a name longer.
+        guard name.utf8.count >= field.utf8.count else { return false }
+        if name.utf8Span.isKnownASCII { return isSameIgnoringASCIICase(name.utf8Span.span, field.utf8Span.span) }
         var left = name.unicodeScalars.makeIterator()
         var right = field.unicodeScalars.makeIterator()
         while true {
@@ -135,6 +144,14 @@ package enum JSONText {
             default: return false
             }
         }
+    }
+
+    static func isSameIgnoringASCIICase(_ a: Span<UInt8>, _ b: Span<UInt8>) -> Bool {
+        guard a.count == b.count else { return false }
+        for index in a.indices where a[index] != b[index] {
+            guard a[index] ^ b[index] == 0x20, (a[index] | 0x20) &- UInt8(ascii: "a") < 26 else { return false }
+        }
+        return true
     }
 
     /// Compares two strings byte by byte. `String`'s `==` would treat canonically equivalent strings as equal.

@@ -3,12 +3,28 @@ import Basics
 /// String escaping. These methods append to the buffer without inserting commas.
 extension JSONWriter {
     /// Appends text without escaping it.
-    mutating func append(_ text: String) { bytes.append(contentsOf: text.utf8) }
+    mutating func append(_ text: String) {
+        var text: String = text
+        // SAFETY: the buffer is only read, and only within the closure.
+        text.withUTF8 { unsafe bytes.append(contentsOf: $0) }
+    }
 
     mutating func appendQuoted(_ text: String) {
         bytes.append(UInt8(ascii: "\""))
-        for byte in text.utf8 { appendEscaped(byte) }
+        var text: String = text
+        // SAFETY: as in `append`. It avoids the copy that the span of a short string needs.
+        text.withUTF8 { buffer in
+            if unsafe buffer.allSatisfy(Self.isPlainASCII) { return unsafe bytes.append(contentsOf: buffer) }
+            for index in buffer.indices { appendEscaped(unsafe buffer[index]) }
+        }
         bytes.append(UInt8(ascii: "\""))
+    }
+
+    /// Whether the text is ASCII and needs no escaping, in JSON or in HTML and XML.
+    package static func isPlainASCII(_ text: String) -> Bool {
+        let bytes: Span<UInt8> = text.utf8Span.span
+        for index in bytes.indices where !isPlainASCII(bytes[index]) { return false }
+        return true
     }
 
     mutating func appendQuoted(bytes text: [UInt8]) {
@@ -28,11 +44,11 @@ extension JSONWriter {
     }
 
     /// Whether a byte is ASCII and needs no escaping. Runs of such bytes are copied in one step.
-    private static func isPlainASCII(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "&"): false
-        default: byte >= 0x20 && byte < 0x80
-        }
+    @inline(__always)
+    static func isPlainASCII(_ byte: UInt8) -> Bool {
+        // One bit for each byte below 64: clear for control characters and for `"`, `&`, `<` and `>`.
+        let low: UInt64 = 0xafff_ffbb_0000_0000
+        return byte < 64 ? low &>> UInt64(byte) & 1 != 0 : byte < 0x80 && byte != UInt8(ascii: "\\")
     }
 
     @inline(__always)

@@ -24,6 +24,12 @@ package struct JSONWriter {
 
     package mutating func reserveCapacity(_ byteCount: Int) { bytes.reserveCapacity(byteCount) }
 
+    /// Removes and returns the bytes written so far. Writing continues where it stopped.
+    package mutating func takeBytes() -> [UInt8] {
+        defer { bytes = [] }
+        return bytes
+    }
+
     // MARK: Structure
 
     package mutating func beginObject() { open(UInt8(ascii: "{")) }
@@ -106,6 +112,11 @@ package struct JSONWriter {
         bytes.append(contentsOf: value)
     }
 
+    package mutating func verbatim(_ value: ArraySlice<UInt8>) {
+        separate()
+        bytes.append(contentsOf: value)
+    }
+
     // MARK: Fields
 
     package mutating func member(_ name: String, _ value: String) {
@@ -125,6 +136,9 @@ package struct JSONWriter {
         for value in values { string(value) }
         endArray()
     }
+
+    /// Writes fields that are already encoded, such as `"a":1,"b":2`. It is the fastest way to write constants.
+    package mutating func members(verbatim text: String) { literal(text) }
 
     package mutating func member(_ name: String, json value: JSONValue) {
         self.name(name)

@@ -6,14 +6,13 @@ import Glibc
 package enum ProcessMetrics {
     package static func families(notReady: [String]) -> [MetricFamily] {
         let build = MetricSample(1, labels: [("version", BuildInfo.version), ("compiler", BuildInfo.compiler)])
-        let own = [
+        let own: [MetricFamily] = [
             MetricFamily(
                 "regdns_build_info", .gauge, help: "Always 1; the labels give the regdns version and the compiler.",
                 samples: [build]),
-            MetricFamily(
-                "regdns_ready", .gauge,
-                help: "1 if this node is ready for traffic, otherwise 0; GET /readyz lists the reasons.",
-                value: notReady.isEmpty ? 1 : 0),
+            .gauge(
+                "regdns_ready", "1 if this node is ready for traffic, otherwise 0; GET /readyz lists the reasons.",
+                notReady.isEmpty ? 1 : 0),
         ]
         return own + (usage.map(families) ?? [])
     }

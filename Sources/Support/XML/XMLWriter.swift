@@ -7,6 +7,12 @@ package struct XMLWriter {
 
     package init() {}
 
+    /// Removes and returns the bytes written so far. Writing continues where it stopped.
+    package mutating func takeBytes() -> [UInt8] {
+        defer { bytes = [] }
+        return bytes
+    }
+
     package mutating func begin(_ name: String, attributes: [XMLAttribute] = []) {
         start(name, attributes)
         bytes.append(UInt8(ascii: ">"))

@@ -1,20 +1,9 @@
 import ArgumentParser
 import Basics
-import CLI
-import Catalogs
-import ClusterNode
-import ConsulAPI
-import DNSForwarder
-import DNSHosts
-import DNSSEC
-import DNSTransfer
-import DNSUpdate
-import DNSZones
-import HealthChecks
+import CommandSupport
+import FeatureAPI
 import ServerRuntime
 import Settings
-import TSIG
-import Telemetry
 
 /// `regdns check-config`: loads the configuration as `serve` would and prints each setting's value and origin.
 struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
@@ -57,10 +46,11 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
     func run() async throws {
         if output.template { return StandardStreams.print(SettingTemplate.text(.server)) }
         let (values, settings) = try await ServeSettings.load(options)
-        let fileWarnings = try Self.checkFiles(settings, values)
-        let notes = try await settings.gossip?.keys.fingerprints() ?? [:]
-        let derived = [RuntimeSettings.memoryLimit.spec.name: settings.runtime.memoryLimit.text]
-        let rows = SettingTable.server.all.map { spec -> SettingReport.Row in
+        var fileWarnings: [String] = []
+        for feature in settings.features { fileWarnings += try feature.checkFiles(values, plan: settings.plan) }
+        let notes = try await settings.plan.secretFingerprints()
+        let derived = [RuntimeSettings.memoryLimit.spec.name: settings.plan.runtime.memoryLimit.text]
+        let rows = SettingTable.server.all.filter { $0.missingTrait == nil }.map { spec -> SettingReport.Row in
             SettingReport.row(
                 spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name],
                 derived: derived[spec.name])
@@ -77,20 +67,5 @@ struct CheckConfigCommand: AsyncParsableCommand, CustomReflectable {
         case .table: StandardStreams.print(SettingReport.table(rows))
         case .json: StandardStreams.print(SettingReport.json(rows))
         }
-    }
-
-    /// Reads the files that `serve` reads after loading its settings, with the same code, and returns warnings.
-    /// Secrets, certificates, users and kubeconfig files have already been read as part of the settings.
-    private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
-        var warnings = try ZoneFiles.check(settings.zones).map(\.line)
-        warnings += try settings.dnssec.checkFiles()
-        try settings.updates.check(keys: settings.tsig.loadKeys())
-        try settings.transfers.checkKeys()
-        warnings += try settings.hosts.checkFiles()
-        warnings += try settings.discovery.check()
-        warnings += try settings.consulFiles.checkFiles(
-            agent: settings.consulAgent, policy: settings.health.targetPolicy)
-        warnings += try settings.forwarding.checkFiles()
-        return warnings + settings.telemetry.checkFiles(values)
     }
 }

@@ -2,7 +2,6 @@ import APISupport
 import ArgumentParser
 import Files
 import FoundationEssentials
-import LegacyCLI
 import Settings
 
 /// Locates the HTTP listener of the regdns server that runs as PID 1 of a container.

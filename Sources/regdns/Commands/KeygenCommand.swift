@@ -1,11 +1,14 @@
 import AccessControl
 import ArgumentParser
 import Basics
-import Cryptography
-import DNSSEC
-import DNSWire
+import CommandSupport
 import ServerRuntime
 import Settings
+
+#if AuthoritativeDNS
+    import DNSSEC
+    import TSIG
+#endif
 
 /// `regdns keygen`: generates a secret and prints it or writes it to a new file.
 struct KeygenCommand: ParsableCommand {
@@ -104,68 +107,21 @@ struct KeygenCommand: ParsableCommand {
                     + "'keygen user'; use --out to write a file")
         }
         switch kind {
-        case .gossip: try SecretOutput.write(Secret.base64(), to: out, replacing: false)
-        case .token: try SecretOutput.write(Secret.urlSafe(), to: out, replacing: false)
-        case .user: try makeUser()
-        case .dnssec: try makeDNSSECKey()
-        case .tsig: try makeTSIGKey()
+        case .gossip: try SecretOutput.write(SecretOutput.random(.padded), to: out, replacing: false)
+        case .token: try SecretOutput.write(SecretOutput.random(.url), to: out, replacing: false)
+        case .user:
+            try UserGenerator.run(
+                name: name, namespace: namespace, prefixes: prefix, passwordFile: passwordFile, out: out)
+        case .dnssec, .tsig: try makeDNSKey()
         }
     }
 
-    private func makeDNSSECKey() throws(UserError) {
-        guard out != "-", out != "" else {
-            throw UserError(
-                what: "--out", why: "a DNSSEC key consists of two files", remedy: "specify a directory or a base name")
-        }
-        guard [nil, .ecdsap256sha256, .ed25519].contains(algorithm) else {
-            throw UserError(
-                what: "--algorithm", why: "is not a DNSSEC algorithm", remedy: "use ecdsap256sha256 or ed25519")
-        }
-        let key = try GeneratedKey(
-            zone: SettingValues.domainName(name ?? "skydns.local", location: "NAME"),
-            algorithm: algorithm == .ed25519 ? .ed25519 : .ecdsaP256SHA256, isKeySigningKey: !zsk,
-            nowSeconds: SystemTime.unixMilliseconds() / 1_000)
-        let basename = try key.write(to: out)
-        StandardStreams.printError("wrote \(basename).key and \(basename).private")
-        StandardStreams.print(key.delegationSignerRecord)
+    private func makeDNSKey() throws(UserError) {
+        #if AuthoritativeDNS
+            if kind == .tsig { return try TSIGKeyGenerator.run(name: name, algorithm: algorithm?.rawValue, out: out) }
+            try DNSSECKeyGenerator.run(zone: name, algorithm: algorithm?.rawValue, isZoneSigningKey: zsk, out: out)
+        #else
+            throw UserError.notInThisBuild("keygen \(kind.rawValue)", trait: "AuthoritativeDNS")
+        #endif
     }
-
-    private func makeUser() throws {
-        guard let name, !name.isEmpty, !namespace.isEmpty else {
-            throw UserError(
-                what: "keygen user", why: "the name and the namespace must not be empty",
-                remedy: "use 'regdns keygen user NAME'")
-        }
-        // Basic authentication separates the name from the password with a colon (RFC 7617).
-        guard !name.utf8.contains(UInt8(ascii: ":")) else {
-            throw UserError(
-                what: "keygen user", why: "a user name cannot contain a colon", remedy: "choose another name")
-        }
-        let password: String
-        if let passwordFile {
-            let bytes = try SecretFile(location: "--password-file", path: passwordFile).read()
-            guard let text = String(validating: bytes, as: UTF8.self) else {
-                throw UserError(
-                    what: "--password-file \(passwordFile)", why: "is not valid UTF-8",
-                    remedy: "save the password as UTF-8")
-            }
-            password = text
-        } else {
-            password = Secret.urlSafe()
-        }
-        let hash = try PasswordHash(of: password)
-        let line = UserFile.line(name: name, password: hash, namespace: namespace, prefixes: prefix)
-        try SecretOutput.write(line, to: out, replacing: false)
-        if passwordFile == nil { StandardStreams.printError("password: \(password)") }
-    }
-}
-
-/// Generates random secrets as text.
-enum Secret {
-    private static let byteCount = 32
-
-    static func base64() -> String { Base64Text.encode([UInt8].random(count: byteCount)) }
-
-    /// Returns a secret that needs no escaping in a URL or a header.
-    static func urlSafe() -> String { Base64URL.encode([UInt8].random(count: byteCount)) }
 }

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Basics
-import CLI
+import CommandSupport
 import HTTPClient
 import JSON
 import NIOHTTP1
@@ -27,7 +27,7 @@ struct ReadyCommand: AsyncParsableCommand {
     private static let retryInterval: Duration = .milliseconds(200)
 
     func run() async throws {
-        guard let timeout = DurationText.parse(wait ?? "0s") else {
+        guard let timeout = ValueParser.duration.read(wait ?? "0s") else {
             throw UserError(
                 what: "--wait", why: "\(PlainText.quoted(wait ?? "")) is not a valid duration",
                 remedy: "use a value such as 30s")
@@ -44,8 +44,7 @@ struct ReadyCommand: AsyncParsableCommand {
         let deadline = ContinuousClock.now + timeout
         while true {
             do throws(UserError) {
-                let report = try await api.readiness()
-                return StandardStreams.print(client.format == .json ? report.line : "ready")
+                return client.format.print(["ready"], json: try await api.readiness())
             } catch {
                 guard .now + Self.retryInterval < deadline else { throw error }
                 try await Task.sleep(for: Self.retryInterval)

@@ -1,10 +1,10 @@
 import ArgumentParser
-import CLI
+import CommandSupport
+import FeatureAPI
 import Glibc
 import RegistryService
 import ServerRuntime
 import Settings
-import Telemetry
 import UnixSignals
 
 /// `regdns serve`: runs the server.
@@ -46,10 +46,10 @@ struct ServeCommand: AsyncParsableCommand, CustomReflectable {
         ProcessLimits.raiseOpenFiles()
         ProcessLimits.ignoreBrokenPipes()
         let logs = LogFactory(
-            format: settings.runtime.logFormat, level: settings.runtime.logLevel,
-            metadataProvider: settings.traces == nil ? nil : .traceIDs)
+            format: settings.plan.runtime.logFormat, level: settings.plan.runtime.logLevel,
+            metadataProvider: settings.plan.logMetadata)
         logs.bootstrap()
-        let hasFixedSettings = options.file == nil && !settings.store.kind.isExternal
+        let hasFixedSettings = options.file == nil && !settings.plan.store.isExternal
         let composition = Composition(loaded, logs: logs, hangups: hangups, manager: manager) {
             [options] () async throws(UserError) in
             hasFixedSettings ? nil : try await ServeSettings.load(options, manager)

@@ -17,7 +17,8 @@ enum SettingsHelp {
         /<path-prefix>/config overrides all of these.
 
         Settings marked as reloadable are read again from the file on SIGHUP; the others need a restart. Where a value \
-        is shown with "…", repeat the flag or separate values with commas. Write durations as 500ms, 30s, 1m30s or 2h.
+        is shown with "…", repeat the flag or separate values with commas. A boolean flag without a value means true. \
+        Write durations as 500ms, 30s, 1m30s or 2h, or as a number of seconds.
         """
 
     /// The one-screen help for `-h`, or nil if the command line does not request it. `--help` lists every setting.

@@ -1,5 +1,5 @@
 import Basics
-import CLI
+import CommandSupport
 import ServerRuntime
 import Settings
 
@@ -59,11 +59,7 @@ enum Amalgam8Program {
         let line = try GoFlags(arguments, of: name, flags: flags + version)
         if line.isHelpRequested { return .help }
         if version.contains(where: { line.text($0.name) != nil }) { return .version }
-        if let argument = line.rest.first {
-            throw UserError(
-                what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(name)",
-                remedy: "see '\(name) --help'")
-        }
+        try line.requireOnlyFlags()
         var variables: [String: String] = [:]
         for flag in flags {
             guard let texts = line.given[flag.name], let last = texts.last else { continue }

@@ -1,6 +1,6 @@
 import Basics
-import CLI
 import ClusterNode
+import CommandSupport
 import ServerRuntime
 import Settings
 
@@ -65,11 +65,7 @@ enum RegistryServiceProgram {
     }
 
     private static func read(_ line: GoFlags) throws(UserError) -> ParsedArguments {
-        if let argument = line.rest.first {
-            throw UserError(
-                what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(name)",
-                remedy: "see '\(name) --help'")
-        }
+        try line.requireOnlyFlags()
         var parsed = ParsedArguments()
         parsed.overrides["P2P_PSK"] = line.text("psk")
         try readCluster(line, &parsed)

@@ -1,5 +1,5 @@
 import DNSServer
-import HTTPAdmin
+import FeatureAPI
 import Logging
 import ServerRuntime
 import Settings
@@ -91,7 +91,7 @@ final class ActiveSettings: ServerPart {
         _ changed: [SettingSpec], _ old: ServeSettings, _ new: ServeSettings
     ) -> (reloadable: [SettingSpec], needsRestart: [SettingSpec]) {
         // Adding or removing a namespace's client restriction changes which names exist, so it requires a restart.
-        let hasSameNames = old.dns.tenants.hasClientRestrictions == new.dns.tenants.hasClientRestrictions
+        let hasSameNames = old.plan.dns.tenants.hasClientRestrictions == new.plan.dns.tenants.hasClientRestrictions
         func canReload(_ spec: SettingSpec) -> Bool {
             spec.isReloadable && (hasSameNames || spec.name != DNSSettings.namespaceClients.spec.name)
         }

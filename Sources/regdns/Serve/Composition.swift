@@ -1,54 +1,33 @@
 import APISupport
-import AccessControl
-import Catalogs
-import ClusterNode
-import ConsulAPI
-import DNSForwarder
-import DNSHosts
 import DNSServer
-import DNSZones
-import Dashboard
-import EncryptedDNS
-import EtcdAPI
+import DNSWire
+import FeatureAPI
 import HTTPAdmin
 import HTTPServer
 import HealthChecks
-import KubernetesDNS
 import Logging
 import NIOCore
 import NIOPosix
-import Persistence
 import RegistryService
 import RegistryStore
 import ServerRuntime
 import Settings
-import Telemetry
 import UnixSignals
 
-/// The composition root: builds all server components from the settings, wires them together and runs them until
-/// shutdown.
-///
-/// `run` first creates the components and opens their sockets, so that an invalid setting or an unavailable port aborts
-/// startup. It then adds them to `parts`, which runs them and aggregates their status.
+/// The composition root: creates the services that features share, lets each feature add to them, and runs the result.
 struct Composition: Sendable {
-    let settings: ServeSettings
-    let context: ServerContext
+    private let settings: ServeSettings
+    private let context: ServerContext
     /// The SIGHUP signals received since the process started.
-    let hangups: UnixSignalsSequence
+    private let hangups: UnixSignalsSequence
     /// The service manager, such as systemd, that started the process and receives its status notifications.
-    let manager: ServiceManager
-    let activeSettings: ActiveSettings
-    let leases: LeasePolicy
-    /// The Consul API and the DNS server share its member list.
-    let consulAgent: ConsulAgent
-    /// Shared by all HTTP listeners.
-    let httpCounters = HTTPCounters()
-    /// Nil if tracing is disabled.
-    let traces: TraceExporter?
-    let clock = RegistryClock.system
+    private let manager: ServiceManager
+    private let activeSettings: ActiveSettings
+    private let clock = RegistryClock.system
 
-    var logs: LogFactory { context.logs }
-    var parts: ServerParts { context.parts }
+    private var plan: ServerPlan { settings.plan }
+    private var logs: LogFactory { context.logs }
+    private var parts: ServerParts { context.parts }
 
     /// How long in-flight requests may take to finish after the lame duck period.
     private static let drainTime: Duration = .seconds(15)
@@ -59,22 +38,19 @@ struct Composition: Sendable {
         read: @escaping @Sendable () async throws(UserError) -> ActiveSettings.Loaded?
     ) {
         settings = loaded.settings
-        consulAgent = settings.consulAgent
         self.hangups = hangups
         self.manager = manager
-        let context = ServerContext(
-            node: settings.node, logs: logs, parts: ServerParts(statusOrder: .statusFields, metricsOrder: .metrics),
-            connectionLimiter: ConnectionLimiter(
-                maxOutgoingSockets: ForwardingPart.maxOutgoingSockets + settings.health.probeSlots,
-                logger: logs.loggerForEventLoops("listeners")),
-            sockets: settings.sockets, memory: settings.memoryPlan)
-        self.context = context
-        leases = LeasePolicy(settings.registry.leaseBounds)
+        let plan: ServerPlan = settings.plan
+        let outgoing: Int = plan.maxOutgoingSockets.reduce(plan.health.probeSlots) { $0 + $1(plan.memory) }
+        let limiter = ConnectionLimiter(maxOutgoingSockets: outgoing, logger: logs.loggerForEventLoops("listeners"))
+        context = ServerContext(
+            node: plan.runtime.node, logs: logs, parts: ServerParts(statusOrder: .statusFields, metricsOrder: .metrics),
+            connectionLimiter: limiter, sockets: settings.sockets, memory: plan.memory)
         activeSettings = ActiveSettings(
             loaded, parts: context.parts, logs: logs, logger: logs.logger("main"), read: read)
-        traces = settings.traces.map { TraceExporter($0, context: context) }
     }
 
+    /// Runs the server until shutdown.
     func run() async throws {
         let log = logs.logger("main")
         for warning in settings.warnings { log.warning("\(warning)") }
@@ -82,117 +58,9 @@ struct Composition: Sendable {
         let monitorLoop = ServerContext.operatorLoops.next()
         manager.follow(on: monitorLoop) { [parts] in parts.livenessFailures.isEmpty }
 
-        let registry = makeRegistry()
-        let report = RegistryReport(
-            registry, store: settings.store.kind.name, domains: settings.dns.tenants.defaultTenant.domains,
-            logger: logs.logger("store"))
-        let data = try makeData(registry)
-        let discards = DiscardRecorder(
-            registry, directory: data?.persister.directory, logger: logs.logger("replication"))
-        let queryLog = try QueryLogWriter(settings.telemetry, context: context)
-        let dnstap = try DnstapPart(settings.telemetry, context: context)
-        let forwarding = ForwardingPart(settings.forwarding, context: context, taps: dnstap.map { [$0.tap] } ?? [])
-        let kubernetesDNS = KubernetesDNSPart(settings.kubernetesDNS, context: context, clock: clock)
-        let dns = makeDNS(registry, forwarding, kubernetesDNS, taps: [queryLog.tap, dnstap?.tap].compactMap(\.self))
-        let zones = try ZoneFiles(settings.zones, context: context, view: dns.view)
-        try forwarding.loadUpstreams()
-        let hosts = HostsPart(settings.hosts, context: context, server: dns.server)
-        try await dns.bind()
-        let store = ExternalStoreService(
-            settings.store, context: context, registry: registry, view: dns.view, clock: clock,
-            unreadSettings: settings.unreadSettings)
-        dns.delayServing { await store?.waitBrieflyUntilReady() }
-        let gossip = try await GossipService.start(
-            settings.gossip, context: context, registry: registry, view: dns.view, protection: dns.server.protection,
-            dataDirectory: settings.data?.directory, resolvers: { [settings] in settings.forwarding.resolvers() },
-            clock: clock)
-        let access = try AccessControl(settings.access, clock: clock, logger: logs.logger("access"))
-        let guards = makeGuards(access, dns.view)
-        let encryptedDNS = try await EncryptedDNSPart(
-            settings.encryptedDNS, context: context, dns: dns.server, browserGuard: guards.browserGuard)
-        let etcd = try await EtcdPart.start(
-            settings.etcd, context: context,
-            storage: EtcdPart.Storage(
-                registry: registry, externalWriter: store?.store, durability: data?.persister,
-                externalEtcd: store?.etcdAccess, revisionMark: try await gossip?.chooseRevisionMark()),
-            authenticator: settings.access.isOpen ? nil : access, guards: guards, tls: settings.http.tls, clock: clock)
-        let metrics = try await MetricsPort.start(
-            settings.http, context: context, guards: guards, counters: httpCounters, clock: clock)
-        let announcement = makeAnnouncer(logger: log)
-        let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
-        let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
-        let authoritative = try makeAuthoritativeParts(dns.server, registry, writer, gossip)
-        let health = makeHealth(registry, writer, gossip, store, dns.view)
-        let discovery = try CatalogsPart(
-            settings.discovery,
-            context: SourceContext(
-                server: context, registry: registry, writer: writer, clock: clock, names: dns.view, health: health,
-                cluster: gossip,
-                hasExternalStore: settings.store.kind.isExternal))
-        let consul = makeConsul(registry, writer, gossip, health, store)
-        let rate = QueryRate(dns.server, historyPoints: TrafficSample.maxCount)
-        let revisions = RevisionSampler(registry: registry)
-        let http = makeHTTP(
-            registry, writer: writer, dns.server, etcd.tenants, gossip, access, health, consul, discovery, rate,
-            revisions, guards, forwarding: forwarding, encryptedDNS: encryptedDNS
-        ) {
-            gossip?.listening($0)
-            // Not earlier, so that a failure to start remains a single line.
-            DevelopmentBuildNotice()?.log(to: log)
-            announcement.listening()
-        }
-
-        // Parts start in this order and stop in reverse: each stops after all those below it have finished.
-        parts.add(context.connectionLimiter)
-        parts.add(manager.isPresent ? ServiceManagerReporter(manager: manager, parts: parts) : nil)
-        parts.add(activeSettings)
-        parts.add(RegistrySettingsPart(registry: registry, leases: leases))
-        // Stops late, so that the final writes of other parts are persisted.
-        parts.add(data)
-        // Stops after all APIs, so that peers are notified of the departure once this node has stopped serving.
-        parts.add(gossip ?? StandaloneNode())
-        parts.add(gossip?.replicationPart)
-        parts.add(gossip == nil ? nil : discards)
-        parts.add(
-            ExpiryLoop(registry: gossip == nil ? registry : nil, directories: etcd.tenants, writer: store?.store))
-        parts.add(consul)
-        parts.add(MembersPart(api: consul.api, context: context))
-        parts.add(report)
-        parts.add(makeMemoryReport(registry))
-        parts.add(access)
-        parts.add(guards)
-        parts.add(rate)
-        parts.add(revisions)
-        parts.add(
-            ReloadHandler(signals: hangups, parts: parts, manager: manager, logger: log) { [activeSettings] in
-                await activeSettings.reloadSettings()
-            })
-        parts.add(makeHangMonitor(registry, dns.view, on: monitorLoop))
-        parts.add(forwarding)
-        parts.add(ListenerTLSPart(settings.http, context: context))
-        parts.add(queryLog)
-        parts.add(dnstap)
-        parts.add(traces)
-        parts.add(zones)
-        parts.add(hosts)
-        parts.add(kubernetesDNS)
-        parts.add(store)
-        parts.add(store?.etcdAccess?.fullKeyspace.map(FullKeyspacePart.init))
-        // Stops before the external store and the cluster, which its writes need.
-        parts.add(health)
-        parts.add(discovery)
-        parts.add(try ServiceFilePart(settings.consulFiles, api: consul.api, context: context))
-        parts.add(etcd)
-        parts.add(metrics)
-        parts.add(announcement)
-        parts.add(http)
-        // These stop after the DNS server, so that the zone serials that they save are final.
-        for part in authoritative { parts.add(part) }
-        parts.add(dns.server.protection)
-        parts.add(dns)
-        parts.add(encryptedDNS)
+        for part in try await assemble(monitorLoop: monitorLoop, logger: log) { parts.add(part) }
         parts.add(DevelopmentBuildNotice())
-        parts.add(LameDuck(duration: settings.runtime.lameDuck, readiness: parts.readiness, logger: log))
+        parts.add(LameDuck(duration: plan.runtime.lameDuck, readiness: parts.readiness, logger: log))
 
         // `ServiceGroup` logs every step at info level, but only its warnings and errors are of interest.
         var lifecycleLogger = logs.logger("lifecycle")
@@ -202,5 +70,118 @@ struct Composition: Sendable {
             manager.stopping(within: $0)
         }
         log.info("stopped")
+    }
+
+    /// Creates all parts and opens their sockets, and returns them in start order.
+    private func assemble(monitorLoop: any EventLoop, logger: Logger) async throws(UserError) -> [any ServerPart] {
+        var features: [any Feature] = settings.features
+        let server: Server = makeServer()
+        for index in features.indices { try features[index].prepare(server) }
+        let dns: DNSPart = makeDNS(server)
+        for index in features.indices { try await features[index].connect(server, dns: dns) }
+        try await dns.bind()
+        let services: SharedServices = makeServices(server, dns.server)
+        server.add(dns.server.protection, .dns)
+        server.add(dns, .dns)
+        for index in features.indices { try await features[index].start(server, services) }
+
+        let registry: Registry = server.registry
+        server.add(ExpiryLoop(registry: server.cluster == nil ? registry : nil, others: server.deadlines))
+        server.add(
+            ReloadHandler(signals: hangups, parts: parts, manager: manager, logger: logger) { [activeSettings] in
+                await activeSettings.reloadSettings()
+            })
+        server.add(
+            HangMonitor(
+                parts, locks: ["registry lock": { _ = registry.revision }, "DNS view lock": { _ = dns.view.counts }],
+                eventLoop: monitorLoop, logger: logs.loggerForEventLoops("watch")))
+        addHTTPPort(to: server, guards: services.guards, logger: logger)
+        return server.orderedParts
+    }
+
+    private func makeServer() -> Server {
+        var limits = RegistryLimits(context.memory)
+        limits.namespaceCapacity = plan.registry.namespaceCapacity
+        limits.hasTenants = !plan.isOpen
+        limits.apis = plan.apiProfiles
+        let registry = Registry(
+            layout: plan.dns.layout, node: context.node, origin: .random(in: 1 ... .max), limits: limits, clock: clock,
+            isMirror: plan.store.isExternal)
+        let server = Server(
+            plan: plan, context: context, registry: registry, clock: clock, unreadSettings: settings.unreadSettings)
+        server.http.status = parts.providers { [activeSettings] in activeSettings.warnings }
+        server.add(context.connectionLimiter, .runtime)
+        server.add(manager.isPresent ? ServiceManagerReporter(manager: manager, parts: parts) : nil, .runtime)
+        server.add(activeSettings, .runtime)
+        server.add(RegistrySettingsPart(registry: registry, leases: server.leases), .runtime)
+        let (domains, logger) = (plan.dns.tenants.defaultTenant.domains, logs.logger("store"))
+        server.add(RegistryReport(registry, store: plan.store.rawValue, domains: domains, logger: logger))
+        server.add(
+            MemoryReport(
+                plan.runtime.memoryLimit, plan: context.memory, registry: registry,
+                connections: context.connectionMemory, logger: logger))
+        return server
+    }
+
+    private func makeDNS(_ server: Server) -> DNSPart {
+        guard let forwarding = server.forwarding else { preconditionFailure("every build has ForwardingFeature") }
+        return DNSPart(
+            plan.dns, context: context, registry: server.registry, clock: clock, forwarding: forwarding,
+            taps: server.queryTaps, nameSchemes: server.nameSchemes)
+    }
+
+    private func makeServices(_ server: Server, _ dns: DNSServerService) -> SharedServices {
+        let unscoped: any RegistryWriter = server.tracedWriter(server.storeWriter)
+        let writer: any RegistryWriter = plan.isOpen ? unscoped : ScopedWriter(unscoped)
+        let guards = ListenerGuards(
+            plan.http, context: context, advertisedHosts: plan.advertisedHosts,
+            domains: plan.registryDomains.map(\.textWithoutFinalDot), clock: clock,
+            verifiesSecret: { [access = accessPolicy(of: server)] in access.verifiesSecret($0) })
+        let sharing: HealthService.Sharing =
+            server.externalStore.map { .externalStore($0.store, isWritableByClients: plan.store == .etcd) }
+            ?? server.cluster.map { .gossip($0.nodeMembership) } ?? .standalone
+        let health = HealthService(
+            plan.health, context: context, registry: server.registry, writer: writer, sharing: sharing,
+            defaultTTL: plan.dns.ttl, clock: clock,
+            withhold: { [view = dns.view, registry = server.registry] in view.withhold($0, in: registry) })
+        let queryRate = QueryRate(dns)
+        server.add(guards)
+        server.add(queryRate)
+        server.add(ListenerTLSPart(plan.http, context: context))
+        server.add(health, .writers)
+        return SharedServices(dns: dns, writer: writer, health: health, guards: guards, queryRate: queryRate)
+    }
+
+    private func addHTTPPort(to server: Server, guards: ListenerGuards, logger: Logger) {
+        let (http, registry, access) = (server.http, server.registry, accessPolicy(of: server))
+        var rules: RequestRules = access.rules
+        rules.completeness = registry.completeness
+        rules.scopedAccess = { [scopeRules = http.scopeRules] in
+            ScopedAccess($0, in: $1, of: registry, rules: scopeRules)
+        }
+        let router = Router(
+            routes: http.routes, dialect: Amalgam8Dialect(clock: clock), authenticator: access.authenticator,
+            rules: rules, counters: http.counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
+            tracer: http.tracer, logger: logs.logger("http"))
+        let announcer = StartupAnnouncer(
+            StartupLine(node: context.node, domain: plan.dns.domain.textWithoutFinalDot, store: plan.store.rawValue),
+            storageLocation: plan.storageLocation, parts: parts, manager: manager, logger: logger)
+        let port = HTTPPart(
+            plan.http, context: context, responder: http.interceptors.reduce(router) { $1($0) }, guards: guards,
+            counters: http.counters, hangReport: http.hangReport, bodyBytesByPath: http.bodyLimits
+        ) { [cluster = server.cluster] in
+            cluster?.listening($0)
+            // Not earlier, so that a failure to start remains a single line.
+            DevelopmentBuildNotice()?.log(to: logger)
+            announcer.listening()
+        }
+        server.add(server.responses, .apis)
+        server.add(announcer, .apis)
+        server.add(port, .apis)
+    }
+
+    private func accessPolicy(of server: Server) -> any AccessPolicy {
+        guard let access = server.access else { preconditionFailure("every build has AccessFeature") }
+        return access
     }
 }

@@ -7,7 +7,6 @@ import HTTPAdmin
 import Persistence
 import RegistryService
 import ServerRuntime
-import Telemetry
 
 /// The order in which the server's parts appear in the status fields and in the metrics.
 extension OutputOrder {
@@ -16,7 +15,7 @@ extension OutputOrder {
         DataService.self, DNSPart.self,
     ])
     static let metrics = OutputOrder([
-        RegistryReport.self, HTTPPart.self, DNSPart.self, QueryLogWriter.self, ForwardingPart.self, EtcdPart.self,
+        RegistryReport.self, HTTPPart.self, DNSPart.self, ForwardingPart.self, EtcdPart.self,
         ExternalStoreService.self, DataService.self, GossipService.self, ConnectionLimiter.self, ReplicationPart.self,
     ])
 }

@@ -15,10 +15,9 @@ struct SettingFlags<Section: SettingSection>: ParsableArguments, CustomReflectab
         let container = try decoder.container(keyedBy: FlagKey.self)
         for spec in Section.settings {
             let key = FlagKey(stringValue: spec.name)
-            if spec.placeholder == nil {
-                if try container.decode(Flag<Bool>.self, forKey: key).wrappedValue {
-                    providedValues[spec.name] = ["true"]
-                }
+            if spec.isBoolean {
+                let value = try container.decode(Option<BooleanArgument?>.self, forKey: key).wrappedValue
+                if let value { providedValues[spec.name] = [value.argument] }
             } else {
                 let texts = try container.decode(Option<[String]>.self, forKey: key).wrappedValue
                 if !texts.isEmpty { providedValues[spec.name] = texts }
@@ -32,14 +31,26 @@ struct SettingFlags<Section: SettingSection>: ParsableArguments, CustomReflectab
 
     private static func wrapper(_ spec: SettingSpec) -> Any {
         let name = NameSpecification.customLong(spec.name)
-        guard let placeholder = spec.placeholder else {
-            return Flag(wrappedValue: false, name: name, help: ArgumentHelp(stringLiteral: spec.fullHelp))
+        let help = ArgumentHelp(
+            spec.fullHelp, valueName: spec.placeholder + (spec.isList ? "…" : ""),
+            visibility: spec.missingTrait == nil ? .default : .private)
+        let completion = CompletionKind.of(placeholder: spec.placeholder)
+        if spec.isBoolean {
+            return Option<BooleanArgument?>(
+                wrappedValue: nil, name: name, defaultAsFlag: BooleanArgument(argument: "true"), parsing: .next,
+                help: help, completion: completion)
         }
-        let shown = spec.isList ? placeholder + "…" : placeholder
         return Option<[String]>(
-            wrappedValue: [], name: name, parsing: .unconditionalSingleValue,
-            help: ArgumentHelp(spec.fullHelp, valueName: shown), completion: .of(placeholder: placeholder))
+            wrappedValue: [], name: name, parsing: .unconditionalSingleValue, help: help, completion: completion)
     }
+}
+
+/// The optional value of a boolean flag, which `SettingValues` validates.
+private struct BooleanArgument: ExpressibleByArgument, CustomStringConvertible {
+    let argument: String
+
+    /// Empty, because the help would otherwise show the value of the bare flag as a second default.
+    var description: String { "" }
 }
 
 /// A coding key for a flag of any name.
@@ -69,7 +80,7 @@ struct SettingOptions: ParsableArguments {
     @OptionGroup(title: StorageSection.title) var store: SettingFlags<StorageSection>
     @OptionGroup(title: OperationSection.title) var operation: SettingFlags<OperationSection>
     @OptionGroup(title: ClusterSection.title) var cluster: SettingFlags<ClusterSection>
-    @OptionGroup(title: DiscoverySources.title) var discovery: SettingFlags<DiscoverySources>
+    @OptionGroup(title: DiscoverySection.title) var discovery: SettingFlags<DiscoverySection>
 
     /// The values of all flags that were given, by setting name.
     var providedValues: [String: [String]] {
@@ -88,6 +99,8 @@ struct SettingOptions: ParsableArguments {
     /// Merges the flags, the environment and the configuration file by precedence.
     func resolve(environment: [String: String]) throws(UserError) -> SettingValues {
         let file = try file.map { path throws(UserError) in try SettingsFile(path: path, table: .server) }
-        return try SettingValues(.server, flags: providedValues, environment: environment, file: file)
+        var values = try SettingValues(.server, flags: providedValues, environment: environment, file: file)
+        values.adjustDefaults()
+        return values
     }
 }

@@ -1,4 +1,4 @@
-import CLI
+import CommandSupport
 import JSON
 import RegistryStore
 import Settings

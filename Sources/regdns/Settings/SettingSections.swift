@@ -1,88 +1,53 @@
 import APISupport
-import AccessControl
-import ClusterNode
-import ConsulAPI
-import DNSForwarder
-import DNSHosts
-import DNSSEC
 import DNSServer
-import DNSTransfer
-import DNSUpdate
-import DNSZones
-import EncryptedDNS
-import EtcdAPI
+import FeatureAPI
 import HealthChecks
-import KubernetesDNS
-import Persistence
 import RegistryService
 import ServerRuntime
 import Settings
-import TSIG
-import Telemetry
-
-// Each module declares its own settings. This file arranges them under the headings of `regdns serve --help`.
 
 extension SettingTable {
     /// All settings of `regdns serve`.
     static let server = SettingTable([
         ListenerSection.self, DNSSection.self, ForwardingSection.self, RegistrySection.self, HealthSection.self,
-        AccessSection.self, StorageSection.self, ClusterSection.self, DiscoverySources.self, OperationSection.self,
+        AccessSection.self, StorageSection.self, ClusterSection.self, DiscoverySection.self, OperationSection.self,
     ])
 }
 
-enum ListenerSection: SettingSection {
-    static let title = "Listeners"
-    static let settings: [SettingSpec] =
-        DNSSettings.listeners + EncryptedDNSSettings.all + [
-            HTTPSettings.http.spec, EtcdSettings.etcd.spec, EtcdSettings.advertise.spec, HTTPSettings.metrics.spec,
-            HTTPSettings.tlsCertificate.spec, HTTPSettings.tlsKey.spec, HTTPSettings.tlsClientCA.spec,
-            HTTPSettings.requireHTTPS.spec, HTTPSettings.trustedProxies.spec, HTTPSettings.cors.spec,
-            HTTPSettings.allowedHosts.spec, EtcdSettings.compare.spec,
-        ]
+/// A heading as a type, which is what ArgumentParser needs.
+protocol HeadingSection: SettingSection {
+    static var heading: SettingHeading { get }
 }
 
-enum DNSSection: SettingSection {
-    static let title = "DNS"
-    static let settings: [SettingSpec] =
-        [DNSSettings.domain.spec] + ZoneSettings.all + HostsSettings.all + DNSSettings.responses
-        + KubernetesDNSSettings.all
-        + DNSSECSettings.all + TSIGSettings.all + UpdateSettings.all + TransferSettings.all + ProtectionSettings.all
+extension HeadingSection {
+    static var title: String { heading.rawValue }
+    static var settings: [SettingSpec] { settingsByHeading[heading] ?? [] }
 }
 
-enum ForwardingSection: SettingSection {
-    static let title = "Forwarding"
-    static let settings: [SettingSpec] = ForwardSettings.all
-}
+/// The settings of the shared services, followed by those of the features.
+private let settingsByHeading: [SettingHeading: [SettingSpec]] = {
+    var settings: [SettingHeading: [SettingSpec]] = [
+        .listeners: DNSSettings.listeners + HTTPSettings.all,
+        .dns: [DNSSettings.domain.spec] + DNSSettings.responses + ProtectionSettings.all,
+        .registry: RegistrySettings.all + DNSSettings.namespaces,
+        .health: HealthSettings.all,
+        .operations: [
+            RuntimeSettings.node.spec, RuntimeSettings.logLevel.spec, RuntimeSettings.logFormat.spec,
+            RuntimeSettings.lameDuck.spec, RuntimeSettings.memoryLimit.spec,
+        ],
+    ]
+    for feature in Features.all { settings.merge(feature.settings, uniquingKeysWith: +) }
+    settings[.operations, default: []] += AbsentSettings.specs(besides: settings.values.joined().map(\.name))
+    return settings
+}()
 
-enum RegistrySection: SettingSection {
-    static let title = "Leases and namespaces"
-    static let settings: [SettingSpec] =
-        RegistrySettings.all + [AccessSettings.namespaceRate.spec] + DNSSettings.namespaces + ServiceFileSettings.all
-}
-
-enum HealthSection: SettingSection {
-    static let title = "Health check probes"
-    static let settings: [SettingSpec] = HealthSettings.all
-}
-
-enum AccessSection: SettingSection {
-    static let title = "Access control"
-    static let settings: [SettingSpec] = AccessSettings.all + [RuntimeSettings.insecure.spec]
-}
-
-enum StorageSection: SettingSection {
-    static let title = "Storage"
-    static let settings: [SettingSpec] = PersistenceSettings.all + StoreSettings.all
-}
-
-enum ClusterSection: SettingSection {
-    static let title = "Cluster"
-    static let settings: [SettingSpec] = ClusterSettings.all + MemberSettings.all
-}
-
-enum OperationSection: SettingSection {
-    static let title = "Logging and operations"
-    static let settings: [SettingSpec] =
-        [RuntimeSettings.node.spec, RuntimeSettings.logLevel.spec, RuntimeSettings.logFormat.spec]
-        + TelemetrySettings.all + [RuntimeSettings.lameDuck.spec, RuntimeSettings.memoryLimit.spec] + TraceSettings.all
-}
+enum ListenerSection: HeadingSection { static let heading = SettingHeading.listeners }
+enum DNSSection: HeadingSection { static let heading = SettingHeading.dns }
+enum ForwardingSection: HeadingSection { static let heading = SettingHeading.forwarding }
+enum RegistrySection: HeadingSection { static let heading = SettingHeading.registry }
+enum HealthSection: HeadingSection { static let heading = SettingHeading.health }
+enum AccessSection: HeadingSection { static let heading = SettingHeading.access }
+enum StorageSection: HeadingSection { static let heading = SettingHeading.storage }
+enum ClusterSection: HeadingSection { static let heading = SettingHeading.cluster }
+enum DiscoverySection: HeadingSection { static let heading = SettingHeading.discovery }
+enum OperationSection: HeadingSection { static let heading = SettingHeading.operations }

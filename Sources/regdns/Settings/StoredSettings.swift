@@ -1,12 +1,7 @@
 import Basics
-import DNSForwarder
-import DNSSEC
 import DNSServer
-import EtcdStore
-import GRPC
+import FeatureAPI
 import JSON
-import RegistryService
-import RegistryStore
 import ServerRuntime
 import Settings
 
@@ -24,12 +19,13 @@ struct StoredSettings: Sendable {
     /// A field of the object that maps to a regdns setting.
     private struct Field: Sendable {
         let name: String
-        let setting: SettingSpec
+        /// The name of the setting.
+        let setting: String
         /// Converts the field to the setting's text. Returns an empty string for values that SkyDNS treats as unset,
         /// such as 0 and "", and nil for the wrong JSON type.
         let text: @Sendable (JSONValue) -> String?
 
-        init(_ name: String, _ setting: SettingSpec, _ text: @escaping @Sendable (JSONValue) -> String?) {
+        init(_ name: String, _ setting: String, _ text: @escaping @Sendable (JSONValue) -> String?) {
             self.name = name
             self.setting = setting
             self.text = text
@@ -37,21 +33,22 @@ struct StoredSettings: Sendable {
     }
 
     private static let fields = [
-        Field("domain", DNSSettings.domain.spec, \.stringValue),
-        Field("nameservers", ForwardSettings.forward.spec) {
+        Field("domain", DNSSettings.domain.spec.name, \.stringValue),
+        Field("nameservers", "forward") {
             $0.arrayValue?.compactMap(\.stringValue).joined(separator: ",")
         },
         // This must follow `nameservers`, so that disabling recursion overrides them.
-        Field("no_rec", ForwardSettings.forward.spec) { $0.boolValue.map { $0 ? "off" : "" } },
-        Field("ns_rotate", ForwardSettings.policy.spec) { $0.boolValue.map { $0 ? "" : "sequential" } },
-        Field("ttl", DNSSettings.ttl.spec, number),
-        Field("min_ttl", DNSSettings.minTTL.spec, number),
-        Field("priority", DNSSettings.priority.spec, number),
-        Field("ndot", DNSSettings.ndots.spec, number),
-        Field("hostmaster", DNSSettings.hostmaster.spec, \.stringValue),
-        Field("local", DNSSettings.local.spec, \.stringValue),
-        Field("dnssec", DNSSECSettings.key.spec) { $0.stringValue.map(DNSSECSettings.basename(fromSkyDNS:)) },
-        Field("round_robin", DNSSettings.roundRobin.spec) { $0.boolValue.map { "\($0)" } },
+        Field("no_rec", "forward") { $0.boolValue.map { $0 ? "off" : "" } },
+        Field("ns_rotate", "forward-policy") { $0.boolValue.map { $0 ? "" : "sequential" } },
+        Field("ttl", DNSSettings.ttl.spec.name, number),
+        Field("min_ttl", DNSSettings.minTTL.spec.name, number),
+        Field("priority", DNSSettings.priority.spec.name, number),
+        Field("ndot", DNSSettings.ndots.spec.name, number),
+        Field("hostmaster", DNSSettings.hostmaster.spec.name, \.stringValue),
+        Field("local", DNSSettings.local.spec.name, \.stringValue),
+        // Form encoding turns the plus signs of a key's name into spaces.
+        Field("dnssec", "dnssec-key") { $0.stringValue?.replacing(" ", with: "+") },
+        Field("round_robin", DNSSettings.roundRobin.spec.name) { $0.boolValue.map { "\($0)" } },
     ]
 
     /// The fields that regdns ignores, each with the reason.
@@ -73,10 +70,11 @@ struct StoredSettings: Sendable {
         for field in Self.fields {
             guard let value = object.member(field.name) else { continue }
             guard let text = field.text(value) else {
-                problems.append("\(key) in the store: \(field.name) has no effect: it is not \(field.setting.noun)")
+                let noun: String = SettingTable.server.byName[field.setting]?.noun ?? "valid"
+                problems.append("\(key) in the store: \(field.name) has no effect: it is not \(noun)")
                 continue
             }
-            if !text.isEmpty { texts[field.setting.name] = text }
+            if !text.isEmpty { texts[field.setting] = text }
         }
         for (name, reason) in Self.ignored {
             guard let value = object.member(name), value.stringValue?.isEmpty == false || value.boolValue == true else {
@@ -99,7 +97,8 @@ extension SettingValues {
         for (name, text) in stored.texts.sorted(by: { $0.key < $1.key }) {
             values.override(name, with: text, fromStoreKey: stored.key)
         }
-        return values.withSkyDNSDenialDefault()
+        values.adjustDefaults()
+        return values
     }
 }
 
@@ -120,7 +119,7 @@ extension ServeSettings {
     static func load(
         resolved: SettingValues, _ manager: ServiceManager?
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
-        var values = resolved.withSkyDNSDenialDefault()
+        var values = resolved
         let sockets = try InheritedSockets(manager?.sockets ?? [], &values)
         for warning in manager?.warnings ?? [] { values.note(warning) }
         var (found, settings) = try await load(values)
@@ -132,11 +131,10 @@ extension ServeSettings {
         _ values: SettingValues
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
         var localSettings = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
-        guard case .etcd(let cluster) = localSettings.store else { return (values, localSettings) }
-        let prefix = localSettings.dns.layout.prefixBytes
-        let key = prefix + Array("config".utf8)
-        do throws(GRPCStatus) {
-            guard let json = try await ClusterReader.value(of: key, in: cluster.configuration(prefix: prefix)) else {
+        guard let reader = localSettings.plan.storedSettings else { return (values, localSettings) }
+        let key: [UInt8] = reader.key
+        do {
+            guard let json = try await reader.read() else {
                 return (values, localSettings)
             }
             return overruled(

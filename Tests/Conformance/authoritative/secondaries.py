@@ -137,10 +137,15 @@ class Secondary:
             except (OSError, EOFError, IndexError, dns.exception.DNSException):
                 return False
 
+        def differences():
+            # Some secondaries lowercase the names in records.
+            copy, original = self.records() or (), transfer(primary.dns, key=KEY)
+            return {str(record).lower() for record in copy} ^ {str(record).lower() for record in original}
+
         try:
-            wait_for(lambda: has_caught_up() and self.records() == set(transfer(primary.dns, key=KEY)), "", seconds)
+            wait_for(lambda: has_caught_up() and not differences(), "", seconds)
         except AssertionError:
-            difference = (self.records() or set()) ^ set(transfer(primary.dns, key=KEY))
+            difference = differences()
             log = (self.directory / "log").read_text()[-3000:]
             raise AssertionError(f"{type(self).__name__} differs in {list(difference)[:8]}\n{log}") from None
 

@@ -111,7 +111,7 @@ class ForwardingTest(ValidationTest):
             self.assertEqual(response.rcode(), dns.rcode.NOERROR if is_disabled else dns.rcode.SERVFAIL)
             self.assertEqual((bool(response.flags & dns.flags.CD), is_authenticated(response)), (is_disabled, False))
             chain = query(self.node.dns, "bogus.registry.example", flags=flags, dnssec=False)
-            self.assertEqual(types(chain.answer), "A CNAME" if is_disabled else "CNAME")
+            self.assertEqual((chain.rcode(), types(chain.answer)), (response.rcode(), "A CNAME" if is_disabled else ""))
 
     def test_errors_have_the_cd_and_do_bits_of_the_query(self):
         response = query(self.node.dns, "uncached.public.example", flags="CD")

@@ -5,9 +5,10 @@ import socket
 import dns.flags
 import dns.message
 import dns.rcode
+import dns.rdatatype
 import dns.update
 import dnsraw
-from updates import TSIGKey, exchange
+from updates import TSIGKey, exchange, resolve
 from validators import (
     SOA,
     Case,
@@ -53,6 +54,8 @@ class Sources:
         update.add("laptop.dyn", 60, "A", "10.8.0.1")
         update.add("laptop.dyn", 60, "DHCID", "AAIBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA=")
         update.add("alias.dyn", 60, "CNAME", f"laptop.dyn.{DOMAIN}.")
+        update.add("*.apps", 60, "A", "10.8.0.2")
+        update.add("*.apps", 60, "CAA", '0 issue "ca.example"')
         if (response := exchange(cls.node, update)).rcode() != dns.rcode.NOERROR:
             raise AssertionError(f"the update failed:\n{response}")
         cls.validator = cls.unbound([cls.key], forwarder=cls.node.dns)
@@ -67,6 +70,7 @@ class Sources:
             *(Case("ns.dns.nested", "MX"), Case("ns.dns.nested", "A", types="A")),
             *(Case("signed", "DS", types="DS"), Case("www.signed", "A", types="A")),
             *(Case("x.signed", "A", self.missing), Case("unsigned.deep", "DS"), Case("forwarded", "DS")),
+            *(Case("a.apps", "MX"), Case("a.apps", "CAA", types="CAA"), Case("*.apps", "A", types="A")),
             *(Case("far", "DS"), Case("stubbed.far", "DS")),
         ]
         cases = [case._replace(name=f"{case.name}.{DOMAIN}") for case in cases]
@@ -102,6 +106,25 @@ class CompactSourcesTest(Sources, ValidationTest):
 
 class WhiteLiesSourcesTest(Sources, ValidationTest):
     denial, missing = "nsec3", "NXDOMAIN"
+
+    def test_resolvers_get_an_encloser_record_that_they_cache(self):
+        """Knot Resolver drops one that spans one hash, and then answers missing names from a cached `*` RRset."""
+        for flags, expected in (("RD", 1), ("RD CD", 2), ("", 2)):
+            authority = query(self.node.dns, f"nothing.{DOMAIN}", flags=flags).authority
+            (encloser,) = (rrset for rrset in authority if rrset.rdtype == dns.rdatatype.NSEC3 and rrset[0].windows)
+            span = int.from_bytes(encloser[0].next, "big") - int(encloser.name[0], 32)
+            self.assertEqual((span, "DNSKEY" in str(encloser[0])), (expected, expected == 2), flags)
+
+
+class DeleteRequestTest(ValidationTest):
+    def test_a_delete_record_replaces_the_generated_ones(self):
+        directory = self.directory()
+        key = Key(directory, DOMAIN)
+        for line in ("@ CDS 0 0 0 00", "@ CDNSKEY 0 3 0 AA=="):
+            (directory / "zone").write_text(f"{SOA}{line}\n")
+            node = self.server("--zone", f"{DOMAIN}={directory / 'zone'}", "--dnssec-key", key.path)
+            served = [resolve(node, f"{DOMAIN}.", kind) for kind in ("CDS", "CDNSKEY")]
+            self.assertEqual(served, [["0 0 0 00"], ["0 3 0 AA=="]], line)
 
 
 class SigningQueueTest(ValidationTest):

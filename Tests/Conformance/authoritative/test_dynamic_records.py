@@ -28,6 +28,9 @@ RECORDS = [
     (f"www.{DOMAIN}.", "CNAME", f"pc.lan.{DOMAIN}."),
     (f"_ldap._tcp.{DOMAIN}.", "SRV", f"0 5 389 pc.lan.{DOMAIN}."),
     (f"_acme-challenge.web.{DOMAIN}.", "TXT", '"two words" "\\255"'),
+    (f"*.apps.{DOMAIN}.", "A", "10.0.0.8"),
+    (f"{DOMAIN}.", "CAA", '0 issue "ca.test; a=b"'),
+    (f"pc.lan.{DOMAIN}.", "HTTPS", '1 CDN.test. alpn="h2,h3" port="8443"'),
     (f"7.0.0.{REVERSE_ZONE}", "PTR", f"pc.lan.{DOMAIN}."),
 ]
 needs_release = unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of 0.1.0 (05b2778) in $REGDNS_OLD")
@@ -127,7 +130,8 @@ class SingleNodeTest(RecordsTest):
                 self.command(target, load, directory / save, *flags)
                 self.assertEqual(listed(target), listed(source))
                 self.assertEqual(served(target), RECORDS)
-                self.assertIn("7 unchanged", self.command(target, load, directory / save, "--output", "table"))
+                repeated = self.command(target, load, directory / save, "--output", "table")
+                self.assertIn(f"{len(RECORDS)} unchanged", repeated)
         status, error = source.request("POST", "/api/v1/import", {"record": {**listed(source)[0], "data": "a b"}})
         self.assertEqual(status, 400)
         self.assertIn("data", str(error))

@@ -15,6 +15,13 @@ RECORDS = {
     "TXT": '"one" "two"',
     "PTR": f"a.{DOMAIN}.",
     "DHCID": "AAIBY2/AuCccgoJbsaxcQc9TUapptP69",
+    "MX": "10 mail.example.com.",
+    "CAA": '0 issue "ca.example"',
+    "SSHFP": "4 1 " + 20 * "ab",
+    "HTTPS": '1 . alpn="h2"',
+    "TLSA": "3 1 1 " + 32 * "ab",
+    "NAPTR": '1 2 "s" "SIP+D2U" "" _sip._udp.example.com.',
+    "TYPE65280": "\\# 2 abcd",
 }
 ZONE = "$TTL 60\n@ SOA ns me 1 7200 900 86400 60\n@ NS ns\nns A 10.0.0.53\nsub NS ns\n"
 
@@ -33,7 +40,7 @@ class NsupdateTest(UpdateTest):
                 self.assertEqual(server.query(f"{kind}.{DOMAIN}")["rcode_name"], "NXDOMAIN")
         additions = [f"add h{host}.{DOMAIN} 60 A 10.0.0.1" for host in range(500)]
         self.assertEqual(self.nsupdate(server, *additions), "NOERROR")
-        self.assertEqual(server.metric('regdns_update_records_total{change="added"}'), 514)
+        self.assertEqual(server.metric('regdns_update_records_total{change="added"}'), 500 + 2 * len(RECORDS))
 
     def test_prerequisites(self):
         server, name = self.server(*self.flags), f"a.{DOMAIN}"
@@ -48,6 +55,41 @@ class NsupdateTest(UpdateTest):
         ):
             self.assertEqual(self.nsupdate(server, *commands), expected, commands)
         self.assertEqual(resolve(server, "a"), ["10.0.0.3"])
+
+    def test_the_serial_is_a_prerequisite(self):
+        (self.folder / "zone").write_text(ZONE)
+        flags = *self.flags, "--zone", f"example.test={self.folder}/zone", "--update-policy", "dhcp=test"
+        for server in (self.server(*flags), self.server(*flags, "--transfer", "dhcp")):
+            for zone in (DOMAIN, "example.test", DOMAIN):
+                condition = f"prereq yxrrset {zone} SOA {resolve(server, f'{zone}.', 'SOA')[0]}"
+                value = f"v{server.metric('regdns_update_replay_entries')}"
+                results = [self.nsupdate(server, condition, f"add a.{zone} 60 TXT {value}{n}") for n in (1, 2)]
+                self.assertEqual(results, ["NOERROR", "NXRRSET"], zone)
+
+    def test_the_first_domain_has_a_name_server_while_there_is_a_policy(self):
+        settings = self.folder / "regdns.yaml"
+        settings.write_text(f"update-policy: dhcp={DOMAIN}\n")
+        server = self.server("--tsig-key-file", self.key.path, "--config", settings)
+        self.assertEqual(resolve(server, f"{DOMAIN}.", "NS"), [f"ns.dns.{DOMAIN}."])
+        self.assertEqual(resolve(server, "ns.dns"), ["127.0.0.1"])
+        settings.write_text("ttl: 30\n")
+        server.reload()
+        wait_for(lambda: not resolve(server, f"{DOMAIN}.", "NS"), "the NS record is gone")
+
+    def test_hosts_files_are_protected(self):
+        (self.folder / "hosts").write_text(f"10.0.0.5 nas.{DOMAIN}\n")
+        server, name = self.server(*self.flags, "--hosts", self.folder / "hosts"), f"nas.{DOMAIN}"
+        wait_for(lambda: resolve(server, "nas"), "the hosts file is loaded")
+        for commands, expected in (
+            ([f"prereq nxdomain {name}"], "YXDOMAIN"),
+            ([f"add {name} 60 AAAA ::1"], "REFUSED"),
+            ([f"add {name} 60 HTTPS 1 ."], "REFUSED"),
+            ([f"delete {name} A"], "REFUSED"),
+            (["zone 10.in-addr.arpa", "add 5.0.0.10.in-addr.arpa 60 PTR a.test."], "REFUSED"),
+            ([f"prereq yxrrset {name} A 10.0.0.5", f"add {name} 60 TXT t"], "NOERROR"),
+        ):
+            self.assertEqual(self.nsupdate(server, *commands), expected, commands)
+        self.assertEqual(resolve(server, "nas", "TXT"), ['"t"'])
 
     def test_acme_challenge_in_a_zone_file(self):
         key, name = TSIGKey(self.folder, "acme"), "_acme-challenge.example.test."

@@ -106,13 +106,16 @@ def get(path):
     return json.load(urllib.request.urlopen("http://" + HTTP + path))
 
 
-def dig(words):
+def dig(words, retries=1):
     """What dig shows: the status, the flags, and the records of each section without their TTLs, which must be 0."""
     text = subprocess.run(["dig", "@" + DNS, "-p", PORT, "+time=5", "+tries=1", "+nocookie", *words],
                           capture_output=True, text=True).stdout
     status = re.search(r"status: (\w+)", text)
     shown = {"status": status[1] if status else text.strip().split("; ")[-1].rstrip("."), "flags": (re.search(r"flags: ([^;]*)", text) or [0, ""])[1].split(),
              "answer": [], "authority": [], "additional": []}
+    # The source port that dig picks can be the server's own, and dig then receives its query instead of a response.
+    if retries and "query response not set" in text:
+        return dig(words, retries - 1)
     section = None
     for line in text.splitlines():
         if line.startswith(";;"):

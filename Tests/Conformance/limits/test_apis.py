@@ -52,7 +52,8 @@ class Registry(APITest):
         self.assert_limit(512, lambda size: self.put("k" * size, "v"), 400, "512")
 
     def test_instance(self):
-        self.assert_limit(64, lambda count: self.register(tags=[f"t{number}" for number in range(count)]), 400, "64")
+        self.assertEqual(self.register(tags=[f"t{number}" for number in range(3000)])[0], 201)
+        self.assertIn("65536", str(self.register(tags=[f"t{number}" for number in range(3300)])[1]))
 
         def consul(size):
             return self.node.request("PUT", "/v1/agent/service/register", {"Name": "big", "Tags": ["x" * size]})
@@ -142,7 +143,7 @@ class Consul(APITest):
         self.assert_limit(512, lambda size: self.service(Meta={"k": "v" * size}), 400, "Value is too long")
 
     def test_kv_key_and_value(self):
-        self.assert_limit(501, lambda size: self.node.request("PUT", f"/v1/kv/{'k' * size}", "v"), 400)
+        self.assert_limit(4096, lambda size: self.node.request("PUT", f"/v1/kv/{'k' * size}", "v"), 400)
         self.assert_limit(512 * KIB, lambda size: self.call("PUT", "/v1/kv/k", "v" * size), 413)
 
     def test_transaction(self):

@@ -113,6 +113,17 @@ class ReloadedFiles(FileTest):
         wait_for(lambda: f"the limit is {512 * MIB}" in server.log(), "the file is rejected")
         self.assertEqual(addresses(server.query("nas.home.arpa")), ["10.0.0.1"])
 
+    def test_a_million_blocklist_rules_take_at_most_100_bytes_each(self):
+        def resident_bytes(rules):
+            path = self.directory() / "blocklist"
+            path.write_text("".join(f"||ads{number:07d}.d{number:07d}.example^\n" for number in range(rules)))
+            server = self.server("--blocklist", path)
+            self.assertEqual(server.metric(f'regdns_blocklist_rules{{file="{path}",kind="blocklist"}}'), rules)
+            with open(f"/proc/{server.process.pid}/status") as status:
+                return next(int(line.split()[1]) * KIB for line in status if line.startswith("VmRSS"))
+
+        self.assertLessEqual(resident_bytes(1_000_000) - resident_bytes(1), 100 * 1_000_000)
+
     def test_a_catalog_file_over_16_mib_keeps_its_instances(self):
         directory = self.directory()
         listed = {"service_name": "web", "endpoint": {"type": "tcp", "value": "10.0.0.1:80"}}

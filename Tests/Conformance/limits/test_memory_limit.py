@@ -24,22 +24,17 @@ class MemoryLimit(LimitTest):
         self.assertTrue(lowest * expected <= value <= 1.1 * expected, f"{value}, expected about {expected:.0f}")
 
     def test_responses(self):
-        server = self.server(*LIMIT, "--etcd", ANY_PORT)
-        for address, path, write, status, documented in (
-            (server.http, "/v1/kv/?recurse", lambda key, text: server.call("PUT", f"/v1/kv/{key}", text), 400, 12),
-            (server.etcd, "/v2/keys/", lambda key, text: self.put_key(server, key, text), 413, 8),
-        ):
-            size = 0
-            for number in range(30):
-                write(f"k{number}", "x" * 100_000)
-                result, text = self.send(address, "GET", path, None)
-                if result != 200:
-                    break
-                size = len(text)
-            self.assertEqual(result, status)
-            self.assert_scaled(size, documented * MIB)
+        server, size = self.server(*LIMIT, "--etcd", ANY_PORT), 0
+        for number in range(30):
+            self.put_key(server, f"k{number}", "x" * 100_000)
+            status, text = self.send(server.etcd, "GET", "/v2/keys/", None)
+            if status != 200:
+                break
+            size = len(text)
+        self.assertEqual(status, 413)
+        self.assert_scaled(size, 8 * MIB)
 
-    def test_connections_and_handshakes(self):
+    def test_handshakes(self):
         files = self.certificate()
         server = self.server(*LIMIT, "--dns-https", ANY_PORT, "--dns-tls-cert", files.cert, "--dns-tls-key", files.key)
         for _ in range(100):
@@ -47,24 +42,22 @@ class MemoryLimit(LimitTest):
         accepted, refused = (f'regdns_dns_https_events_total{{event="{e}"}}' for e in ("accepted", "handshake_refused"))
         wait_for(lambda: server.metric(accepted) == 100, "all connections have arrived")
         self.assert_scaled(100 - server.metric(refused), 280)
-        statuses = [self.get(server.http, "/version")[1] for _ in range(200)]
-        self.assert_scaled(200 - statuses.count(503), 1100)
 
     def test_blocking_queries_and_v2_watches(self):
-        server = self.server(*LIMIT, "--etcd", ANY_PORT)
-        server.call("PUT", "/v1/kv/a", "1")
-        index = server.call("GET", "/v1/kv/a")[0]["ModifyIndex"]
-        for address, path, metric in (
-            (server.http, f"/v1/kv/a?index={index}", "regdns_consul_waiting"),
-            (server.etcd, "/v2/keys/a?wait=true", "regdns_etcd_watches"),
+        for port, path, metric in (
+            ("http", "/v1/kv/a?index={}", "regdns_consul_waiting"),
+            ("etcd", "/v2/keys/a?wait=true", "regdns_etcd_watches"),
         ):
+            server = self.server(*LIMIT, "--etcd", ANY_PORT)
+            server.call("PUT", "/v1/kv/a", "1")
+            index = server.call("GET", "/v1/kv/a")[0]["ModifyIndex"]
             for _ in range(7):
-                client = HTTP2(self.connect(address))
+                client = HTTP2(self.connect(getattr(server, port)))
                 for _ in range(100):
-                    client.start("GET", path)
+                    client.start("GET", path.format(index))
                 self.assertTrue(client.synchronize())
-            wait_for(lambda name=metric: server.metric(f"{name}_refused_total") > 0, f"{metric} is at its limit")
-            self.assert_scaled(server.metric(metric), 4500)
+            self.assertIn("--memory-limit", str(self.send(getattr(server, port), "GET", path.format(index), None)))
+            self.assert_scaled(server.metric(metric), 4000)
 
     def test_v3_watches(self):
         server = self.server(*LIMIT, "--etcd", ANY_PORT)

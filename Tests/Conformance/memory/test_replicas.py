@@ -46,6 +46,8 @@ class ReplicaTest(ServerTest):
         # It serves what it has, but no longer claims that other names do not exist.
         self.assertEqual(small.addresses("web"), ["10.0.0.1"])
         wait_for(lambda: rcode(small, "unknown") == SERVFAIL, "missing names get SERVFAIL")
+        for path in ("/v1/health/service/unknown", "/api/v1/instances", "/api/v1/backup", "/v2/keys/skydns/a"):
+            self.assertEqual(small.request("GET", path)[0], 503, path)
         status, body = define(small, "new", 1_000)
         self.assertEqual(status, 503)
         self.assertIn("--memory-limit", json.dumps(body))
@@ -66,6 +68,24 @@ class ReplicaTest(ServerTest):
     def test_gossip(self):
         large = self.server(*GOSSIP, *UNLIMITED, node="large")
         self.overflow_and_recover(large, self.server(*GOSSIP, *SMALL, "--join", large.gossip, node="small"))
+
+    def test_it_stays_incomplete_without_its_peers_and_after_a_restart(self):
+        large = self.server(*GOSSIP, *UNLIMITED, node="large")
+        small = self.server(*GOSSIP, *SMALL, "--join", large.gossip, "--join-timeout", "1s", persistent=True)
+        add_ballast(large)
+        wait_for(lambda: not_ready_reasons(small), "the small node is not ready", SECONDS)
+        self.assertEqual(small.request("POST", "/api/v1/cluster/complete")[0], 409)
+        large.stop()
+        wait_for(lambda: "1 alive" in str(small.request("GET", "/healthz")), "the small node is alone", SECONDS)
+        self.assertEqual(rcode(small, "unknown"), SERVFAIL)
+        small.kill()
+        with ThreadPoolExecutor(1) as pool:
+            starting = pool.submit(small.start, "--http", small.http)
+            wait_for(lambda: is_listening(int(small.http.split(":")[1])), "the small node listens", SECONDS)
+            wait_for(lambda: "does not fit" in not_ready_reasons(small), "it gives the reason", SECONDS)
+            self.assertEqual(small.request("GET", "/api/v1/backup")[0], 503)
+            wait_for(lambda: small.request("POST", "/api/v1/cluster/complete")[0] == 200, "it is declared complete")
+            self.assertEqual(rcode(starting.result(), "unknown"), NXDOMAIN)
 
     def test_etcd(self):
         store = start_store(self, "etcd")

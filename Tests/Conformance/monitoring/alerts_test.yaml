@@ -193,9 +193,23 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsForwardersFail", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
 
+  - name: one of two upstreams returns only SERVFAIL
+    interval: 1m
+    input_series:
+      - {series: 'regdns_forward_server_healthy{job="regdns", instance="a", server="x"}', values: 0x20}
+      - {series: 'regdns_forward_server_healthy{job="regdns", instance="a", server="y"}', values: 1x20}
+      - {series: 'regdns_forward_server_looping{job="regdns", instance="a", server="x"}', values: 0x20}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsForwardersFail", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+
   - name: an upstream forwards queries back
     interval: 1m
     input_series:
+      - {series: 'regdns_forward_server_healthy{job="regdns", instance="a", server="x"}', values: 0x20}
+      - {series: 'regdns_forward_server_looping{job="regdns", instance="a", server="x"}', values: 1x20}
       - {series: 'regdns_forward_loops{job="regdns", instance="a"}', values: 1x20}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}

@@ -191,7 +191,7 @@ def names(check, known):
         check(f"{os.path.basename(path)} reads metrics that exist", used <= there, used - there)
     labels = {(name, *pair) for name, fields, _ in known for pair in fields.items()}
     written = {(name, *pair) for name, fields in re.findall(r"series: '(\w+)\{(.*?)\}'", read(ALERTS_TEST))
-               for pair in LABEL.findall(fields) if pair[0] not in ("job", "instance", "le")}
+               for pair in LABEL.findall(fields) if pair[0] not in ("job", "instance", "le", "server")}
     check("the rules' tests have labels that exist", written <= labels, written - labels)
 
 

@@ -9,6 +9,8 @@ from servers import ServerTest, enter_private_network, wait_for
 
 # Nomad compares its services with the agent's every 30 s, and registers those that differ again.
 SYNC_SECONDS = 30
+# Traefik takes a tag for each option of a router.
+TAGS = [f"traefik.http.routers.r{number}.rule=Host(`r{number}.example.test`)" for number in range(70)]
 
 AGENT = """
 data_dir             = "{directory}/data"
@@ -65,7 +67,7 @@ job "web" {
     service {
       name = "web"
       port = "http"
-      tags = ["blue"]
+      tags = TAGS
       meta {
         version = "1"
       }
@@ -134,13 +136,13 @@ class NomadTest(ServerTest):
 
     def test_job(self):
         self.regdns.call("PUT", "/v1/kv/greeting", "hello")
-        (self.files / "web.hcl").write_text(JOB.replace("PYTHON", sys.executable))
+        (self.files / "web.hcl").write_text(JOB.replace("PYTHON", sys.executable).replace("TAGS", json.dumps(TAGS)))
         # Tasks outlive the agent.
         self.addCleanup(self.nomad, "job", "stop", "web", check=False)
         # This returns once Nomad has seen the service's check pass.
         self.assertIn("successful", self.nomad("job", "run", "web.hcl").stdout)
         service = self.passing("web")[0]["Service"]
-        self.assertEqual((service["Tags"], service["Weights"]), (["blue"], {"Passing": 5, "Warning": 2}))
+        self.assertEqual((service["Tags"], service["Weights"]), (TAGS, {"Passing": 5, "Warning": 2}))
         self.assertEqual(self.regdns.addresses("web"), [service["Address"]])
 
         def wait_for_page(text):

@@ -7,6 +7,9 @@ from differential import send
 from lock_support import LockTest
 from servers import enter_private_network, wait_for
 
+# The KV version 2 engine encrypts each segment into about 60 bytes of its storage key.
+DEEP_FOLDER = "teams/payments/production/eu-west-1/cluster-a/postgres/primary/users/readonly"
+
 
 def setUpModule():
     enter_private_network()
@@ -59,12 +62,22 @@ class VaultTest(LockTest):
         wait_for(lambda: self.health(second) == 429, "the second server is a standby")
         self.call(first, "POST", "sys/mounts/secret", {"type": "kv"})
         self.call(first, "PUT", "secret/a", {"value": "1"})
+        self.call(first, "POST", "sys/mounts/versioned", {"type": "kv", "options": {"version": "2"}})
+        deep = f"/v1/versioned/data/{DEEP_FOLDER}/app"
+        wait_for(
+            lambda: send(first.address, "PUT", deep, {"data": {"value": "3"}}, {"X-Vault-Token": self.token})[0] == 200,
+            "the new engine accepts a secret ten segments deep",
+        )
 
         interrupt(first)
         self.wait_until_active(second, nodes[1])
         self.assertNotEqual(self.health(first), 200)
         self.assertEqual(self.call(second, "GET", "secret/a")["data"], {"value": "1"})
         self.call(second, "PUT", "secret/a", {"value": "2"})
+        self.assertEqual(self.call(second, "GET", f"versioned/data/{DEEP_FOLDER}/app")["data"]["data"], {"value": "3"})
+        folder = self.call(second, "GET", f"versioned/metadata/{DEEP_FOLDER}?list=true")
+        self.assertEqual(folder["data"]["keys"], ["app"])
+        self.call(second, "DELETE", f"versioned/metadata/{DEEP_FOLDER}/app")
 
     def test_the_active_server_is_killed(self):
         self.fail_over([self.standalone()] * 2, lambda server: server.kill())

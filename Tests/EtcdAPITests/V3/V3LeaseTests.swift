@@ -58,17 +58,17 @@ struct V3LeaseTests {
     }
 
     @Test("In a cluster, only this node's own leases are reported as expired", arguments: [UInt8(1), 77, 255])
-    func elsewhere(mark: UInt8) throws {
+    func elsewhere(marker: UInt8) throws {
         var configuration = EtcdV3Configuration()
         configuration.isGossipEnabled = true
-        let api = try V3Fixture(configuration: configuration, mark: mark)
+        let api = try V3Fixture(configuration: configuration, marker: marker)
         func keepAlive(_ id: Int64) throws(GRPCStatus) -> Int64 {
             var request = EtcdLeaseKeepAliveRequest()
             request.id = id
             return try api.v3.lease.keepAlive(request).ttl
         }
         let own = try api.grant(60)
-        #expect(own > 0 && own >> 55 == Int64(mark))
+        #expect(own > 0 && own >> 55 == Int64(marker))
         #expect(try keepAlive(own) == 60)
         api.clock.advance(milliseconds: 61_000)
         api.registry.expireDue()
@@ -139,16 +139,16 @@ struct V3LeaseTests {
         let lease = try api.grant(60)
         let stream = FakeStream(loop: EmbeddedEventLoop())
         let handler = KeepAliveStream(stream: stream, service: api.v3.lease)
-        func ask(_ id: Int64) throws {
+        func sendRequest(_ id: Int64) throws {
             var request = EtcdLeaseKeepAliveRequest()
             request.id = id
             handler.received(try Messages.write(request))
         }
-        for id in [lease, 9] { try ask(id) }
+        for id in [lease, 9] { try sendRequest(id) }
         let answers: [EtcdLeaseKeepAliveResponse] = try stream.takeBytes().map { try Messages.read($0) }
         #expect(answers.map(\.ttl) == [60, 0] && answers.map(\.id) == [lease, 9])
         stream.isWritable = false
-        for _ in 0..<5 { try ask(lease) }
+        for _ in 0..<5 { try sendRequest(lease) }
         #expect(stream.takeBytes().count == 3)
         #expect(stream.status?.code == .resourceExhausted)
         #expect(api.v3.counters.streamsUnread == 1)

@@ -11,7 +11,7 @@ struct V3MovingTests {
     @Test("A watch that moves to another node is cancelled once, and then sees the next change", arguments: [1, 200])
     func moves(changes: Int) throws {
         let loop = EmbeddedEventLoop()
-        let (here, there) = (try V3Fixture(mark: 200), try V3Fixture(mark: 3))
+        let (here, there) = (try V3Fixture(marker: 200), try V3Fixture(marker: 3))
         for _ in 0..<changes { try here.put("k", "1") }
         let asked = here.registry.revision + 1
         let client = WatchClient(there.v3, on: loop)
@@ -29,7 +29,7 @@ struct V3MovingTests {
     @Test("Existing watches continue after another watch has advanced the revision")
     func leap() throws {
         let loop = EmbeddedEventLoop()
-        let api = try V3Fixture(mark: 3)
+        let api = try V3Fixture(marker: 3)
         let (quiet, foreign) = (WatchClient(api.v3, on: loop), WatchClient(api.v3, on: loop))
         try quiet.create("k")
         try foreign.create("k", start: api.registry.revision + 1 << 20)
@@ -40,13 +40,13 @@ struct V3MovingTests {
         let revision = api.registry.revision
         #expect(try quiet.events() == ["+k=1@\(revision)"])
         #expect(try late.events() == ["+k=1@\(revision)"])
-        try quiet.askProgress()
+        try quiet.requestProgress()
         #expect(try quiet.responses().last?.header.revision == revision)
     }
 
     @Test("A read at another node's revision fails")
     func past() throws {
-        let (here, there) = (try V3Fixture(mark: 200), try V3Fixture(mark: 3))
+        let (here, there) = (try V3Fixture(marker: 200), try V3Fixture(marker: 3))
         let revision = try here.put("k", "1").header.revision
         #expect(try here.range("k") { $0.revision = revision }.count == 1)
         #expect(throws: (any Error).self) { try there.range("k") { $0.revision = revision } }

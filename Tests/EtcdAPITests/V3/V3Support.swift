@@ -15,11 +15,11 @@ struct V3Fixture {
     let keyspace: Keyspace
     let v3: EtcdV3
 
-    init(limits: RegistryLimits = .init(), configuration: EtcdV3Configuration = .init(), mark: UInt8 = 0) throws {
+    init(limits: RegistryLimits = .init(), configuration: EtcdV3Configuration = .init(), marker: UInt8 = 0) throws {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         registry = Registry(layout: layout, node: "test", origin: 7, limits: limits, clock: clock.registryClock)
         keyspace = Keyspace(
-            registry: registry, numbers: RevisionNumbers(startUnixMilliseconds: 1).tagged(mark),
+            registry: registry, numbers: RevisionNumbers(startUnixMilliseconds: 1).tagged(marker),
             clock: clock.registryClock)
         v3 = EtcdV3(
             keyspace: keyspace, configuration: configuration,
@@ -244,7 +244,7 @@ struct WatchClient {
         try send(request)
     }
 
-    func askProgress() throws {
+    func requestProgress() throws {
         var request = EtcdWatchRequest()
         request.progressRequest = EtcdWatchProgressRequest()
         try send(request)

@@ -94,16 +94,16 @@ struct V3TenantTests {
                     EtcdPutRequest.put("/skydns/local/skydns/web/x", #"{"host":"10.0.0.1","text":"secret"}"#)
                 ),
             ] as [(String, any Message)] {
-                _ = try await ask("/etcdserverpb." + path, request, of: others)
+                _ = try await sendRequest("/etcdserverpb." + path, request, of: others)
             }
-            _ = try await ask("/v3lockpb.Lock/Lock", V3TenantTests.lock, of: others)
-            _ = try await ask("/v3electionpb.Election/Campaign", V3TenantTests.campaign, of: others)
-            _ = try await ask("/etcdserverpb.Lease/LeaseGrant", V3TenantTests.lease(8), of: "mine")
+            _ = try await sendRequest("/v3lockpb.Lock/Lock", V3TenantTests.lock, of: others)
+            _ = try await sendRequest("/v3electionpb.Election/Campaign", V3TenantTests.campaign, of: others)
+            _ = try await sendRequest("/etcdserverpb.Lease/LeaseGrant", V3TenantTests.lease(8), of: "mine")
             api.clock.advance(milliseconds: 5_000)
         }
 
         /// Returns the response bytes as text, or the error message.
-        func ask(_ path: String, _ request: any Message, of tenant: String) async throws -> String {
+        func sendRequest(_ path: String, _ request: any Message, of tenant: String) async throws -> String {
             let (buffer, call) = (try Messages.write(request), GRPCCall(path: path, metadata: [("token", tenant)]))
             do throws(GRPCStatus) {
                 switch handler.routes.methods[path] {
@@ -166,8 +166,8 @@ struct V3TenantTests {
                 let (theirs, third) = (try await World(others: "theirs"), try await World(others: "third"))
                 let before = try theirs.content()
                 #expect(before.count == 7, "\(before)")
-                let answer = try await theirs.ask(path, question, of: "mine")
-                #expect(answer == (try await third.ask(path, question, of: "mine")), "\(path) \(question)")
+                let answer = try await theirs.sendRequest(path, question, of: "mine")
+                #expect(answer == (try await third.sendRequest(path, question, of: "mine")), "\(path) \(question)")
                 #expect(!answer.contains("secret") || path.hasSuffix("Campaign"), "\(path) \(question)")
                 guard !Self.listening.contains(path) else { continue }
                 let after = try theirs.content()

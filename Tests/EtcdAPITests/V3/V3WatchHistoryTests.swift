@@ -31,8 +31,8 @@ struct V3WatchHistoryTests {
 
         func collect(_ client: Int) throws {
             for response in try clients[client].responses() where !response.events.isEmpty {
-                let place = try #require(watched.firstIndex { $0.client == client && $0.id == response.watchID })
-                watched[place].seen += response.events.map(\.text)
+                let position = try #require(watched.firstIndex { $0.client == client && $0.id == response.watchID })
+                watched[position].seen += response.events.map(\.text)
                 // The header's revision is never behind the events.
                 let last = response.events.last?.kv.modRevision
                 #expect(response.header.revision >= last ?? 0)

@@ -252,14 +252,14 @@ struct V3WatchTests {
         try client.create("k")
         _ = try client.responses()
         try api.put("k", "1")
-        try client.askProgress()
+        try client.requestProgress()
         let answers = try client.responses()
         #expect(answers.map(\.watchID) == [0, -1])
         #expect(answers[0].events.map(\.text) == ["+k=1@2"] && answers[1].header.revision == 2)
         #expect(answers[1].events.isEmpty && !answers[1].created)
         client.stream.isWritable = false
         try api.put("k", "2")
-        try client.askProgress()
+        try client.requestProgress()
         #expect(try client.responses().isEmpty)
         client.stream.isWritable = true
         client.handler.becameWritable()

@@ -1,7 +1,6 @@
-import Backup
 import RegistryStore
 
-@testable import Transfer
+@testable import BackupAPI
 
 /// One line of a backup or an export. Writing the entry and parsing it again must give the same entry.
 struct BackupEntryPart: FuzzPart {
@@ -33,21 +32,21 @@ struct BackupEntryPart: FuzzPart {
     }
 
     func run(_ input: [UInt8]) throws {
-        guard let entry = try? TransferEntry(line: input) else { return }
+        guard let entry = try? SavedEntry(line: input) else { return }
         let line = entry.line
-        let again: TransferEntry
+        let again: SavedEntry
         do {
-            again = try TransferEntry(line: line)
+            again = try SavedEntry(line: line)
         } catch {
             throw Finding("\(entry.name) \(error.why): \(String(decoding: line, as: UTF8.self))")
         }
         try checkEqual(String(decoding: again.line, as: UTF8.self), String(decoding: line, as: UTF8.self), "line")
-        try checkEqual(again.fingerprint, entry.fingerprint, "fingerprint of \(entry.name)")
-        try check(again.name == entry.name && again.claimedID == entry.claimedID, "\(entry.name) changed its identity")
+        try checkEqual(again.contentHash, entry.contentHash, "content of \(entry.name)")
+        try check(again.id == entry.id && again.claimedID == entry.claimedID, "\(entry.name) changed its identity")
         try checkEqual(again.checks, entry.checks, "checks")
 
         // A restore that prunes finds the stored entry by its ID.
-        guard let id = try? BackupEntry(line: input).id else { return }
+        guard let id = try? SavedEntry(backupLine: input).id else { return }
         switch entry.kind {
         case .drain(let record):
             try checkEqual(DrainRecord.Target(entryName: id.name)?.entryName, record.target.entryName, "drain")

@@ -1,6 +1,6 @@
 import JSON
 
-@testable import Backup
+@testable import BackupAPI
 
 /// The lines of a backup. If they decode up to the trailer, the encoder must produce a backup with the same content,
 /// which must be rejected when a line is missing.

@@ -17,26 +17,27 @@ let binaryTargets: [any FuzzTarget] = [
 extension Parser {
     fileprivate static let dnsWire = Parser("DNSWire", paths: ["Sources/DNSWire"], minimumCoveragePercent: 95)
 
-    fileprivate static let zoneFiles = Parser("zone-files", paths: ["Sources/DNS/DNSZones/Parser"])
+    fileprivate static let zoneFiles = Parser("zone-files", paths: ["Sources/Features/DNSZones/Parser"])
 
     fileprivate static let hostsFiles = Parser(
         "hosts-files",
-        paths: files(in: "DNS", "DNSHosts/HostsParser", "DNSServer/Hosts/HostsIndex+Builder")
+        paths: files(
+            in: "Features/DNSHosts", "HostsParser", "BlocklistParser", "HostName", "Table/HostsIndex+Builder")
             + files(in: "Support/Files", "TextDecoder"))
 
     fileprivate static let tsig = Parser(
         "TSIG",
         paths: files(
-            in: "DNS/TSIG", "KeyFileLexer", "TSIGKey", "TSIGKeyFile", "TSIGKeyring", "TSIGRecord", "TSIGRequest",
+            in: "Extensions/TSIG", "KeyFileLexer", "TSIGKey", "TSIGKeyFile", "TSIGKeyring", "TSIGRecord", "TSIGRequest",
             "TSIGSession"))
 
     fileprivate static let updates = Parser(
-        "updates", paths: files(in: "DNS/DNSUpdate", "NameState", "UpdateMessage", "UpdatePlan"))
+        "updates", paths: files(in: "Features/DNSUpdate", "NameState", "UpdateMessage", "UpdatePlan"))
 
     fileprivate static let gossip = Parser(
         "gossip",
-        paths: ["Sources/Networking/Memberlist/Wire"]
-            + files(in: "Networking/Memberlist", "Core/SerfDialect", "Security/GossipSecurity", "Security/Sealing"))
+        paths: ["Sources/Protocols/Memberlist/Wire"]
+            + files(in: "Protocols/Memberlist", "Core/SerfDialect", "Security/GossipSecurity", "Security/Sealing"))
 
     fileprivate static let syncFrames = Parser(
         "sync-frames",
@@ -49,13 +50,13 @@ extension Parser {
     fileprivate static let dataFile = Parser(
         "data-file",
         paths: files(
-            in: "Storage/Persistence/File", "HistoryBytes", "RegistrationBytes", "RegistryFile+HistoryReading",
+            in: "Features/Persistence/File", "HistoryBytes", "RegistrationBytes", "RegistryFile+HistoryReading",
             "RegistryFile+Reading", "RepeatedWriteTable", "Row")
             + files(in: "RegistryStore/Codec", "ByteReader", "RegistrationFormat"))
 
     fileprivate static let backups = Parser(
         "backups",
-        paths: ["Sources/APIs/Transfer/Entries"]
-            + files(in: "Storage/Backup", "BackupDecoder", "BackupHeader", "EntryID", "RestoreMessages")
+        paths: ["Sources/Features/BackupAPI/Entries"]
+            + files(in: "Features/BackupAPI/Formats", "BackupDecoder", "BackupHeader", "RestoreMessages")
             + files(in: "RegistryStore", "Health/HealthCheck+JSON"))
 }

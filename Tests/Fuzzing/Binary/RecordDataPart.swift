@@ -20,12 +20,13 @@ struct RecordDataPart: FuzzPart {
     static func checkRoundTrips(type: RRType, rdata: [UInt8]) throws {
         let text = RecordText.format(type: type, rdata: rdata)
         let canonical = RDATA.canonical(type: type, rdata)
-        guard RDATAForm.isSound(type: type, rdata: rdata) else {
+        guard RDATAForm.isWellFormed(type: type, rdata: rdata) else {
             try check((try? RecordText.parse(type: type, text: text)) == nil, "accepted invalid \(type) data: \(text)")
             return try checkEqual(canonical, rdata, "canonical form of invalid \(type) data")
         }
         try checkEqual(try RecordText.parse(type: type, text: text), rdata, "\(type) \(text)")
-        try check(RDATAForm.isSound(type: type, rdata: canonical), "the canonical form of \(type) \(text) is invalid")
+        try check(
+            RDATAForm.isWellFormed(type: type, rdata: canonical), "the canonical form of \(type) \(text) is invalid")
         if let rebuilt = try rebuild(type: type, rdata: rdata) { try checkEqual(rebuilt, rdata, "\(type) \(text)") }
     }
 

@@ -26,7 +26,7 @@ struct RecordTextPart: FuzzPart {
 
     func run(_ input: [UInt8]) throws {
         guard let (type, rdata) = Self.parse(input) else { return }
-        try check(RDATAForm.isSound(type: type, rdata: rdata), "parsed invalid \(type) data: \(rdata)")
+        try check(RDATAForm.isWellFormed(type: type, rdata: rdata), "parsed invalid \(type) data: \(rdata)")
         try RecordDataPart.checkRoundTrips(type: type, rdata: rdata)
     }
 

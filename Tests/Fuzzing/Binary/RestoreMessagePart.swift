@@ -1,4 +1,4 @@
-import Backup
+@testable import BackupAPI
 
 /// A request or a response of the restore API, which must survive encoding.
 struct RestoreMessagePart: FuzzPart {

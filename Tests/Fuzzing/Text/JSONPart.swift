@@ -1,3 +1,4 @@
+@testable import EurekaAPI
 @testable import JSON
 
 /// A JSON document. Every way of reading it must agree, and every way of writing it must preserve its value.
@@ -27,6 +28,7 @@ struct JSONPart: FuzzPart {
         do {
             value = try JSONValue.parse(bytes)
         } catch {
+            try check(JSONSlice(bytes) == nil, "a slice of an invalid document")
             try check(max(error.offset, skipError?.offset ?? 0) <= bytes.count, "\(error): offset outside the input")
             return try checkEqual(
                 Self.error { () throws(JSONError) in _ = try JSONText.compact(bytes) }, error, "compact")
@@ -48,6 +50,11 @@ struct JSONPart: FuzzPart {
             try checkEqual(try JSONValue.parse(form), value, "round trip of form \(index)")
         }
         try Self.checkAccessors(of: value)
+        let slice: JSONSlice? = JSONSlice(bytes)
+        try checkEqual(slice.map { Array($0.bytes) }, serialized, "the bytes of a slice")
+        try checkEqual(slice?.text, InstanceXML.text(of: value), "the text of a slice")
+        try checkEqual(slice?.elements.map(\.value), value.arrayValue ?? [], "the elements of a slice")
+        try checkEqual(slice?.fields.member("Task")?.value, value.member("Task"), "a field of a slice")
     }
 
     private static func error(_ body: () throws(JSONError) -> Void) -> JSONError? {

@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 
 @testable import SSDPSource
 
@@ -18,7 +18,7 @@ struct SSDPPart: FuzzPart {
     func seeds() throws -> [[UInt8]] {
         let datagrams = try SeedFiles.json("Conformance/ssdp/cases.json", as: [Case].self).flatMap(\.datagrams)
         return try Set(datagrams).sorted().map { Array($0.utf8) }
-            + SeedFiles.literals(in: "CatalogsTests/SSDPTests.swift").filter { $0.contains(0x0a) }
+            + SeedFiles.literals(in: "DiscoveryTests/SSDPTests.swift").filter { $0.contains(0x0a) }
     }
 
     func run(_ bytes: [UInt8]) throws {

@@ -13,7 +13,7 @@ struct TagTemplatePart: FuzzPart {
     }
 
     func seeds() throws -> [[UInt8]] {
-        try SeedFiles.literals(in: "CatalogsTests/TagTemplateTests.swift").filter { $0.contains("{{".utf8) }
+        try SeedFiles.literals(in: "DiscoveryTests/TagTemplateTests.swift").filter { $0.contains("{{".utf8) }
             .map { $0 + [0] + #"{"a":{"b":"c"}}"#.utf8 } + [Array("{{.}}\0".utf8), Array("\n\0a\r\nb".utf8)]
     }
 

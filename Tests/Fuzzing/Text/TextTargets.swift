@@ -16,15 +16,15 @@ extension Parser {
     fileprivate static let http1 = Parser(
         "HTTP/1",
         paths: files(
-            in: "Networking/HTTPServer/Listener", "BodyReader", "ChunkLine", "HeadReader", "HostSyntax", "RequestReader"
+            in: "Protocols/HTTPServer/Listener", "BodyReader", "ChunkLine", "HeadReader", "HostSyntax", "RequestReader"
         )
-            + files(in: "Networking/HTTPServer/Message", "Credentials", "HTTPFields", "HeaderText", "URLText")
-            + files(in: "Health/HealthChecks/Probing", "ProbeResponseReader"))
+            + files(in: "Protocols/HTTPServer/Message", "Credentials", "HTTPFields", "HeaderText", "URLText")
+            + files(in: "Services/HealthChecks/Probing", "ProbeResponseReader"))
 
     fileprivate static let grpcFraming = Parser(
-        "gRPC-framing", paths: files(in: "Networking/GRPC", "CallHeaders", "Client/ClientStatus", "MessageFraming"))
+        "gRPC-framing", paths: files(in: "Protocols/GRPC", "CallHeaders", "Client/ClientStatus", "MessageFraming"))
 
-    fileprivate static let http2Framing = Parser("HTTP/2-framing", paths: ["Sources/Networking/GRPC/HTTP2"])
+    fileprivate static let http2Framing = Parser("HTTP/2-framing", paths: ["Sources/Protocols/GRPC/HTTP2"])
 
     fileprivate static let json = Parser("JSON", paths: ["Sources/Support/JSON"])
 
@@ -33,20 +33,20 @@ extension Parser {
     fileprivate static let jwt = Parser(
         "JWT",
         paths: files(
-            in: "APIs/AccessControl/Tokens", "Base64URL", "ClaimRequirements", "SignedToken", "TokenError", "TokenKey",
-            "TokenKeys", "WebKey"))
+            in: "Features/AccessControl/Tokens", "Base64URL", "ClaimRequirements", "SignedToken", "TokenError",
+            "TokenKey", "TokenKeys", "WebKey"))
 
-    fileprivate static let consulFilters = Parser("Consul-filters", paths: ["Sources/APIs/ConsulAPI/Filters"])
+    fileprivate static let consulFilters = Parser("Consul-filters", paths: ["Sources/Features/ConsulAPI/Filters"])
 
     fileprivate static let patterns = Parser("RE2", paths: ["Sources/Support/RE2"])
 
     fileprivate static let tagTemplates = Parser(
         "tag-templates",
-        paths: files(in: "Discovery/DockerSource", "TagTemplate", "TagTemplate+Functions", "TagTemplateReader"))
+        paths: files(in: "Features/DockerSource", "TagTemplate", "TagTemplate+Functions", "TagTemplateReader"))
 
     fileprivate static let resp = Parser(
-        "RESP", paths: files(in: "Networking/RESP", "RESPCommand", "RESPReader", "RESPValue"))
+        "RESP", paths: files(in: "Protocols/RESP", "RESPCommand", "RESPReader", "RESPValue"))
 
     fileprivate static let ssdp = Parser(
-        "SSDP", paths: files(in: "Discovery/SSDPSource", "SSDPDevice", "SSDPMessage", "SSDPVersionIndex"))
+        "SSDP", paths: files(in: "Features/SSDPSource", "SSDPDevice", "SSDPMessage", "SSDPVersionIndex"))
 }

@@ -58,7 +58,7 @@ struct AmendTests {
         if isFenced {
             store.registry.setFence(WriteFence(offsetMilliseconds: 90_000))
         } else {
-            store.registry.setPersistenceFailure(diskFull, equalPutsThrough: 0)
+            store.registry.setPersistenceFailure(diskFull, sameValuePutsThrough: 0)
         }
         let amendment = try Intent.amend(store.instance, to: .tcp(.passing))
         for other in [store.registration("web", "j"), .drain(.instance(id: "i"))] {
@@ -87,7 +87,7 @@ struct AmendTests {
     @Test("An amendment ignores quotas")
     func quotas() throws {
         var limits = RegistryLimits()
-        (limits.hasTenants, limits.maxMemoryBytes) = (true, 2_000)
+        limits.maxMemoryBytes = 2_000
         let store = try Fixture(limits: limits)
         try store.register(.checked())
         try store.report(.critical, output: String(repeating: "x", count: 2_000))

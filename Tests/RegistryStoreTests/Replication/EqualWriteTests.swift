@@ -108,7 +108,7 @@ struct EqualWriteTests {
         let pair = try SyncPair()
         let instance = InstanceAttributes(
             service: "s", id: "i", endpointType: "tcp", endpoint: "10.0.0.1:80",
-            origin: CatalogOrigin(source: "docker", witnesses: ["a"]).text)
+            origin: SourceOrigin(source: "docker", witnesses: ["a"]).text)
         let value = PutValue.registration(Registration(host: .ipv4(0x0a00_0001), port: 80, instance: instance))
         for value in [value, value, nil] {
             pair.tick()

@@ -56,8 +56,8 @@ struct RepairTests {
         let pair = try SyncPair()
         let nodes = [pair.a, pair.b]
         for _ in 0..<60 {
-            let place = random.below(2)
-            let (node, other) = (nodes[place], nodes[1 - place])
+            let position = random.below(2)
+            let (node, other) = (nodes[position], nodes[1 - position])
             let key = node.key("k\(random.below(12))")
             switch random.below(10) {
             case 0..<4: try node.put(key, "v\(random.below(1000))")
@@ -138,7 +138,7 @@ struct RepairTests {
         #expect(try Self.repair(pair.b.registry, from: pair.a.registry).isComplete)
         #expect(pair.b.keys().isEmpty)
         #expect(pair.b.registry.journalPosition > position)
-        let group = try #require(pair.b.registry.takeGroup())
+        let group = try #require(pair.b.registry.takeCommitGroup())
         #expect(group.tombstones.map(\.version.dot) == [Dot(origin: 0xb2, sequence: 2)])
         #expect(try SyncPair.sync(pair.b.registry, to: pair.a.registry).isComplete)
         #expect(pair.a.keys().isEmpty)

@@ -18,7 +18,7 @@ struct ClusterAPIServer {
         let dialect = Amalgam8Dialect(clock: clock)
         let leases = LeasePolicy(minMilliseconds: 1_000, maxMilliseconds: 3_600_000)
         var routes = RouteTable<APISupport.Operation>()
-        Amalgam8API(
+        InstancesAPI(
             registry: registry, writer: registry, leases: leases,
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)

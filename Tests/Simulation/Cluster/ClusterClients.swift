@@ -184,7 +184,7 @@ extension ClusterWorld {
     ///
     /// - Parameter request: The request for the API handlers. If nil, `body` calls the store instead.
     /// - Returns: The node that responded, and its response.
-    private func ask(
+    private func sendRequest(
         _ targets: [ClusterNode], _ request: HTTPCall?, _ body: (Registry) throws(RegistryError) -> Void
     ) async -> (node: Int, answer: Answer)? {
         for target in targets.prefix(3) {
@@ -208,7 +208,7 @@ extension ClusterWorld {
     private func put(_ index: Int, at targets: [ClusterNode]) async -> Bool {
         let client = clients[index]
         var granted = client.grantedID
-        let done = await ask(targets, client.resource?.put(client.body)) { (registry) throws(RegistryError) in
+        let done = await sendRequest(targets, client.resource?.put(client.body)) { (registry) throws(RegistryError) in
             let lease: LeaseRequest
             switch client.kind {
             case .renewing, .putting: lease = .own(milliseconds: client.lease)
@@ -260,7 +260,7 @@ extension ClusterWorld {
             if client.onSince == 0 { clients[index].onSince = now }
             return await put(index, at: targets)
         }
-        let done = await ask(targets, client.resource?.heartbeat) { (registry) throws(RegistryError) in
+        let done = await sendRequest(targets, client.resource?.heartbeat) { (registry) throws(RegistryError) in
             if client.kind == .renewing {
                 try registry.renew(namespace: .default, id: client.name)
             } else if let id = client.grantedID {
@@ -325,7 +325,7 @@ extension ClusterWorld {
 
     private func deregister(_ index: Int) async {
         let client = clients[index]
-        let done = await ask(reachable(from: client.location), client.resource?.delete) {
+        let done = await sendRequest(reachable(from: client.location), client.resource?.delete) {
             (registry) throws(RegistryError) in
             if client.kind == .granted, let id = client.grantedID, clientRandom.oneIn(2) {
                 try registry.revokeLease(id)
@@ -342,7 +342,7 @@ extension ClusterWorld {
     private func removeByOperator(_ index: Int) async {
         let targets = nodes.filter { $0.running?.isReady == true && !$0.isLeaving }.shuffled(using: &clientRandom)
         let keys = clients[index].keys
-        let done = await ask(targets, clients[index].resource?.delete) { (registry) throws(RegistryError) in
+        let done = await sendRequest(targets, clients[index].resource?.delete) { (registry) throws(RegistryError) in
             try registry.apply(keys.map { .delete(namespace: .default, key: $0) })
         }
         if done != nil, clients[index].isOn { clients[index].stop(at: now) }
@@ -358,7 +358,7 @@ extension ClusterWorld {
                 _ = await put(index, at: targets)
             } else {
                 let keys = clients[index].keys
-                _ = await ask(targets, clients[index].resource?.delete) { (registry) throws(RegistryError) in
+                _ = await sendRequest(targets, clients[index].resource?.delete) { (registry) throws(RegistryError) in
                     try registry.apply(keys.map { .delete(namespace: .default, key: $0) })
                 }
             }

@@ -122,14 +122,14 @@ struct ClusterLedger {
         if version.origin == origin { try noteMade(change, key, node, boot, now) }
         noteSilentExpiry(version, of: key, now: now)
         if change.kind == .expiry, let previous = change.previous {
-            guard let ended = made[version.dot]?.ended else {
+            guard let finished = made[version.dot]?.ended else {
                 throw violation(
                     .expiry, now, "n\(node) took an expiry of \(name(key)) that nobody made: \(version.brief)")
             }
-            if previous.version.hlc > ended.hlc {
+            if previous.version.hlc > finished.hlc {
                 throw violation(
                     .expiry, now,
-                    "an expiry of \(name(key)), made for \(ended.brief), ended the later "
+                    "an expiry of \(name(key)), made for \(finished.brief), ended the later "
                         + "\(previous.version.brief) at n\(node)"
                 )
             }

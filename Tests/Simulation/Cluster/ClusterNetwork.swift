@@ -77,10 +77,10 @@ extension ClusterWorld {
     func note(_ bytes: [UInt8], _ from: Int, _ to: Int) {
         delivered.add(number: UInt64(now) << 16 | UInt64(from) << 8 | UInt64(to))
         delivered.add(number: UInt64(bytes.count))
-        var place = 0
-        while place < bytes.count {
-            delivered.add(bytes[place])
-            place += 13
+        var position = 0
+        while position < bytes.count {
+            delivered.add(bytes[position])
+            position += 13
         }
     }
 

@@ -108,9 +108,9 @@ final class ClusterProcess {
     /// Records a peer's causal context when it first serves this process during bootstrap.
     func note(_ process: ClusterProcess, of other: ClusterNode) {
         guard readyAt == nil else { return }
-        if let place = snapshots.firstIndex(where: { $0.node == other.name }) {
-            guard snapshots[place].boot != process.boot else { return }
-            snapshots.remove(at: place)
+        if let position = snapshots.firstIndex(where: { $0.node == other.name }) {
+            guard snapshots[position].boot != process.boot else { return }
+            snapshots.remove(at: position)
         }
         snapshots.append((other.name, process.boot, process.registry.context()))
     }
@@ -156,12 +156,12 @@ struct ClusterDisk {
     private var repeatedWrites: [EntryKey: UInt64] = [:]
     private var clock: DurableClock?
     /// The writes that are not yet synced, oldest first.
-    private var waiting: [(at: Int64, group: DurableGroup)] = []
+    private var waiting: [(at: Int64, group: CommitGroup)] = []
 
     /// The microseconds until a write is synced.
     static let syncInterval: Int64 = 1_000_000
 
-    mutating func write(_ group: DurableGroup, now: Int64) {
+    mutating func write(_ group: CommitGroup, now: Int64) {
         waiting.append((now, group))
         sync(before: now - Self.syncInterval)
     }
@@ -172,7 +172,7 @@ struct ClusterDisk {
         waiting.removeFirst(count)
     }
 
-    private mutating func fill(_ group: DurableGroup) {
+    private mutating func fill(_ group: CommitGroup) {
         if group.isFullSnapshot { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
         for (key, time) in group.repeatedWrites { repeatedWrites[key] = time == 0 ? nil : time }
         var notes: [EntryKey: JournalRecord] = [:]
@@ -199,10 +199,10 @@ struct ClusterDisk {
     private func row(_ note: JournalRecord?, _ tombstone: Tombstone?, _ now: Moment) -> Row? {
         if case .put(let entry, let lease)? = note { return Row(entry: DurableEntry(entry, ownLease: lease)) }
         guard let tombstone, tombstone.version >= note?.entry.version ?? tombstone.version else { return nil }
-        let kept = DurableTombstone(
+        let retained = DurableTombstone(
             namespace: tombstone.namespace, key: tombstone.key, version: tombstone.version,
             removedAt: now.unix - max(0, now.monotonic - tombstone.removedAt), wasLeased: tombstone.wasLeased)
-        return Row(tombstone: kept)
+        return Row(tombstone: retained)
     }
 
     /// Returns what a restarted process reads. After a power loss, unsynced writes are gone.

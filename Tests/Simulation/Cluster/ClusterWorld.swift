@@ -255,7 +255,7 @@ package final class ClusterWorld {
     func flush(_ node: ClusterNode) {
         guard scenario.hasDisk, let process = node.running else { return }
         node.setClock(now)
-        if let group = process.registry.takeGroup(),
+        if let group = process.registry.takeCommitGroup(),
             group.isFullSnapshot || group.changeCount > 0 || now % 1_000_000 == 0
         {
             node.disk.write(group, now: now)

@@ -20,22 +20,22 @@ public struct ServiceDefinition: Hashable, Sendable {
     }
     /// The preferred maximum round-trip time, in milliseconds.
     public var softRoundTrip: Double? {
-        get { json.at(Self.rtt("soft"))?.double }
+        get { json.at(Self.rtt("soft"))?.doubleValue }
         set { json.set(Self.rtt("soft"), to: newValue.map(JSONValue.number)) }
     }
     /// The required maximum round-trip time, in milliseconds.
     public var hardRoundTrip: Double? {
-        get { json.at(Self.rtt("hard"))?.double }
+        get { json.at(Self.rtt("hard"))?.doubleValue }
         set { json.set(Self.rtt("hard"), to: newValue.map(JSONValue.number)) }
     }
     /// The number of CPUs that the service needs.
     public var processors: Double? {
-        get { json.at(["requirements", "cpu"])?.double }
+        get { json.at(["requirements", "cpu"])?.doubleValue }
         set { json.set(["requirements", "cpu"], to: newValue.map(JSONValue.number)) }
     }
     /// The memory that the service needs, in a unit of the author's choice.
     public var memory: Double? {
-        get { json.at(["requirements", "memory"])?.double }
+        get { json.at(["requirements", "memory"])?.doubleValue }
         set { json.set(["requirements", "memory"], to: newValue.map(JSONValue.number)) }
     }
 
@@ -50,10 +50,6 @@ public struct ServiceDefinition: Hashable, Sendable {
 }
 
 extension JSONValue {
-    fileprivate var double: Double? {
-        if case .number(let text) = self { Double(text) } else { nil }
-    }
-
     /// NaN and infinity become null, because JSON cannot represent them.
     fileprivate static func number(_ value: Double) -> JSONValue {
         if let whole = Int64(exactly: value) { return .number("\(whole)") }

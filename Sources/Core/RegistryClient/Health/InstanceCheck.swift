@@ -136,7 +136,7 @@ extension InstanceCheck {
                 headers[name, default: []] += (values.arrayValue ?? [values]).compactMap(\.stringValue)
             }
         }
-        expectedStatuses = (json.member("expected_status")?.arrayValue ?? []).compactMap { status in
+        expectedStatuses = json.elements("expected_status").compactMap { status in
             Self.statusRange(status.stringValue ?? status.int64Value.map { String($0) } ?? "")
         }
         followsRedirects = json.member("follow_redirects")?.boolValue ?? true

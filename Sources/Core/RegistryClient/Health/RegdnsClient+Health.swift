@@ -111,7 +111,7 @@ extension RegdnsClient {
 
     /// All routing policies in the namespace, in the server's order.
     public func policies() async throws(RegdnsError) -> [(service: String, policy: ServicePolicy)] {
-        try await list("policies").map { ($0.member("service")?.stringValue ?? "", ServicePolicy($0)) }
+        try await list("policies").map { ($0.text("service"), ServicePolicy($0)) }
     }
 
     private static func policyPath(_ service: String) -> String { "/api/v1/policies/\(PercentEncoding.part(service))" }

@@ -26,7 +26,7 @@ public struct ServiceDrain: Hashable, Sendable {
         } else {
             return nil
         }
-        reason = json.member("reason")?.stringValue ?? ""
+        reason = json.text("reason")
         since = json.member("since")?.stringValue
     }
 

@@ -53,15 +53,14 @@ public struct ServiceHealth: Hashable, Sendable {
     init?(_ json: JSONValue, of instance: String) {
         guard let state = json.member("state")?.stringValue else { return nil }
         self.state = State(rawValue: state)
-        reason = json.member("reason")?.stringValue ?? ""
+        reason = json.text("reason")
         since = json.member("since")?.stringValue
         node = json.member("node")?.stringValue
         drain = json.member("drain").flatMap { ServiceDrain($0, of: instance) }
-        checks = (json.member("checks")?.arrayValue ?? []).map { check in
-            func string(_ name: String) -> String { check.member(name)?.stringValue ?? "" }
+        checks = json.elements("checks").map { check in
             return Check(
-                id: string("id"), kind: InstanceCheck.Kind(rawValue: string("type")),
-                state: State(rawValue: string("state")), output: string("output"),
+                id: check.text("id"), kind: InstanceCheck.Kind(rawValue: check.text("type")),
+                state: State(rawValue: check.text("state")), output: check.text("output"),
                 since: check.member("since")?.stringValue)
         }
         if checks.isEmpty, drain == nil, self.state == .passing { return nil }

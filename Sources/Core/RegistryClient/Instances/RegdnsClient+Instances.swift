@@ -127,8 +127,8 @@ extension RegdnsClient {
         guard let id = json.member("id")?.stringValue else { throw link.unexpected(reply, "has no \"id\" field") }
         let replaced: ReplacedInstance? = json.member("replaced").map {
             ReplacedInstance(
-                service: $0.member("service_name")?.stringValue ?? "",
-                endpoint: $0.member("endpoint")?.stringValue ?? "")
+                service: $0.text("service_name"),
+                endpoint: $0.text("endpoint"))
         }
         if let replaced {
             var notice = RegdnsNotice(.replacedInstance, id: id, server: link.address.description)
@@ -137,7 +137,7 @@ extension RegdnsClient {
         }
         return Grant(
             id: id, lease: json.member("ttl")?.int64Value.map { .seconds($0) },
-            names: json.member("dns_names")?.arrayValue?.compactMap(\.stringValue) ?? [],
+            names: json.strings("dns_names"),
             dnsReason: json.member("dns_reason")?.stringValue,
             health: json.member("health").flatMap { ServiceHealth($0, of: id) }, replaced: replaced,
             isHeld: json.member("holders") != nil)

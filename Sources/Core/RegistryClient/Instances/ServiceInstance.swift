@@ -12,12 +12,11 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
         guard let id = json.member("id")?.stringValue else { return nil }
         self.id = id
         self.json = json
-        service = json.member("service_name")?.stringValue ?? ""
+        service = json.text("service_name")
     }
 
     private func string(_ name: String) -> String? { json.member(name)?.stringValue }
     private func seconds(_ name: String) -> Duration? { json.member(name)?.int64Value.map { .seconds($0) } }
-    private func texts(_ name: String) -> [String] { json.member(name)?.arrayValue?.compactMap(\.stringValue) ?? [] }
 
     /// The address as it was registered, such as `10.0.0.7:8000` or `http://10.0.0.7/path`.
     public var endpoint: String { json.member("endpoint")?.member("value")?.stringValue ?? "" }
@@ -35,7 +34,7 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     /// Whether the status is `UP` in any letter case, or empty. Only such instances resolve in DNS.
     public var isUp: Bool { status.rawValue.isEmpty || status.rawValue.uppercased() == "UP" }
     /// The instance's tags.
-    public var tags: [String] { texts("tags") }
+    public var tags: [String] { json.strings("tags") }
     /// How long the instance lives without a heartbeat, or nil if it stays until it is deregistered.
     public var lease: Duration? { seconds("ttl") }
     /// The TTL of the instance's DNS records, or nil for the server's default.
@@ -51,7 +50,7 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     /// The time of the last heartbeat, in RFC 3339 format.
     public var lastHeartbeat: String? { string("last_heartbeat") }
     /// The DNS names that resolve to the instance.
-    public var names: [String] { texts("dns_names") }
+    public var names: [String] { json.strings("dns_names") }
     /// The reason that the instance does not resolve in DNS, if the server reported one.
     public var dnsReason: String? { string("dns_reason") }
 

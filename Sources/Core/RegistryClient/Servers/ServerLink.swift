@@ -151,7 +151,7 @@ package struct ServerLink: Sendable {
         let message = json?.member("Error")?.stringValue ?? Self.line(reply) ?? "status \(reply.status)"
         // Older servers send the reason only in the header.
         let reason = json?.member("detail")?.stringValue ?? reply.headers.first(name: "Error-Detail")
-        let detail = reason.map { $0 == message ? "" : " (\($0))" } ?? ""
+        let detail = reason.map { message.hasSuffix($0) ? "" : " (\($0))" } ?? ""
         let code: RegdnsError.Code =
             switch reply.status {
             case 401: .unauthorized

@@ -68,6 +68,10 @@ package struct MemoryPlan: Equatable, Sendable {
         return (divisibleBytes - shares.reduce(0, +)) / copies.reduce(100) { $0 + $1.percent } * 100
     }
 
+    /// The most memory that the parsed form of one request may take, in bytes. It comes out of the reserve, because
+    /// only one such request runs at a time.
+    package var parsedRequestBytes: Int { limit.map { $0 / 8 } ?? .max }
+
     /// The limit without the reserve.
     private var divisibleBytes: Int? { limit.map { $0 - Self.fixedReserve - $0 / Self.slackDivisor } }
 }

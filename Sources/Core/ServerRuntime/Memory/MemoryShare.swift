@@ -32,9 +32,9 @@ package enum MemoryShare: String, CaseIterable, Sendable {
     case etcdHistory = "etcd_history"
     /// Eureka's cached application lists and its delta logs.
     case eurekaLists = "eureka_lists"
-    /// Consul's shared responses and the indexes of its blocking queries.
+    /// The cached responses of all HTTP APIs, and the indexes of Consul's blocking queries.
     case consulResponses = "consul_responses"
-    /// The state of open connections, watches and blocking queries.
+    /// The state of open connections, watches and blocking queries. It also borrows what the registry does not use.
     case connections
 
     /// The share's size without a memory limit, and its thousandths of the memory that a plan divides.
@@ -57,7 +57,7 @@ package enum MemoryShare: String, CaseIterable, Sendable {
         case .etcdHistory: (64 << 20, 20)
         case .eurekaLists: (128 << 20, 30)
         case .consulResponses: (16 << 20, 10)
-        case .connections: (32 << 20, 50)
+        case .connections: (52 << 20, 80)
         }
     }
 }

@@ -128,22 +128,21 @@ package final class ConnectionLimiter: ServerPart {
 
     package func metrics() -> [MetricFamily] {
         let (paused, pauses) = state.withLock { ($0.paused.count, $0.pauses) }
-        var families = [
-            MetricFamily(
-                "regdns_listeners_waiting", .gauge,
-                help: "Listeners currently delaying new connections because file descriptors are running out.",
-                value: paused),
-            MetricFamily(
-                "regdns_listener_pauses_total", .counter,
-                help: "Times a listener paused because file descriptors were running out.", value: pauses),
+        var families: [MetricFamily] = [
+            .gauge(
+                "regdns_listeners_waiting",
+                "Listeners currently delaying new connections because file descriptors are running out.", paused),
+            .counter(
+                "regdns_listener_pauses_total", "Times a listener paused because file descriptors were running out.",
+                pauses),
         ]
         // These are the standard names from the Prometheus client libraries.
         if let open = ProcessLimits.openFiles {
-            families.append(MetricFamily("process_open_fds", .gauge, help: "Open file descriptors.", value: open))
+            families.append(.gauge("process_open_fds", "Open file descriptors.", open))
         }
         if let max = ProcessLimits.maxOpenFiles {
             families.append(
-                MetricFamily("process_max_fds", .gauge, help: "Maximum number of open file descriptors.", value: max))
+                .gauge("process_max_fds", "Maximum number of open file descriptors.", max))
         }
         return families
     }

@@ -1,4 +1,5 @@
 import Basics
+import DNSClient
 package import NIOCore
 
 /// An IP address and port, as written in flags for listeners and servers: `127.0.0.1:53`, `[::]:53`.

@@ -1,14 +1,13 @@
 import Basics
-import Catalogs
-import HTTPClient
-import Logging
-import NIOHTTP1
-import Settings
+package import HTTPClient
+package import Logging
+package import NIOHTTP1
+package import Settings
 import Synchronization
 
 /// The equivalent servers of an external registry. One is used until it fails, and then the next.
-final class RegistryServers: Sendable {
-    struct Server: Sendable {
+package final class RegistryServers: Sendable {
+    package struct Server: Sendable {
         fileprivate let agent: HTTPAgent
         fileprivate let prefix: String
         fileprivate let credentials: HTTPHeaders
@@ -16,15 +15,15 @@ final class RegistryServers: Sendable {
         /// - Parameters:
         ///   - target: The percent-encoded path and query.
         ///   - wait: The extra time that the server may take to respond to a blocking query.
-        func get(
+        package func get(
             _ target: String, _ headers: HTTPHeaders = [:], wait: Duration = .zero
-        ) async throws(CatalogError) -> HTTPReply {
+        ) async throws(SourceError) -> HTTPReply {
             var request = makeRequest(target, headers)
             request.timeouts.head = .seconds(30) + wait
             do throws(HTTPRequestError) {
                 return try await agent.send(request)
             } catch {
-                throw CatalogError("\(error.server) \(error.why)")
+                throw SourceError("\(error.server) \(error.why)")
             }
         }
 
@@ -36,13 +35,13 @@ final class RegistryServers: Sendable {
         }
 
         /// Returns the error for a failed list request. `what` names the objects, such as "services".
-        func listError(_ reply: HTTPReply, _ what: String) -> CatalogError {
+        package func listError(_ reply: HTTPReply, _ what: String) -> SourceError {
             let remedy = [401, 403].contains(reply.status) ? "; use credentials with read access" : ""
             return sourceError("failed to list \(what) (status \(reply.status))\(remedy)")
         }
 
         /// Returns an error whose text is the server's address followed by `reason`.
-        func sourceError(_ reason: String) -> CatalogError { CatalogError("\(agent.origin) \(reason)") }
+        package func sourceError(_ reason: String) -> SourceError { SourceError("\(agent.origin) \(reason)") }
     }
 
     private static let maxResponseBytes = 256 << 20
@@ -55,7 +54,7 @@ final class RegistryServers: Sendable {
     /// - Parameters:
     ///   - headers: Sent with every request, in addition to the credentials in `addresses`.
     ///   - maxConcurrentRequests: The maximum number of pooled connections per server.
-    init(
+    package init(
         _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], maxConcurrentRequests: Int,
         logger: Logger
     ) {
@@ -75,11 +74,11 @@ final class RegistryServers: Sendable {
     }
 
     /// Calls `body` with the current server. If it throws, tries each of the other servers once.
-    func follow(_ body: (Server) async throws(CatalogError) -> Void) async throws(CatalogError) {
+    package func follow(_ body: (Server) async throws(SourceError) -> Void) async throws(SourceError) {
         var reasons: [String] = []
         for remaining in (0..<servers.count).reversed() {
             let number = currentIndex.load(ordering: .relaxed)
-            do throws(CatalogError) {
+            do throws(SourceError) {
                 return try await body(servers[number % servers.count])
             } catch {
                 // Cancellation does not mean that the server failed.
@@ -89,21 +88,21 @@ final class RegistryServers: Sendable {
                 reasons.append(error.reason)
             }
         }
-        throw CatalogError(reasons.joined(separator: "; "))
+        throw SourceError(reasons.joined(separator: "; "))
     }
 
     /// Whether the server that is being followed responds to a GET request in time.
-    func responds(to target: String, within timeout: Duration) async -> Bool {
+    package func responds(to target: String, within timeout: Duration) async -> Bool {
         let server = servers[currentIndex.load(ordering: .relaxed) % servers.count]
         return await server.agent.responds(to: server.makeRequest(target), within: timeout)
     }
 
     /// Sleeps between requests. Throws if the task is cancelled.
-    static func pause(_ time: Duration) async throws(CatalogError) {
+    package static func pause(_ time: Duration) async throws(SourceError) {
         do {
             try await Task.sleep(for: time)
         } catch {
-            throw CatalogError("the source was stopped")
+            throw SourceError("the source was stopped")
         }
     }
 }

@@ -1,20 +1,18 @@
-import Catalogs
-
 /// The instances that another registry lists, plus those that recently disappeared without a deletion event.
 ///
 /// A restarted registry is empty until its services have registered again. Missing instances are retained for that
 /// long, so that the restart does not empty this registry too. They may also have been deleted, so they must never be
 /// registered again from this list.
-struct RetainingList<SourceObject: Hashable & Sendable>: Sendable {
+package struct RetainingList<SourceObject: Hashable & Sendable>: Sendable {
     /// One instance of the list.
-    struct Element: Hashable, Sendable {
-        let sourceObject: SourceObject
+    package struct Element: Hashable, Sendable {
+        package let sourceObject: SourceObject
         /// Whether the other registry no longer lists it.
-        let isMissing: Bool
+        package let isMissing: Bool
 
         /// Converts the instance to registrations with `read`. For a missing instance, the result keeps its existing
         /// entries but writes nothing.
-        func reading(_ read: (SourceObject) -> CatalogReading) -> CatalogReading {
+        package func reading(_ read: (SourceObject) -> SourceReading) -> SourceReading {
             isMissing ? read(sourceObject).retainingOnly : read(sourceObject)
         }
     }
@@ -30,18 +28,20 @@ struct RetainingList<SourceObject: Hashable & Sendable>: Sendable {
 
     private var known: [String: Known] = [:]
 
-    init() {}
+    package init() {}
 
     /// All instances, including the missing ones.
-    var all: [String: Element] {
+    package var all: [String: Element] {
         known.mapValues { Element(sourceObject: $0.sourceObject, isMissing: $0.missingSince != nil) }
     }
 
     /// The ids of the missing instances.
-    var missing: Set<String> { Set(known.filter { $0.value.missingSince != nil }.keys) }
+    package var missing: Set<String> { Set(known.filter { $0.value.missingSince != nil }.keys) }
 
     /// The instances that the other registry currently lists.
-    var listed: some Sequence<SourceObject> { known.values.lazy.filter { $0.missingSince == nil }.map(\.sourceObject) }
+    package var listed: some Sequence<SourceObject> {
+        known.values.lazy.filter { $0.missingSince == nil }.map(\.sourceObject)
+    }
 
     /// Applies a listing.
     ///
@@ -49,7 +49,7 @@ struct RetainingList<SourceObject: Hashable & Sendable>: Sendable {
     ///   - part: Selects the instances that the listing covers; nil means all.
     ///   - mayBeIncomplete: Whether the listing may omit instances that still exist.
     /// - Returns: Whether `all` changed.
-    mutating func take(
+    package mutating func take(
         _ list: [String: SourceObject], part: ((SourceObject) -> Bool)? = nil, mayBeIncomplete: Bool, now: Int64
     ) -> Bool {
         var isChanged = false
@@ -62,13 +62,13 @@ struct RetainingList<SourceObject: Hashable & Sendable>: Sendable {
     }
 
     /// Adds or updates an instance, or removes it if `sourceObject` is nil. Returns whether `all` changed.
-    mutating func set(_ id: String, _ sourceObject: SourceObject?) -> Bool {
+    package mutating func set(_ id: String, _ sourceObject: SourceObject?) -> Bool {
         defer { known[id] = sourceObject.map { Known(sourceObject: $0) } }
         return known[id]?.sourceObject != sourceObject || known[id]?.missingSince != nil
     }
 
     /// Drops instances that have been missing for too long. Returns whether there were any.
-    mutating func drop(now: Int64) -> Bool {
+    package mutating func drop(now: Int64) -> Bool {
         let expired = known.filter { $0.value.missingSince.map { now - $0 >= Self.retentionMilliseconds } ?? false }
         for id in expired.keys { known[id] = nil }
         return !expired.isEmpty

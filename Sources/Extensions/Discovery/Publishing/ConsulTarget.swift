@@ -1,4 +1,3 @@
-import Catalogs
 import JSON
 import NIOHTTP1
 import RegistryStore

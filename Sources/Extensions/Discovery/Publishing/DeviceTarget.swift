@@ -1,4 +1,3 @@
-import Catalogs
 import RegistryStore
 import Synchronization
 

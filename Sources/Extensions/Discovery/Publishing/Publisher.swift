@@ -1,9 +1,8 @@
 import Basics
-package import Catalogs
 package import Logging
 import Synchronization
 
-/// Keeps a remote registry in sync with a discovery source (`CatalogSource`), such as Docker or SSDP.
+/// Keeps a remote registry in sync with a discovery source (`SourceFeed`), such as Docker or SSDP.
 ///
 /// `PublisherCore` decides what to write; this type runs the timers and the I/O. An unreachable registry is retried
 /// indefinitely. When it is back, everything is written again, since it may have lost its data.
@@ -18,14 +17,14 @@ package final class Publisher: Sendable {
         package var resync: Duration?
         /// Given the listing, returns a predicate for stale registrations in the registry, which are removed after each
         /// listing. Nil removes nothing.
-        package var leftovers: (@Sendable ([CatalogItem]) -> @Sendable (_ service: String, _ id: String) -> Bool)?
+        package var leftovers: (@Sendable ([SourceItem]) -> @Sendable (_ service: String, _ id: String) -> Bool)?
 
         package init() {}
     }
 
     private struct State: Sendable {
         var core: PublisherCore
-        var readings: [String: CatalogReading] = [:]
+        var readings: [String: SourceReading] = [:]
         /// The current warnings, so that each is logged only once.
         var warnings: Set<String> = []
         /// Whether a listing has arrived since stale registrations were last removed.
@@ -40,7 +39,7 @@ package final class Publisher: Sendable {
     private let rules: Rules
     private let target: any RegistryTarget
     /// Passes the source's events to the publisher, and returns the error that stopped the source, if any.
-    private let follow: @Sendable (Publisher) async -> CatalogError?
+    private let follow: @Sendable (Publisher) async -> SourceError?
     private let logger: Logger
     private let state: Mutex<State>
     /// Wakes the write loop. Pending wake-ups are coalesced.
@@ -53,7 +52,7 @@ package final class Publisher: Sendable {
     /// The interval between checks for due work.
     private static let step: Duration = .milliseconds(250)
 
-    package init<Source: CatalogSource>(
+    package init<Source: SourceFeed>(
         _ source: Source, to target: any RegistryTarget, _ rules: Rules, logger: Logger
     ) {
         self.rules = rules
@@ -64,7 +63,7 @@ package final class Publisher: Sendable {
         state = Mutex(State(core: core))
         (wakeups, wakeup) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         follow = { publisher in
-            do throws(CatalogError) {
+            do throws(SourceError) {
                 try await source.follow { event in publisher.take(event) { source.read($0) } }
                 return nil
             } catch {
@@ -89,7 +88,7 @@ package final class Publisher: Sendable {
     private func followSource() async {
         var backoff = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
         var random = SystemRandomNumberGenerator()
-        var lastFailure: CatalogError?
+        var lastFailure: SourceError?
         while !Task.isCancelled {
             let begin = ContinuousClock.now
             guard let failure = await session(), !Task.isCancelled else {
@@ -107,9 +106,9 @@ package final class Publisher: Sendable {
     }
 
     /// Follows the source until it fails, or returns nil when the next full listing is due.
-    private func session() async -> CatalogError? {
+    private func session() async -> SourceError? {
         let time = rules.resync ?? Self.relist
-        return await withTaskGroup(of: CatalogError?.self) { group in
+        return await withTaskGroup(of: SourceError?.self) { group in
             group.addTask {
                 if let failure = await self.follow(self) { return failure }
                 // The source finished its listing and has no event stream.
@@ -125,7 +124,7 @@ package final class Publisher: Sendable {
         }
     }
 
-    private func take<SourceObject>(_ event: CatalogEvent<SourceObject>, _ read: (SourceObject) -> CatalogReading) {
+    private func take<SourceObject>(_ event: SourceEvent<SourceObject>, _ read: (SourceObject) -> SourceReading) {
         let warnings = state.withLock { state in
             switch event {
             case .all(let sourceObjects):
@@ -143,7 +142,7 @@ package final class Publisher: Sendable {
         wakeup.yield()
     }
 
-    private func published(_ item: CatalogItem) -> PublishedService? {
+    private func published(_ item: SourceItem) -> PublishedService? {
         guard var service = PublishedService(item) else { return nil }
         service.lease = rules.lease ?? target.defaultLease
         service.isOutOfService = service.isOutOfService && target.supportsOutOfService

@@ -1,54 +1,47 @@
-package import APISupport
-package import HTTPAdmin
-import HTTPServer
-package import Metrics
+import APISupport
+import Metrics
 import RegistryStore
-package import ServerRuntime
+import ServerRuntime
 import ServiceLifecycle
-package import Settings
+import Synchronization
 
-/// The server component that runs all sources (*catalogs*), which discover services that do not register themselves.
-package struct CatalogsPart: Service, ServerPart {
-    private let sources: [RunningSource]
+/// Runs all sources, which discover services that do not register themselves.
+final class DiscoveryPart: Service, ServerPart {
+    private let added = Mutex<[RunningSource]>([])
 
-    /// Returns nil if no source is configured.
-    package init?(_ configuration: DiscoveryConfiguration, context: SourceContext) throws(UserError) {
-        guard !configuration.sources.isEmpty else { return nil }
-        sources = try configuration.sources.map { source throws(UserError) in try source.makeSource(context) }
-    }
+    private var sources: [RunningSource] { added.withLock { $0 } }
 
-    package func run() async throws {
+    /// Adds a source. Call this before `run`.
+    func add(_ source: RunningSource) { added.withLock { $0.append(source) } }
+
+    func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                for source in sources { group.addTask { await source.follower.run() } }
+                for source in self.sources { group.addTask { await source.follower.run() } }
             }
         }
     }
 
-    package func addRoutes(to routes: inout RouteTable<Operation>) {
-        for source in sources { source.addRoutes(&routes) }
-    }
-
-    package func reload() async { for source in sources { await source.reload() } }
+    func reload() async { for source in sources { await source.reload() } }
 
     // MARK: Status and metrics
 
-    private var statuses: [(source: RunningSource, status: CatalogStatus)] {
+    private var statuses: [(source: RunningSource, status: SourceStatus)] {
         sources.map { ($0, $0.follower.status) }
     }
 
-    package var notReady: String? {
+    var notReady: String? {
         let names = statuses.filter { !$0.status.isSettled }.map(\.status.source)
         return names.isEmpty ? nil : "waiting for the first listing from \(names.joined(separator: ", "))"
     }
 
-    package var statusFields: [StatusField] {
+    var statusFields: [StatusField] {
         statuses.map { _, status in
             (name: "catalog_\(status.source)", value: "\(status.state), \(status.entries) instances")
         }
     }
 
-    package var degradations: [Degradation] {
+    var degradations: [Degradation] {
         statuses.flatMap { source, status in
             let what = "catalog \(status.source)"
             let problem = status.problem.isEmpty ? [] : ["\(status.problem); keeping the last known instances"]
@@ -60,9 +53,9 @@ package struct CatalogsPart: Service, ServerPart {
     }
 
     /// The status of each source, for `/api/v1/sources`.
-    package var sourceStatuses: [OperationsAPI.Catalog] {
+    var summaries: [SourceSummary] {
         statuses.map { source, status in
-            OperationsAPI.Catalog(
+            SourceSummary(
                 source: status.source, location: source.location, state: status.state, problem: status.problem,
                 isWriter: status.isWriter, listedAt: status.listedAt, objectCount: status.sourceObjects,
                 registrations: status.registrations, entries: status.entries,
@@ -78,10 +71,10 @@ package struct CatalogsPart: Service, ServerPart {
         return warnings.prefix(maxShownWarnings) + (more > 0 ? ["\(more) more"] : [])
     }
 
-    package func metrics() -> [MetricFamily] {
+    func metrics() -> [MetricFamily] {
         let statuses = statuses.map(\.status)
         func family(
-            _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: (CatalogStatus) -> Int?
+            _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: (SourceStatus) -> Int?
         ) -> MetricFamily {
             let samples = statuses.compactMap { status in
                 value(status).map { MetricSample($0, labels: [("source", status.source)]) }

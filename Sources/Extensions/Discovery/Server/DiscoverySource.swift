@@ -3,15 +3,12 @@ package import Settings
 
 /// A kind of source that `regdns serve` can be configured with, such as Docker or Kubernetes.
 ///
-/// The conforming type declares the source's settings, and a value of it holds them after validation. Listing the type
-/// in the composition root adds its flags, help, warnings, `check-config` validation, status, metrics and routes to the
-/// server.
+/// The conforming type declares the source's settings, and a value of it holds them after validation. `SourceFeature`
+/// makes it a feature.
 package protocol DiscoverySource: Sendable {
     /// The source's settings, in the order of the help. The first one enables the source. While the source is disabled,
     /// each of the others that is set causes a "has no effect" warning.
     static var settings: [SettingSpec] { get }
-    /// Whether the source's warnings are listed after those about the listeners. The default is false.
-    static var hasLateWarnings: Bool { get }
 
     /// Parses and validates the settings. Returns nil if they do not enable the source.
     init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError)
@@ -23,12 +20,11 @@ package protocol DiscoverySource: Sendable {
     /// default checks nothing.
     func check() throws(UserError) -> [String]
 
-    /// Creates the source at startup. It must not connect yet: `CatalogsPart` starts it later.
+    /// Creates the source at startup. It must not connect yet: `DiscoveryPart` starts it later.
     func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource
 }
 
 extension DiscoverySource {
-    package static var hasLateWarnings: Bool { false }
     package var warnings: [String] { [] }
     package func check() throws(UserError) -> [String] { [] }
 }

@@ -5,7 +5,7 @@ package import Metrics
 /// A discovery source's follower, which copies its instances into the registry, and the hooks through which the source
 /// extends the server. All hooks do nothing by default.
 package struct RunningSource: Sendable {
-    let follower: CatalogFollower
+    let follower: SourceFollower
     /// The source's location for display, such as a directory or a URL.
     let location: String
 
@@ -18,7 +18,7 @@ package struct RunningSource: Sendable {
     /// Adds the HTTP routes with which operators manage the source.
     package var addRoutes: @Sendable (inout RouteTable<Operation>) -> Void = { _ in }
 
-    package init(follower: CatalogFollower, location: String) {
+    package init(follower: SourceFollower, location: String) {
         self.follower = follower
         self.location = location
     }

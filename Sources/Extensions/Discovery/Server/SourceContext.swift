@@ -1,7 +1,10 @@
+package import DNSServer
+import FeatureAPI
 package import HealthChecks
 package import Logging
+import RegistryService
 package import RegistryStore
-package import ServerRuntime
+import ServerRuntime
 
 /// The services of the server that a `DiscoverySource` builds its follower from.
 package struct SourceContext: Sendable {
@@ -11,31 +14,28 @@ package struct SourceContext: Sendable {
     package let registry: Registry
     package let writer: any RegistryWriter
     package let clock: RegistryClock
-    package let names: any SourceNameView
+    package let view: DNSView
     package let health: HealthService
-    private let cluster: (any SourceCluster)?
+    /// Nil on a standalone node.
+    private let cluster: (any Cluster)?
     private let hasExternalStore: Bool
 
-    /// - Parameter cluster: Nil on a standalone node.
-    package init(
-        server: ServerContext, registry: Registry, writer: any RegistryWriter, clock: RegistryClock,
-        names: any SourceNameView, health: HealthService, cluster: (any SourceCluster)?, hasExternalStore: Bool
-    ) {
-        node = server.node
-        logger = server.logs.logger("catalogs")
-        self.registry = registry
-        self.writer = writer
-        self.clock = clock
-        self.names = names
-        self.health = health
-        self.cluster = cluster
-        self.hasExternalStore = hasExternalStore
+    init(_ server: Server, _ services: SharedServices) {
+        node = server.context.node
+        logger = server.context.logs.logger("catalogs")
+        registry = server.registry
+        writer = services.writer
+        clock = server.clock
+        view = services.dns.view
+        health = services.health
+        cluster = server.cluster
+        hasExternalStore = server.plan.store.isExternal
     }
 
     /// Creates the follower that writes the instances of `source` to the registry.
     package func makeFollower(
-        _ source: some CatalogSource, _ rules: CatalogRules, initialLoad: InitialLoad? = nil
-    ) -> CatalogFollower {
+        _ source: some SourceFeed, _ rules: SourceRules, initialLoad: InitialLoad? = nil
+    ) -> SourceFollower {
         var rules = rules
         var members: @Sendable (Bool) -> [String] = { _ in [] }
         if case .shared(let name) = rules.scope {
@@ -53,7 +53,7 @@ package struct SourceContext: Sendable {
         let admit: CheckAdmission = { [health] checks, registration, namespace throws(RegistryError) in
             try health.admit(checks, for: registration, in: namespace, isLocalClient: true)
         }
-        return CatalogFollower(
+        return SourceFollower(
             source, rules, registry: registry, writer: writer, time: .system(clock),
             isComplete: { [cluster] in cluster?.notReady == nil }, members: members, initialLoad: initialLoad,
             admit: admit, logger: logger)
@@ -62,33 +62,12 @@ package struct SourceContext: Sendable {
     /// Makes missing names of the default namespace SERVFAIL until some node has loaded the shared source. Pass the
     /// result to `makeFollower`.
     package func beginInitialLoad(of source: String) -> InitialLoad {
-        let setLoaded: @Sendable (Bool) -> Void = { [names, cluster] isLoaded in
-            names.setSourceLoaded(isLoaded)
+        let setLoaded: @Sendable (Bool) -> Void = { [view, cluster] isLoaded in
+            view.setAwaitsSource(!isLoaded)
             cluster?.advertise(source: source, isLoaded: isLoaded)
         }
         setLoaded(false)
         return InitialLoad(
             peers: { [cluster] in cluster?.peerLoadState(of: source) ?? .unread }, onDone: { setLoaded(true) })
     }
-}
-
-/// The cluster functions that nodes need to coordinate a source with `CatalogScope.shared`.
-package protocol SourceCluster: Sendable {
-    /// Nil once this node has received the cluster's registry, and otherwise the reason why it has not.
-    var notReady: String? { get }
-
-    /// Advertises whether this node can reach `source`, and returns the candidates for writing its instances.
-    func sharers(of source: String, hasSource: Bool) -> [String]
-    /// Advertises whether `source` has been loaded once.
-    func advertise(source: String, isLoaded: Bool)
-    /// Returns the furthest state that any peer has reached in the initial load of `source`.
-    func peerLoadState(of source: String) -> InitialLoad.PeerState
-}
-
-/// The DNS state that sources control directly, because it cannot be derived from registered instances.
-package protocol SourceNameView: Sendable {
-    /// Records whether a service exists in one of the source's namespaces, even if it has no instances.
-    func setSourceService(_ name: String, namespace: String, exists: Bool)
-    /// Sets whether the source has been loaded. Until then, missing names of the default namespace get SERVFAIL.
-    func setSourceLoaded(_ isLoaded: Bool)
 }

@@ -1,15 +1,15 @@
 package import Settings
 
-/// Helpers for declaring and parsing the settings of discovery sources, which flags and type names call *catalogs*.
-package enum CatalogSettings {
+/// Helpers for declaring and parsing the settings of discovery sources, which flags call *catalogs*.
+package enum SourceSettings {
     /// Declares the setting for the DNS TTL of a source's instances.
     package static func dnsTTL(_ name: String, help: String) -> Setting<Int> {
-        Setting(name, "SECONDS", .seconds, default: "\(CatalogItem.defaultDNSTTL)", help: help)
+        Setting(name, "SECONDS", .seconds, default: "\(SourceItem.defaultDNSTTL)", help: help)
     }
 
     /// The value of such a setting. 0 is rejected, because an instance with a TTL of 0 has no TTL of its own.
     package static func dnsTTL(_ setting: Setting<Int>, _ values: SettingValues) throws(UserError) -> UInt32 {
-        guard let seconds = values.value(setting) else { return CatalogItem.defaultDNSTTL }
+        guard let seconds = values.value(setting) else { return SourceItem.defaultDNSTTL }
         guard seconds > 0 else {
             throw UserError(
                 what: values.location(of: setting.spec.name), why: "0 is not a valid TTL",

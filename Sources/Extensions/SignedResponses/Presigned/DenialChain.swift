@@ -1,4 +1,5 @@
 import Cryptography
+import DNSServer
 import DNSWire
 
 /// The NSEC or NSEC3 chain of a pre-signed zone, sorted so that the record for any name is found in O(log n).

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 
 /// Selects the signed NSEC or NSEC3 records of a pre-signed zone that prove a response (RFC 4035 §3.1.3, RFC 5155
@@ -23,7 +24,7 @@ struct PresignedProofs {
         guard let encloser = zone.closestEncloser(name, table)?.node.name else { return [] }
         guard chain.type == .nsec3 else {
             // The record that covers an empty non-terminal also proves that it has no types.
-            return record(for: name) + (encloser == name ? [] : record(for: Self.wildcard(below: encloser)))
+            return record(for: name) + (encloser == name ? [] : record(for: TreeName.wildcardLabel + encloser))
         }
         // With opt-out, an unsigned delegation and the empty non-terminals above it have no NSEC3 record.
         var provable = encloser
@@ -35,7 +36,7 @@ struct PresignedProofs {
         var proof = records(at: link?.owner)
         if provable != name { proof += record(for: Self.nextCloser(name, encloser: provable)) }
         // This record covers the wildcard in an NXDOMAIN response, and matches it in a NODATA response.
-        if encloser != name { proof += record(for: Self.wildcard(below: provable)) }
+        if encloser != name { proof += record(for: TreeName.wildcardLabel + provable) }
         return proof
     }
 
@@ -59,8 +60,6 @@ struct PresignedProofs {
         guard let owner, let node = zone.names.find(owner, table) else { return [] }
         return ZoneNode(zone: zone, node: node).signedRecords(chain.type)
     }
-
-    private static func wildcard(below name: [UInt8]) -> [UInt8] { [1, UInt8(ascii: "*")] + name }
 
     /// Returns the ancestor of `name`, or `name` itself, that has one label more than `encloser`.
     private static func nextCloser(_ name: [UInt8], encloser: [UInt8]) -> [UInt8] {

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 
 /// What the server knows about a zone file that was signed offline, for example with `dnssec-signzone`.
@@ -42,18 +43,6 @@ extension Zone {
 }
 
 extension ZoneNode {
-    /// Whether the name exists only as the owner of an NSEC3 record. It is then treated as nonexistent (RFC 5155
-    /// §7.2.8).
-    var isHashedOwner: Bool { self[.nsec3] != nil && types.allSatisfy { $0 == .nsec3 || $0 == .rrsig } }
-
-    /// Returns the name's records of one type under `owner`.
-    func records(_ type: RRType, owner: [UInt8]) -> [PlainRecord] {
-        recordSets.filter { $0.type == type }.flatMap { set in
-            (0..<set.count).map {
-                PlainRecord(owner: owner, type: type, ttl: set.ttl, data: .bytes(zone.rdata(set, $0)))
-            }
-        }
-    }
 
     /// Returns the RRSIG records that cover `type`, under `owner` and with the TTL of the covered records.
     func signatures(of type: RRType, owner: [UInt8], ttl: UInt32) -> [PlainRecord] {
@@ -68,4 +57,9 @@ extension ZoneNode {
         let (owner, ttl) = (node.name, self[type]?.ttl ?? 0)
         return records(type, owner: owner) + signatures(of: type, owner: owner, ttl: ttl)
     }
+}
+
+extension ServedZone {
+    /// Nil unless the zone is served with the signatures of its file.
+    package var presigned: PresignedZone? { signatures as? PresignedZone }
 }

@@ -1,20 +1,8 @@
+import DNSServer
 import DNSWire
 
 /// Responses from pre-signed zones.
-extension Resolver {
-    /// Finds the records for a query name that is in the pre-signed zone `number` and not beyond a cut.
-    func findPresigned(zone number: Int, _ lookup: inout Lookup) -> LookupResult {
-        let (name, type) = (lookup.question, lookup.type)
-        let exact = exactLocation(of: name)
-        if exact == nil { lookup.isOpenEnded = true }
-        guard let location = exact ?? coveringWildcard(name) else { return .nxdomain(zone: number) }
-        // These types exist beside a CNAME, so the alias is not followed (RFC 4035 §2.5).
-        if type == .rrsig || type == .nsec, let file = location.file, file[type] != nil {
-            lookup.notes?.note(file, type, at: name)
-            return .sections(Sections(answers: file.records(type, owner: name), unifiesTTL: false), nil)
-        }
-        return .sections(sections(at: location, owner: name, types: [type], chain: [name], &lookup), exact)
-    }
+extension SignedComposer {
 
     /// Adds the signatures and proofs of pre-signed zones to a response for a query with DO. The sections must already
     /// have the SOA or the referral that `sections.end` calls for.
@@ -29,8 +17,8 @@ extension Resolver {
         sections.additionals += signatures(for: sections.additionals) { _, _ in false }
         switch sections.end {
         case .denied(_, let number?):
-            guard let zone = zones.zones[number] else { break }
-            let name = lastName(of: sections.answers, from: lookup.question)
+            guard let zone = resolver.zones.zones[number] else { break }
+            let name = sections.answers.lastName(from: lookup.question)
             proofs += proof(in: zone, &lookup) { $0.denial(of: name) }
         case .delegated(let cut): proofs += proof(in: cut.zone, &lookup) { $0.delegation(cut) }
         case .records, .denied, .notQueried, .unanswered, .loopOrTooLong: break
@@ -43,9 +31,8 @@ extension Resolver {
     private func proof(
         in zone: ServedZone, _ lookup: inout Lookup, _ select: (PresignedProofs) -> [PlainRecord]
     ) -> [PlainRecord] {
-        guard let proofs = PresignedProofs(zone, table), lookup.canAfford(steps: proofs.steps, priority: .low) else {
-            return []
-        }
+        guard let proofs = PresignedProofs(zone, resolver.table), lookup.canAfford(steps: proofs.steps, priority: .low)
+        else { return [] }
         return select(proofs)
     }
 
@@ -71,19 +58,15 @@ extension Resolver {
 
     /// Returns the name or wildcard of a pre-signed zone that an RRset comes from.
     private func source(of type: RRType, at name: [UInt8]) -> ZoneNode? {
-        guard let zone = zone(of: type == .ds ? TreeName.parent(of: name) ?? name : name).flatMap({ zones.zones[$0] }),
-            zone.presigned != nil, zone.cut(above: name, types: [type], table) == nil,
-            zones.hostsAnswer(for: name, types: [type], table) == nil,
-            let node = zone.find(name, table) ?? coveringWildcard(name)?.file
+        guard
+            let zone = resolver.zone(of: type == .ds ? TreeName.parent(of: name) ?? name : name).flatMap({
+                resolver.zones.zones[$0]
+            }),
+            zone.isPresigned, zone.cut(above: name, types: [type], resolver.table) == nil,
+            resolver.zones.hostsAnswer(for: name, types: [type], resolver.table)?.isOverride != true,
+            let node = zone.find(name, resolver.table) ?? resolver.coveringWildcard(name)?.file
         else { return nil }
         return type == .soa || node[type] != nil ? node : nil
     }
 
-    /// Returns the lowercased name at the end of the CNAME chain that starts at `name`.
-    private func lastName(of answers: [PlainRecord], from name: [UInt8]) -> [UInt8] {
-        answers.reduce(name) { name, record in
-            guard record.type == .cname, TreeName.folded(record.owner) == name else { return name }
-            return record.target.map(TreeName.folded) ?? name
-        }
-    }
 }

@@ -1,7 +1,7 @@
-import AccessControl
+import APISupport
 import ArgumentParser
 import Basics
-import CLI
+import CommandSupport
 import Cryptography
 import Files
 import RegistryStore
@@ -9,7 +9,7 @@ import ServerRuntime
 import Settings
 
 /// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.
-struct TokenCommand: ParsableCommand {
+struct TokenCommand: ServerSettingsCommand {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Issue a client token (JWT) for a namespace.",
         usage: "regdns token [<options>] --namespace <NAME>",
@@ -20,13 +20,30 @@ struct TokenCommand: ParsableCommand {
 
             If the server verifies tokens with a public key (--jwt-key-file), pass the matching private key with \
             --signing-key.
+
+            With --service, --key-prefix or --read-only, the token is scoped. It can read every service of its \
+            namespace, but no other keys than those under its prefixes, and can write only what it names.
             """,
             examples: "regdns token --namespace team --expires 24h --jwt-secret-file jwt.secret",
+            "regdns token --namespace team --config regdns.yaml --service 'web*'",
             "regdns token --namespace team --config regdns.yaml --out team.token",
             "regdns token --namespace team --expires 30d --signing-key jwt.key"))
 
     @Option(help: ArgumentHelp("Namespace that the token gives access to.", valueName: "NAME"))
     var namespace: String
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp("Services that the token may write: a name, or a prefix and '*'.", valueName: "PATTERN"))
+    var service: [String] = []
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp("Keys that the token may read and write, as the etcd API shows them.", valueName: "PREFIX"))
+    var keyPrefix: [String] = []
+
+    @Flag(help: "Allow no writes.")
+    var readOnly = false
 
     @Option(help: ArgumentHelp("Lifetime, such as 15m, 24h or 30d, or 'never'.", valueName: "DURATION"))
     var expires = "24h"
@@ -63,8 +80,8 @@ struct TokenCommand: ParsableCommand {
 
     private static let maxKeyFileBytes = 1 << 20
 
-    func run() throws {
-        let values = try settings(environment: ProcessEnvironment.environment)
+    func run(table: SettingTable) throws {
+        let values = try settings(table, environment: ProcessEnvironment.environment)
         let token = try issue(values, now: RegistryClock.system.unixMilliseconds() / 1_000)
         let auth = AccessSettings.auth
         if config != nil || values.entry(auth.spec.name)?.origin != .byDefault, !values.list(auth).contains("jwt") {
@@ -82,7 +99,7 @@ struct TokenCommand: ParsableCommand {
     }
 
     /// Resolves the settings with the same precedence as `serve`.
-    func settings(environment: [String: String]) throws(UserError) -> SettingValues {
+    func settings(_ table: SettingTable, environment: [String: String]) throws(UserError) -> SettingValues {
         let flags = [
             AccessSettings.jwtSecretFile.spec.name: jwtSecretFile.map { [$0] } ?? [],
             AccessSettings.jwtKeyFile.spec.name: jwtKeyFile.map { [$0] } ?? [],
@@ -90,9 +107,8 @@ struct TokenCommand: ParsableCommand {
             AccessSettings.jwtAudience.spec.name: jwtAudience,
         ]
         let path = config ?? environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
-        let file = try path.map { path throws(UserError) in try SettingsFile(path: path, table: .server) }
-        return try SettingValues(
-            .server, flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
+        let file = try path.map { path throws(UserError) in try SettingsFile(path: path, table: table) }
+        return try SettingValues(table, flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
     }
 
     /// - Parameter now: seconds since 1970.
@@ -103,17 +119,19 @@ struct TokenCommand: ParsableCommand {
         let serverKeys = hasKeys ? try TokenFiles(values).read() : nil
         let requirements = ClaimRequirements(
             issuer: values.value(AccessSettings.jwtIssuer), audiences: values.list(AccessSettings.jwtAudience))
+        let scope: TokenScope? = try scope()
         let signer = try makeSigner(serverKeys)
         let token: String
         do throws(CryptographyError) {
-            token = try signer.token(namespace: namespace, expiry: expiry, meeting: requirements)
+            token = try signer.token(namespace: namespace, expiry: expiry, meeting: requirements, scope: scope)
         } catch {
             throw UserError(what: "token", why: "signing failed (\(error))", remedy: "check the signing key")
         }
         do throws(TokenError) {
+            guard token.utf8.count <= TokenKeys.maxTokenBytes else { throw .tooLong(token.utf8.count) }
             _ = try serverKeys?.claims(of: token, at: Double(now), requiring: requirements)
         } catch {
-            var remedy = "shorten --jwt-audience or --jwt-issuer"
+            var remedy = "shorten --service, --key-prefix, --jwt-audience or --jwt-issuer"
             if token.utf8.count <= TokenKeys.maxTokenBytes {
                 remedy = "set --jwt-key-file to the public key that matches --signing-key"
             }
@@ -152,6 +170,25 @@ struct TokenCommand: ParsableCommand {
         throw UserError(
             what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace",
             remedy: "use 1 to \(RegistryLimits().maxNamespaceBytes) bytes without control characters")
+    }
+
+    /// Nil if the token has full access to its namespace.
+    private func scope() throws(UserError) -> TokenScope? {
+        if let pattern = service.first(where: { !TokenScope.isValid(pattern: $0) }) {
+            throw UserError(
+                what: "--service", why: "\(PlainText.quoted(pattern)) is not a valid pattern",
+                remedy: "use a service name, or a prefix followed by one '*'")
+        }
+        if keyPrefix.contains("") {
+            throw UserError(what: "--key-prefix", why: "the prefix is empty", remedy: "use a path such as /app/")
+        }
+        if let prefix = keyPrefix.first(where: { $0.hasSuffix("*") }) {
+            throw UserError(
+                what: "--key-prefix", why: "\(PlainText.quoted(prefix)) ends with '*'",
+                remedy: "omit it, because a prefix covers all keys that start with it")
+        }
+        guard !service.isEmpty || !keyPrefix.isEmpty || readOnly else { return nil }
+        return TokenScope(services: service, keyPrefixes: keyPrefix, isReadOnly: readOnly)
     }
 
     /// Nil if the token never expires.

@@ -3,7 +3,7 @@ package import Cryptography
 /// An scrypt password hash (RFC 7914) with its parameters and salt.
 ///
 /// Its text format is `$scrypt$ln=15,r=8,p=1$SALT$KEY`, where the salt and key are in base64url.
-package struct PasswordHash: Sendable, CustomStringConvertible {
+package struct PasswordHash: Equatable, Sendable, CustomStringConvertible {
     /// The base-2 logarithm of scrypt's cost parameter N (`ln`). `blockSize` is `r`, and `parallelism` is `p`.
     private let log2Cost: Int
     private let blockSize: Int

@@ -6,8 +6,8 @@ struct SignedToken {
     /// The `alg` header parameter, if present.
     let algorithm: String?
     let keyID: String?
-    /// Whether the header has a `crit` parameter, which lists extensions that a verifier must understand.
-    let hasExtensions: Bool
+    /// The `crit` header parameter, which lists extensions that a verifier must understand.
+    let extensions: JSONValue?
     let claims: TokenObject
     /// The signing input: the encoded header and payload.
     let message: [UInt8]
@@ -23,7 +23,7 @@ struct SignedToken {
         claims = try TokenObject(base64: parts[1], "payload")
         algorithm = header["alg"]?.stringValue
         keyID = header["kid"]?.stringValue
-        hasExtensions = header["crit"] != nil
+        extensions = header["crit"]
         message = Array(bytes[..<parts[1].endIndex])
         signature = Base64URL.decode(parts[2])
     }

@@ -1,3 +1,5 @@
+import Metrics
+
 /// A cache of verified or issued tokens. It exists because checking a signature or password costs more than the rest of
 /// a request.
 ///
@@ -66,12 +68,14 @@ struct TokenCache<Content: Sendable>: Sendable {
     }
 }
 
-struct TokenCacheStatistics: Hashable, Sendable {
-    var cached = 0
-    /// The number of lookups that found the token in the cache.
-    var hits = 0
+struct TokenCacheStatistics: Hashable, Sendable, MetricSet {
+    static let metricPrefix: String = "regdns_"
+    private static let lookups: MetricDescriptor = .counter(
+        "tokens", "Requests with a JWT, by cache hit (known) or miss (checked).", by: "token")
+
+    @Metric(.gauge("tokens_known", "Verified JWTs in the token cache.")) var cached = 0
+    @Metric(lookups["known"]) var hits = 0
     /// The number of lookups that did not find the token, or found it expired.
-    var misses = 0
-    /// The number of tokens evicted because the cache was full.
-    var evicted = 0
+    @Metric(lookups["checked"]) var misses = 0
+    @Metric(.counter("tokens_forgotten", "JWTs evicted because the token cache was full.")) var evicted = 0
 }

@@ -8,7 +8,7 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
     case algorithm(String)
     /// The `kid` header matches no configured key.
     case unknownKey(String)
-    /// The token has a `crit` header. No extensions are supported.
+    /// The token's `crit` header lists an unknown extension.
     case extensions
     case signature
     /// The token expired this many seconds ago.
@@ -32,7 +32,7 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
         case .tooLong(let bytes): "the token is \(bytes) bytes long; the limit is \(TokenKeys.maxTokenBytes)"
         case .algorithm(let name): "no configured key uses the algorithm \(name)"
         case .unknownKey(let id): "no configured key has the ID \(id)"
-        case .extensions: "critical header extensions (crit) are not supported"
+        case .extensions: "the only supported critical header extension (crit) is \(ScopeClaim.name)"
         case .signature: "the signature does not match any configured key"
         case .expired(let seconds): "the token expired \(Self.text(seconds)) ago"
         case .notYetValid(let seconds): "the token is not valid for another \(Self.text(seconds))"

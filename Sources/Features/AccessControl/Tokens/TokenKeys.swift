@@ -1,3 +1,4 @@
+package import APISupport
 import Cryptography
 import JSON
 import RegistryStore
@@ -16,10 +17,12 @@ package struct TokenKeys: Sendable {
     package init(_ keys: [TokenKey]) { self.keys = keys }
 
     /// The claims of a valid token.
-    package struct Claims: Hashable, Sendable {
+    package struct Claims: Equatable, Sendable {
         package let namespace: String
         /// The expiry time in seconds since 1970, or nil if the token never expires.
         package let expiry: Double?
+        /// Nil if the token has full access to its namespace.
+        package var scope: TokenScope?
     }
 
     /// Verifies a token and returns its claims.
@@ -39,12 +42,12 @@ package struct TokenKeys: Sendable {
         guard let namespace = token.claims["namespace"]?.stringValue, !namespace.isEmpty else {
             throw .claim("namespace", expected: "a non-empty string")
         }
-        return Claims(namespace: namespace, expiry: expiry)
+        return Claims(namespace: namespace, expiry: expiry, scope: try ScopeClaim.scope(of: token))
     }
 
     /// Throws unless one of the keys has signed the token.
     private func verifySignature(of token: SignedToken) throws(TokenError) {
-        guard !token.hasExtensions else { throw .extensions }
+        guard token.extensions == nil || token.extensions == ScopeClaim.extensions else { throw .extensions }
         var candidates = keys
         if let id = token.keyID {
             // Keys from a secret or a PEM file have no ID, but their issuers may still set `kid`.

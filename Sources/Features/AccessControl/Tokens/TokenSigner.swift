@@ -1,3 +1,4 @@
+package import APISupport
 package import Cryptography
 import JSON
 
@@ -30,13 +31,18 @@ package struct TokenSigner: Sendable {
     ///   - expiry: the `exp` claim in seconds since 1970; nil omits it, so the token never expires.
     ///   - requirements: supplies the `iss` and `aud` claims.
     package func token(
-        namespace: String, expiry: Int64?, meeting requirements: ClaimRequirements
+        namespace: String, expiry: Int64?, meeting requirements: ClaimRequirements, scope: TokenScope? = nil
     ) throws(CryptographyError) -> String {
-        let header = JSONValue.object([("alg", .string(algorithm)), ("typ", .string("JWT"))])
+        var header: [(String, JSONValue)] = [("alg", .string(algorithm)), ("typ", .string("JWT"))]
         // There is no `iat` claim: some libraries reject it when their clock is behind the issuer's.
         var claims: [(String, JSONValue)] = [("namespace", .string(namespace))] + requirements.claims
         if let expiry { claims.append(("exp", .number(String(expiry)))) }
-        let message = [header, .object(claims)].map { Base64URL.encode($0.serialized()) }.joined(separator: ".")
+        if let scope {
+            header += [("crit", ScopeClaim.extensions), (ScopeClaim.name, .bool(true))]
+            claims.append((ScopeClaim.name, ScopeClaim.value(of: scope)))
+        }
+        let message = [header, claims].map { Base64URL.encode(JSONValue.object($0).serialized()) }
+            .joined(separator: ".")
         return try message + "." + Base64URL.encode(sign(Array(message.utf8)))
     }
 }

@@ -5,7 +5,7 @@ import Basics
 /// Each line has a name, a password hash, a namespace and, optionally, the key prefixes that the user may access.
 /// Spaces in a field are written as `%20`. Lines that start with `#` are comments.
 package struct UserFile: Sendable {
-    package struct User: Sendable {
+    package struct User: Equatable, Sendable {
         package let password: PasswordHash
         package let namespace: String
         /// The key prefixes that the user may access. If empty, the user may access the whole namespace.

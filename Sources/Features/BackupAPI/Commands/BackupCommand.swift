@@ -1,6 +1,6 @@
 import ArgumentParser
-import Backup
 import Basics
+import CommandSupport
 import JSON
 import RegistryStore
 import ServerRuntime
@@ -25,6 +25,8 @@ struct BackupCommand: AsyncParsableCommand {
     @Argument(help: ArgumentHelp("File to write, or - for standard output.", valueName: "FILE"), completion: .file())
     var file: String
 
+    @Flag(help: ArgumentHelp(IncompleteData.flagHelp)) var allowIncomplete = false
+
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
@@ -32,12 +34,12 @@ struct BackupCommand: AsyncParsableCommand {
         let (path, namespace) = (file, client.namespace)
         let summary: BackupDecoder.Summary
         if path == "-" {
-            summary = try await Self.save(from: server, namespace: namespace, to: nil)
+            summary = try await save(from: server, namespace: namespace, to: nil)
         } else {
             // Handling the signal lets `save` remove its temporary file.
             let saved = Mutex<BackupDecoder.Summary?>(nil)
             try await Interruption.run {
-                let summary = try await Self.save(from: server, namespace: namespace, to: path)
+                let summary = try await save(from: server, namespace: namespace, to: path)
                 saved.withLock { $0 = summary }
             }
             guard let complete = saved.withLock({ $0 }) else {
@@ -48,14 +50,15 @@ struct BackupCommand: AsyncParsableCommand {
         report(summary)
     }
 
-    private static func save(
+    private func save(
         from server: BackupClient, namespace: String?, to path: String?
     ) async throws -> BackupDecoder.Summary {
         let progress = ProgressLine()
         defer { progress.clear() }
         var count = 0
         return try await LineWriter.write(to: path) { writer in
-            try await server.download(namespace: namespace) { line, isEntry in
+            try await server.download(namespace: namespace, incomplete: allowIncomplete ? .allowed : .refused) {
+                line, isEntry in
                 if isEntry { count += 1 }
                 progress.show("backing up: \(count) entries")
                 try writer.write(line)
@@ -64,6 +67,7 @@ struct BackupCommand: AsyncParsableCommand {
     }
 
     private func report(_ summary: BackupDecoder.Summary) {
+        if summary.header.isIncomplete { IncompleteData.warn() }
         let onlyNamespace = summary.header.hasAllNamespaces ? nil : summary.namespaces.first
         if let onlyNamespace, client.namespace == nil {
             StandardStreams.printError(

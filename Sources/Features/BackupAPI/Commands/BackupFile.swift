@@ -1,7 +1,4 @@
-import Backup
-import Files
 import Settings
-import Transfer
 
 /// A backup that has been read completely and verified. It is held in memory, so the file cannot change afterwards.
 struct BackupFile {
@@ -11,12 +8,12 @@ struct BackupFile {
 
     /// - Parameter path: `-` for standard input.
     init(path: String, prunes: Bool) async throws {
-        let name = path == "-" ? "standard input" : path
+        var reader = try LineReader(path: path)
+        let name: String = reader.name
         var decoder = BackupDecoder()
         var entries: [(namespace: Int, number: Int, line: [UInt8])] = []
         let summary: BackupDecoder.Summary
         do {
-            var reader = LineReader(path == "-" ? .standardInput : try StreamFile.reading(path))
             while let line = try await reader.next() {
                 // An oversized line is treated as empty, which the checksum then rejects.
                 let text = line.text ?? []
@@ -25,14 +22,19 @@ struct BackupFile {
             summary = try decoder.finish()
         } catch let error as BackupFormatError {
             throw UserError(error, file: name)
-        } catch let error as StreamFile.Failure {
-            throw UserError(what: name, why: "cannot be read: \(error.why)", remedy: "check the path and permissions")
+        }
+        guard !prunes || !summary.header.isIncomplete else {
+            throw UserError(
+                what: name, why: "is an incomplete backup, so --prune would delete the entries that it lacks",
+                remedy: "restore it without --prune")
         }
         var plans = summary.namespaces.map { RestorePlan(namespace: $0, prunes: prunes) }
         for entry in entries {
-            do throws(TransferEntry.ParseError) {
-                let id = try BackupEntry(line: entry.line).id
-                guard plans[entry.namespace].add(id, line: entry.line) else { throw .expected("each entry only once") }
+            do throws(SavedEntry.ParseError) {
+                let parsed = try SavedEntry(backupLine: entry.line)
+                guard plans[entry.namespace].add(parsed.id, line: parsed.compactLine(for: entry.line)) else {
+                    throw .expected("each entry only once")
+                }
             } catch {
                 throw UserError(
                     what: "\(name):\(entry.number)", why: error.why,

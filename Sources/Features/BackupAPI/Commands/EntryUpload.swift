@@ -1,45 +1,51 @@
 import Basics
-import HTTPAdmin
+import CommandSupport
 import HTTPClient
 import JSON
 import NIOHTTP1
 import Settings
-import Transfer
 
 /// Sends one entry of an export file to a server.
 struct EntryUpload: Sendable {
     let server: PinnedServer
-    /// False for a server that predates `TransferAPI`.
-    let hasTransferAPI: Bool
+    /// False for a server without the import route.
+    let isLossless: Bool
 
     private static let json = "application/json"
 
     /// Why the server would reject the entry, as far as the client can tell without sending it.
-    func rejectionReason(of entry: TransferEntry, isDryRun: Bool) -> String? {
-        if !hasTransferAPI, Self.needsTransferAPI(entry) {
+    func rejectionReason(of entry: SavedEntry, isDryRun: Bool) -> String? {
+        if !isLossless, Self.needsImportRoute(entry) {
             return "the server is too old to store every field of this entry; upgrade the server"
         }
-        guard isDryRun else { return nil }
-        switch entry.kind {
-        case .instance where !hasTransferAPI:
-            return BodyValidator.refusal(ofInstance: (entry.body ?? .null).serialized())
-        case .instance(_, let details):
-            return BodyValidator.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
-        case .definition(let service, let text): return BodyValidator.refusal(ofDefinition: text, of: service)
-        case .key, .directory, .consulNode, .consulSession, .drain, .policy, .record: return nil
-        }
+        return isDryRun ? entry.validationFailure(isLossless: isLossless) : nil
     }
 
-    private static func needsTransferAPI(_ entry: TransferEntry) -> Bool {
+    private static func needsImportRoute(_ entry: SavedEntry) -> Bool {
         switch entry.kind {
         case .instance(_, let details): details != nil || !entry.checks.isEmpty
         case .key(let key): key.key.first != UInt8(ascii: "/") || key.consul != nil
-        case .consulNode, .consulSession, .drain, .policy, .record: true
+        case .apiRecord, .drain, .policy, .record: true
         case .definition, .directory: false
         }
     }
 
-    func send(_ entry: TransferEntry) async throws(UserError) -> HTTPReply {
+    /// Returns why the server refused the entry, or nil if it accepted it. Throws if the import cannot continue.
+    func send(_ entry: SavedEntry) async throws(UserError) -> String? {
+        var status: Int?
+        do throws(UserError) {
+            let reply: HTTPReply = try await request(entry)
+            status = reply.status
+            try server.accept(reply)
+            return nil
+        } catch {
+            // An authentication failure or an unavailable server would affect every later entry too.
+            if let status, status != 401, status != 503 { return error.why }
+            throw error.with(remedy: "\(error.remedy), then run the same command again to resume")
+        }
+    }
+
+    private func request(_ entry: SavedEntry) async throws(UserError) -> HTTPReply {
         switch entry.kind {
         case .definition(let service, let text):
             let path = "/api/v1/definitions/\(PercentEncoding.part(service))"
@@ -49,18 +55,17 @@ struct EntryUpload: Sendable {
             // The directory exists already, for example because its keys were imported.
             guard reply.status == 403 else { return reply }
             return try await putV2(path, form: "dir=true&prevExist=true", entry.lease)
-        case .instance where !hasTransferAPI:
+        case .instance where !isLossless:
             let body = (entry.body ?? .null).serialized()
             return try await server.send(.POST, "/api/v1/instances", type: Self.json, body: body)
-        case .key(let key) where !hasTransferAPI:
+        case .key(let key) where !isLossless:
             return try await putV2(key.key, form: "value=" + Self.encoded(key.value), entry.lease)
-        case .instance, .key, .consulNode, .consulSession, .drain, .policy, .record:
-            return try await server.send(.POST, TransferAPI.importPath, type: Self.json, body: entry.line)
+        case .instance, .key, .apiRecord, .drain, .policy, .record:
+            return try await server.send(.POST, BackupAPI.importPath, type: Self.json, body: entry.line)
         }
     }
 
-    private func putV2(_ key: [UInt8], form: String, _ lease: TransferEntry.Lease) async throws(UserError) -> HTTPReply
-    {
+    private func putV2(_ key: [UInt8], form: String, _ lease: SavedEntry.Lease) async throws(UserError) -> HTTPReply {
         let parts = key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         var form = form
         if case .seconds(let seconds) = lease { form += "&ttl=\(seconds)" }

@@ -1,9 +1,9 @@
 import ArgumentParser
 import Basics
+import CommandSupport
 import JSON
 import RegistryStore
 import ServerRuntime
-import Transfer
 
 /// `regdns export`: writes the entries of one namespace as JSON Lines.
 struct ExportCommand: AsyncParsableCommand {
@@ -25,20 +25,22 @@ struct ExportCommand: AsyncParsableCommand {
 
     @Flag(help: "Include instances discovered by sources such as Docker.") var sources = false
 
+    @Flag(help: ArgumentHelp(IncompleteData.flagHelp)) var allowIncomplete = false
+
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        let api = try client.api()
+        let server = try await BackupClient(client.api())
         let progress = ProgressLine()
         defer { progress.clear() }
-        // This request selects the first reachable server, and the whole export reads from that server.
-        _ = try await api.definitions()
         let target = file.flatMap { $0 == "-" ? nil : $0 }
         var count = 0
         let isLossless = try await LineWriter.write(to: target) { writer in
-            try writer.write(TransferEntry.Header.line)
-            let dump = RegistryDump(api, PinnedServer(api, connections: 1), includesSources: sources)
-            return try await dump.run { entry in
+            try await server.export(includesSources: sources, incomplete: allowIncomplete ? .allowed : .refused) {
+                isIncomplete in
+                if isIncomplete { IncompleteData.warn() }
+                try writer.write(ExportFormat.header(isIncomplete: isIncomplete))
+            } _: { entry in
                 try writer.write(TerminalSafeJSON.escaped(entry.line))
                 count += 1
                 progress.show("exporting: \(count) entries")

@@ -1,13 +1,11 @@
 import ArgumentParser
-import Backup
 import Basics
+import CommandSupport
 import Files
 import JSON
-import Persistence
 import RegistryStore
 import ServerRuntime
 import Settings
-import Transfer
 
 /// `regdns import`: loads a file written by `regdns export` into a server.
 struct ImportCommand: AsyncParsableCommand {
@@ -39,36 +37,32 @@ struct ImportCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
-    private var isStandardInput: Bool { file == nil || file == "-" }
-    private var inputName: String { isStandardInput ? "standard input" : file ?? "" }
+    private var path: String { file ?? "-" }
 
     func run() async throws {
         let lease = try leaseOverride()
         let format = client.format
         let api = try client.api()
-        var lines = LineReader(try open())
+        var lines = try LineReader(path: path)
         try await readHeader(&lines)
 
         let progress = ProgressLine()
         defer { progress.clear() }
-        // This request selects the first reachable server, and the whole import writes to that server.
-        _ = try await api.definitions()
-        let server = PinnedServer(api, connections: RegistryImport.maxConcurrentRequests)
+        let server = try await BackupClient(api, connections: RegistryImport.maxConcurrentRequests)
         var existing: [Int: Int] = [:]
-        let hasTransferAPI = try await RegistryDump(api, server, includesSources: true).run { entry in
-            let fingerprint = entry.fingerprint
-            existing[fingerprint.identity] = fingerprint.content
+        let isLossless = try await server.export(includesSources: true) { entry in
+            existing[entry.id.hashValue] = entry.contentHash
             progress.show("reading the server: \(existing.count) entries")
         }
         let isDryRun = isDryRun
-        let upload = EntryUpload(server: server, hasTransferAPI: hasTransferAPI)
-        var importer = RegistryImport(upload: upload, lease: lease, isDryRun: isDryRun) { outcome, entry in
-            guard isDryRun, format == .table, outcome != .unchanged else { return }
+        let upload = EntryUpload(server: server.server, isLossless: isLossless)
+        var importer = RegistryImport(upload: upload, existing: existing, lease: lease, isDryRun: isDryRun) {
+            outcome, entry in
+            guard format == .table, outcome != .unchanged else { return }
             progress.clear()
             StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
         }
-        importer.existing = existing
-        let size = isStandardInput ? 0 : FileStatus(inputName)?.size ?? 0
+        let size = path == "-" ? 0 : FileStatus(path)?.size ?? 0
         var failure: (any Error)?
         do {
             var count = 0
@@ -81,61 +75,39 @@ struct ImportCommand: AsyncParsableCommand {
             failure = error
         }
         progress.clear()
-        report(importer.summary, format)
-        if let failure { throw interrupted(failure) }
+        report(importer.summary, of: lines.name, format)
+        if let failure { throw failure }
         if !importer.summary.rejections.isEmpty { throw ExitStatus.refused }
     }
 
     // MARK: Reading
 
-    private func open() throws(UserError) -> StreamFile {
-        if isStandardInput { return .standardInput }
-        do throws(StreamFile.Failure) {
-            return try StreamFile.reading(inputName)
-        } catch {
-            throw unreadable(error)
-        }
-    }
-
-    private func unreadable(_ failure: StreamFile.Failure) -> UserError {
-        UserError(
-            what: inputName, why: "cannot be read: \(failure.why)", remedy: "check the path and permissions")
-    }
-
     private func readHeader(_ lines: inout LineReader) async throws(UserError) {
-        var line: LineReader.Line?
-        do throws(StreamFile.Failure) {
-            repeat { line = try await lines.next() } while line?.isBlank == true
-        } catch {
-            throw unreadable(error)
-        }
-        if let text = line?.text, text.starts(with: [0xFF, 0xFE]) || text.starts(with: [0xFE, 0xFF]) {
-            throw UserError(what: inputName, why: "is encoded as UTF-16", remedy: "save it as UTF-8")
-        }
-        let location = "\(inputName):\(line?.number ?? 1)"
+        let line: LineReader.Line? = try await lines.next()
+        let location = "\(lines.name):\(line?.number ?? 1)"
         let header = line?.text.flatMap { try? JSONValue.parse($0) }
         guard header?.member("format")?.stringValue != BackupHeader.format else {
             throw UserError(
-                what: inputName, why: "is a backup, not an export file", remedy: "load it with 'regdns restore'")
+                what: lines.name, why: "is a backup, not an export file", remedy: "load it with 'regdns restore'")
         }
-        guard header?.member("format")?.stringValue == TransferEntry.Header.format else {
+        guard header?.member("format")?.stringValue == ExportFormat.format else {
             throw UserError(
-                what: location, why: "expected \(String(decoding: TransferEntry.Header.line, as: UTF8.self))",
+                what: location, why: "expected \(String(decoding: ExportFormat.header(), as: UTF8.self))",
                 remedy: "use a file written by 'regdns export'")
         }
-        guard header?.member("version")?.int64Value == Int64(TransferEntry.Header.version) else {
+        guard header?.member("version")?.int64Value == Int64(ExportFormat.version) else {
             throw UserError(
                 what: location,
                 why: "the file has format version \(header?.member("version")?.line ?? "none"), expected "
-                    + "\(TransferEntry.Header.version)",
+                    + "\(ExportFormat.version)",
                 remedy: "use the version of regdns that wrote it")
         }
     }
 
-    private func leaseOverride() throws(UserError) -> TransferEntry.Lease? {
+    private func leaseOverride() throws(UserError) -> SavedEntry.Lease? {
         guard let lease else { return nil }
         if lease == "never" { return .never }
-        guard let duration = DurationText.parse(lease), duration.components.attoseconds == 0,
+        guard let duration = ValueParser.duration.read(lease), duration.components.attoseconds == 0,
             duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
         else {
             throw UserError(
@@ -147,17 +119,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     // MARK: Reporting
 
-    private func interrupted(_ error: any Error) -> any Error {
-        let resumeHint = "then run the same command again to resume"
-        switch error {
-        case let error as StreamFile.Failure: return unreadable(error)
-        case let error as UserError:
-            return UserError(error.status, what: error.what, why: error.why, remedy: "\(error.remedy), \(resumeHint)")
-        default: return error
-        }
-    }
-
-    private func report(_ summary: RegistryImport.Summary, _ format: OutputFormat) {
+    private func report(_ summary: RegistryImport.Summary, of inputName: String, _ format: OutputFormat) {
         func count(_ outcome: RegistryImport.Outcome) -> Int { summary.counts[outcome] ?? 0 }
         switch format {
         case .table:

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Backup
 import Basics
+import CommandSupport
 import Glibc
 import ServerRuntime
 import Settings
@@ -14,8 +14,8 @@ struct RestoreCommand: AsyncParsableCommand {
             """
             The whole file is validated before anything is written. Entries are written as new versions, so a \
             restore through one node takes effect on every node. Leased and discovered instances, sessions and locks \
-            are never changed. Use --namespace to restore one namespace of the backup. It is safe to run a restore \
-            again.
+            are never changed. Each set of dynamic DNS records in the backup replaces the one on the server. Use \
+            --namespace to restore one namespace of the backup. It is safe to run a restore again.
             """,
             examples: "regdns restore registry.backup --dry-run",
             "regdns restore registry.backup --token-file operator.token",

@@ -1,5 +1,5 @@
-import Backup
 import Basics
+import CommandSupport
 import JSON
 import RegistryStore
 import ServerRuntime

@@ -1,8 +1,7 @@
-import Backup
+import CommandSupport
 import Glibc
 import ServerRuntime
 import Settings
-import Transfer
 
 /// Carries out the plans of a restore against one server, and shows the progress on standard error.
 struct RestoreRun {
@@ -30,26 +29,17 @@ struct RestoreRun {
             try await client.download(namespace: namespace) { line, isEntry in
                 guard isEntry else { return }
                 progress.show("comparing namespace \(namespace)")
-                plans[index].compare(try Self.id(of: line), line: line)
+                let entry = try BackupClient.entry(on: line)
+                plans[index].compare(entry.id, line: entry.compactLine(for: line))
             }
         }
         try await send(RestorePlan.Phase.allCases, isDryRun: true)
     }
 
-    private static func id(of line: [UInt8]) throws(UserError) -> EntryID {
-        do throws(TransferEntry.ParseError) {
-            return try BackupEntry(line: line).id
-        } catch {
-            throw UserError(
-                .refused, what: "an entry from the server", why: error.why,
-                remedy: "use the same version of regdns as the server")
-        }
-    }
-
     mutating func apply() async throws(UserError) {
         defer { progress.clear() }
         try await send(RestorePlan.Phase.allCases, isDryRun: false)
-        // Pruning may have freed the quota that a write needed.
+        // The deletions may have freed the quota that a write needed.
         if count(.failed) > 0, count(.deleted) > 0 { try await send([.write], onlyFailed: true, isDryRun: false) }
     }
 
@@ -72,8 +62,7 @@ struct RestoreRun {
                 plans[index].record(results, for: batch)
             } catch {
                 guard !isDryRun else { throw error }
-                throw UserError(
-                    error.status, what: error.what, why: error.why,
+                throw error.with(
                     remedy: "the restore stopped after \(done) of \(total) entries, so fix the cause and run it again")
             }
             done += batch.count

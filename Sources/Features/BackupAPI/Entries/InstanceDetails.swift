@@ -2,7 +2,7 @@ import JSON
 import RegistryStore
 
 /// The `details` of an export line: what an instance has beyond the fields of the HTTP API.
-package struct InstanceDetails: Sendable, Equatable {
+struct InstanceDetails: Sendable, Equatable {
     /// The origin of instances registered through the native HTTP API, which is based on Amalgam8's.
     static let httpOrigin = "amalgam8"
 
@@ -19,7 +19,7 @@ package struct InstanceDetails: Sendable, Equatable {
 
     init() {}
 
-    init(_ json: JSONValue) throws(TransferEntry.ParseError) {
+    init(_ json: JSONValue) throws(SavedEntry.ParseError) {
         guard let origin = json.member("origin")?.stringValue, !origin.isEmpty,
             !origin.utf8.contains(UInt8(ascii: "@")),
             origin != SkyDNSMessage.etcdOrigin
@@ -41,7 +41,7 @@ package struct InstanceDetails: Sendable, Equatable {
         }
     }
 
-    private static func compact(_ text: [UInt8]?, _ field: String) throws(TransferEntry.ParseError) -> [UInt8]? {
+    private static func compact(_ text: [UInt8]?, _ field: String) throws(SavedEntry.ParseError) -> [UInt8]? {
         guard let text else { return nil }
         guard let compact = try? JSONText.compact(text) else { throw .expected("JSON in \"details\".\"\(field)\"") }
         return compact
@@ -63,6 +63,14 @@ package struct InstanceDetails: Sendable, Equatable {
     static func embeddable(_ text: [UInt8]) -> JSONValue? {
         let wrapped = try? JSONValue.parse(Array("[[".utf8) + text + Array("]]".utf8))
         return wrapped?.arrayValue?.first?.arrayValue?.first
+    }
+
+    /// Like `embeddable`, but also returns nil if parsing may have replaced a lone surrogate or invalid UTF-8.
+    static func losslessValue(_ text: [UInt8]) -> JSONValue? {
+        guard let value = embeddable(text) else { return nil }
+        let written = value.serialized()
+        return written == text || !String(decoding: written, as: UTF8.self).unicodeScalars.contains("\u{fffd}")
+            ? value : nil
     }
 
     /// Adds the details to the registration that the fields of the HTTP API describe.

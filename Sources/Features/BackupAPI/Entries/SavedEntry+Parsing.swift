@@ -1,14 +1,14 @@
 import Basics
-package import JSON
+import JSON
 import RegistryStore
 
-extension TransferEntry {
+extension SavedEntry {
     /// A line that is not a valid entry.
-    package struct ParseError: Error {
+    struct ParseError: Error {
         /// The reason, worded to follow the file name and line number in a message.
-        package let why: String
+        let why: String
 
-        package static func expected(_ what: String) -> ParseError { ParseError(why: "expected \(what)") }
+        static func expected(_ what: String) -> ParseError { ParseError(why: "expected \(what)") }
 
         /// Converts the store's error for an invalid field of the object `parent`.
         static func invalid(_ error: RegistryError, in parent: String) -> ParseError {
@@ -20,7 +20,7 @@ extension TransferEntry {
     /// The largest entry is a definition of 1 MiB, in which a value takes at least two bytes.
     private static let maxValues = 550_000
 
-    package init(line: [UInt8]) throws(ParseError) {
+    init(line: [UInt8]) throws(ParseError) {
         guard String(validating: line, as: UTF8.self) != nil else {
             throw ParseError(why: "is not valid UTF-8; save the file as UTF-8")
         }
@@ -33,7 +33,12 @@ extension TransferEntry {
         try self.init(json)
     }
 
-    package init(_ json: JSONValue) throws(ParseError) {
+    init(backupLine line: [UInt8]) throws(ParseError) {
+        try self.init(line: line)
+        guard isPermanent else { throw .expected("a permanent entry, not a leased entry or a session") }
+    }
+
+    private init(_ json: JSONValue) throws(ParseError) {
         if let instance = json.member("instance") {
             let details = try json.member("details").map { value throws(ParseError) in try InstanceDetails(value) }
             let id = instance.member("instance_id")
@@ -66,9 +71,9 @@ extension TransferEntry {
             guard path.first == UInt8(ascii: "/") else { throw .expected("a path like \"/a/b\" in \"directory\"") }
             self.init(kind: .directory(path), lease: try Self.lease(json))
         } else if let node = json.member("consul_node") {
-            self.init(kind: .consulNode(node))
+            self.init(kind: .apiRecord(.consulNode, node))
         } else if let session = json.member("consul_session") {
-            self.init(kind: .consulSession(session))
+            self.init(kind: .apiRecord(.consulSession, session))
         } else if let drain = json.member("drain") {
             self.init(kind: .drain(try DrainRecord(exported: drain)))
         } else if json.member("policy") != nil {
@@ -91,7 +96,8 @@ extension TransferEntry {
             throw .expected("the name of a service in \"definition\"")
         }
         let exact = try json.bytes("text")
-        let value = json.member("value") ?? exact.flatMap(parseDefinition)
+        let value = json.member("value")
+        if value == nil, let exact, isDefinition(exact) { return .definition(service: service, text: exact) }
         guard let value, case .object = value else { throw .expected("an object in \"value\"") }
         // "text" only preserves the formatting, so an edited "value" overrides it.
         let text = exact.flatMap { parseDefinition($0) == value ? $0 : nil }
@@ -138,7 +144,7 @@ extension TransferEntry {
     }
 
     /// - Parameter instance: The instance in the format that the HTTP API accepts or lists.
-    package init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(ParseError) {
+    init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(ParseError) {
         guard let service = instance.member("service_name")?.stringValue, !service.isEmpty else {
             throw .expected("the name of a service in \"instance\".\"service_name\"")
         }
@@ -177,15 +183,32 @@ extension TransferEntry {
     ]
 }
 
-/// Encodes arbitrary bytes as a string in the field `NAME` if they are UTF-8, and otherwise as Base64 in `NAME_base64`.
+/// Encodes arbitrary bytes as a string in the field `NAME` if they are text, and otherwise as Base64 in `NAME_base64`.
 extension JSONValue {
-    package static func field(_ name: String, bytes: [UInt8]) -> (String, JSONValue) {
-        if let text = String(validating: bytes, as: UTF8.self) { return (name, .string(text)) }
+    static func field(_ name: String, bytes: [UInt8]) -> (String, JSONValue) {
+        if !needsTooManyEscapes(bytes), let text = String(validating: bytes, as: UTF8.self) {
+            return (name, .string(text))
+        }
         return (name + "_base64", .string(Base64Text.encode(bytes)))
     }
 
+    /// Whether the bytes could take more than 512 KiB, and more than in Base64, in a restore request, which escapes
+    /// them twice. A server with little memory could not receive a value that has grown to seven times its size.
+    private static func needsTooManyEscapes(_ bytes: [UInt8]) -> Bool {
+        guard bytes.count > SavedEntry.largeBytes else { return false }
+        let escapedCount = bytes.reduce(0) { count, byte in
+            switch byte {
+            case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "\n"), UInt8(ascii: "\t"): count + 4
+            // The last three start the UTF-8 sequences of further control characters.
+            case ..<0x20, UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "&"), 0x7f, 0xc2, 0xd8, 0xe2: count + 7
+            default: count + 1
+            }
+        }
+        return escapedCount > max(512 << 10, bytes.count / 3 * 4)
+    }
+
     /// Decodes the field `name` or its Base64 variant. Returns nil if the object has neither.
-    package func bytes(_ name: String) throws(TransferEntry.ParseError) -> [UInt8]? {
+    func bytes(_ name: String) throws(SavedEntry.ParseError) -> [UInt8]? {
         switch (member(name), member(name + "_base64")) {
         case (nil, nil): return nil
         case (.string(let text)?, nil): return Array(text.utf8)

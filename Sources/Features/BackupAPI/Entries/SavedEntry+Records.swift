@@ -3,32 +3,16 @@ import DNSWire
 import JSON
 import RegistryStore
 
-extension TransferEntry {
-    /// Converts a stored drain, routing policy or dynamic record. Returns nil for other entries, such as the reports of
-    /// TTL checks.
-    init?(record entry: Entry) {
-        if let record = DrainRecord(entry) {
-            self.init(kind: .drain(record))
-        } else if let policy = RoutingPolicy(entry) {
-            self.init(kind: .policy(service: RoutingPolicy.service(ofKey: entry.key), policy))
-        } else if let record = DynamicRecord(entry) {
-            self.init(kind: .record(record))
-        } else {
-            return nil
-        }
-    }
-}
-
 extension DrainRecord {
     /// The `drain` field of a line, in the format of `GET /api/v1/drains`.
     var exported: JSONValue {
         let (field, name) = target.exported
-        var fields: [(String, JSONValue)] = [(field, .string(name)), ("reason", .string(drain.reason))]
+        var fields: [(String, JSONValue)] = [(field, .string(drain.host ?? name)), ("reason", .string(drain.reason))]
         if drain.since > 0 { fields.append(("since", .string(CivilTime(unixMilliseconds: drain.since).rfc3339))) }
         return .object(fields)
     }
 
-    init(exported json: JSONValue) throws(TransferEntry.ParseError) {
+    init(exported json: JSONValue) throws(SavedEntry.ParseError) {
         let fields = ["instance", "host"].filter { json.member($0) != nil }
         guard fields.count == 1, let field = fields.first, let name = json.member(field)?.stringValue,
             let target = Target(field: field, name: name)
@@ -64,10 +48,10 @@ extension DrainRecord.Target {
     }
 
     fileprivate init?(field: String, name: String) {
-        guard !name.isEmpty, !name.utf8.contains(0) else { return nil }
+        guard !name.isEmpty else { return nil }
         switch field {
         case "instance": self = .instance(id: name)
-        case "host": self = .host(ServiceHost(text: name))
+        case "host" where !name.utf8.contains(0): self = .host(ServiceHost(text: name))
         default: return nil
         }
     }

@@ -1,13 +1,13 @@
 import JSON
 
 /// Verifies a backup line by line. Entries must not be trusted until `finish` has returned.
-package struct BackupDecoder {
+struct BackupDecoder {
     /// What a complete backup contains.
-    package struct Summary: Hashable, Sendable {
-        package let header: BackupHeader
+    struct Summary: Hashable, Sendable {
+        let header: BackupHeader
         /// In file order, including those without entries.
-        package let namespaces: [String]
-        package let entryCount: Int
+        let namespaces: [String]
+        let entryCount: Int
     }
 
     private static let namespacePrefix = Array(#"{"namespace":"#.utf8)
@@ -20,15 +20,15 @@ package struct BackupDecoder {
     private var seenNamespaces: Set<[UInt8]> = []
     private var lineNumber = 0
     private var isComplete = false
-    package private(set) var entryCount = 0
+    private(set) var entryCount = 0
 
-    package init() {}
+    init() {}
 
     /// Consumes the next line, without its newline.
     ///
     /// - Returns: the index in `Summary.namespaces` of the entry's namespace, or nil if the line is not an entry.
     @discardableResult
-    package mutating func decode(_ line: [UInt8]) throws(BackupFormatError) -> Int? {
+    mutating func decode(_ line: [UInt8]) throws(BackupFormatError) -> Int? {
         lineNumber += 1
         guard !isComplete else { throw corrupted("there is data after the trailer") }
         guard header != nil else {
@@ -51,7 +51,7 @@ package struct BackupDecoder {
     }
 
     /// Call at the end of the input.
-    package func finish() throws(BackupFormatError) -> Summary {
+    func finish() throws(BackupFormatError) -> Summary {
         guard let header else { throw .notABackup(format: nil) }
         guard isComplete else { throw .truncated }
         return Summary(header: header, namespaces: namespaces, entryCount: entryCount)

@@ -3,34 +3,34 @@ import Cryptography
 import JSON
 
 /// Produces a backup file piece by piece: the header, each namespace followed by its entries, and the trailer.
-package struct BackupEncoder {
+struct BackupEncoder {
     private let checksum = LineChecksum()
     private var entryCount = 0
     private var buffer: [UInt8] = []
 
-    package init(header: BackupHeader) { append(header.line) }
+    init(header: BackupHeader) { append(header.line) }
 
     /// The number of bytes that `flush` would return.
-    package var bufferedBytes: Int { buffer.count }
+    var bufferedBytes: Int { buffer.count }
 
-    package mutating func beginNamespace(_ name: String) {
+    mutating func beginNamespace(_ name: String) {
         append(JSONValue.object([("namespace", .string(name))]).serialized())
     }
 
     /// - Parameter line: one JSON object without a newline.
-    package mutating func addEntry(_ line: [UInt8]) {
+    mutating func addEntry(_ line: [UInt8]) {
         entryCount += 1
         append(line)
     }
 
     /// Returns the bytes produced since the previous call.
-    package mutating func flush() -> [UInt8] {
+    mutating func flush() -> [UInt8] {
         defer { buffer = [] }
         return buffer
     }
 
     /// Returns the rest of the file, including the trailer.
-    package mutating func finish() -> [UInt8] {
+    mutating func finish() -> [UInt8] {
         flush() + checksum.trailer(entryCount: entryCount) + [LineChecksum.newline]
     }
 

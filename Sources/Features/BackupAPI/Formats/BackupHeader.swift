@@ -1,23 +1,21 @@
 import JSON
 
 /// The first line of a backup file.
-package struct BackupHeader: Hashable, Sendable {
-    package static let format = "regdns backup"
-    package static let version = 1
+struct BackupHeader: Hashable, Sendable {
+    static let format = "regdns backup"
+    static let version = 1
 
     /// When the snapshot was taken, in RFC 3339 format.
-    package let created: String
+    let created: String
     /// The node that took the snapshot.
-    package let node: String
+    let node: String
     /// False if the backup is limited to one namespace.
-    package let hasAllNamespaces: Bool
+    let hasAllNamespaces: Bool
+    /// Whether the node may have lacked entries, which makes the backup unsafe for pruning.
+    var isIncomplete: Bool = false
+}
 
-    package init(created: String, node: String, hasAllNamespaces: Bool) {
-        self.created = created
-        self.node = node
-        self.hasAllNamespaces = hasAllNamespaces
-    }
-
+extension BackupHeader {
     init(line: [UInt8]) throws(BackupFormatError) {
         let json = try? JSONValue.parse(line)
         let format = json?.member("format")?.stringValue
@@ -27,19 +25,22 @@ package struct BackupHeader: Hashable, Sendable {
         guard version != nil, let created = json.member("created")?.stringValue,
             let node = json.member("node")?.stringValue, let hasAll = json.member("all_namespaces")?.boolValue
         else { throw .corrupted(line: 1, reason: "the header is incomplete") }
-        self.init(created: created, node: node, hasAllNamespaces: hasAll)
+        self.init(
+            created: created, node: node, hasAllNamespaces: hasAll,
+            isIncomplete: json.member("incomplete")?.boolValue == true)
     }
 
     var line: [UInt8] {
-        JSONValue.object([
+        let fields: [(String, JSONValue)] = [
             ("format", .string(Self.format)), ("version", .number("\(Self.version)")), ("created", .string(created)),
             ("node", .string(node)), ("all_namespaces", .bool(hasAllNamespaces)),
-        ]).serialized()
+        ]
+        return JSONValue.object(fields + (isIncomplete ? [("incomplete", .bool(true))] : [])).serialized()
     }
 }
 
 /// Why a file is not a complete, intact backup.
-package enum BackupFormatError: Error, Hashable, Sendable {
+enum BackupFormatError: Error, Hashable, Sendable {
     /// `format` is the format that the first line names instead, if any.
     case notABackup(format: String?)
     case unsupportedVersion(Int64)

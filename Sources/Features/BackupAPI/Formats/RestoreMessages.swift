@@ -1,18 +1,21 @@
 import JSON
 
 /// One change that a restore asks the server to make.
-package enum RestoreOperation: Hashable, Sendable {
+enum RestoreOperation: Hashable, Sendable {
     /// Writes the entry on this line of the backup.
     case put(line: [UInt8])
     case delete(EntryID)
 
     /// The most operations in one request.
-    package static let batchLimit = 256
+    static let batchLimit = 256
     /// The largest request body: room for the store's largest value, even if every byte has to be escaped twice.
-    package static let bodyLimit = 16 << 20
+    static let bodyLimit = 16 << 20
+
+    /// The size of a put's line; 0 for a delete.
+    var lineBytes: Int { if case .put(let line) = self { line.count } else { 0 } }
 
     /// The body of a restore request. A line is sent as a string so that its bytes and nesting depth stay the same.
-    package static func encode(_ operations: [RestoreOperation]) -> [UInt8] {
+    static func encode(_ operations: [RestoreOperation]) -> [UInt8] {
         let items = operations.map { operation -> JSONValue in
             switch operation {
             case .put(let line): .object([("put", .string(String(decoding: line, as: UTF8.self)))])
@@ -23,7 +26,7 @@ package enum RestoreOperation: Hashable, Sendable {
     }
 
     /// Nil if the body is malformed or has more than `batchLimit` operations.
-    package static func decode(_ body: [UInt8]) -> [RestoreOperation]? {
+    static func decode(_ body: [UInt8]) -> [RestoreOperation]? {
         let document = try? JSONValue.parse(body, maxValues: 64 * batchLimit)
         guard let items = document?.member("operations")?.arrayValue, items.count <= batchLimit else { return nil }
         let operations = items.compactMap { item -> RestoreOperation? in
@@ -38,25 +41,25 @@ package enum RestoreOperation: Hashable, Sendable {
 }
 
 /// What the server did with one operation, or would do in a dry run.
-package struct RestoreResult: Hashable, Sendable {
-    package enum Status: String, Sendable {
+struct RestoreResult: Hashable, Sendable {
+    enum Status: String, Sendable {
         case ok
         /// The entry on the server is one that a restore never touches.
         case skipped
         case failed
     }
 
-    package let status: Status
+    let status: Status
     /// Why the operation was skipped or failed, or a warning about one that succeeded.
-    package let reason: String?
+    let reason: String?
 
-    package init(_ status: Status, reason: String? = nil) {
+    init(_ status: Status, reason: String? = nil) {
         self.status = status
         self.reason = reason
     }
 
     /// The body of a restore response, with one result per operation.
-    package static func encode(_ results: [RestoreResult]) -> [UInt8] {
+    static func encode(_ results: [RestoreResult]) -> [UInt8] {
         let items = results.map { result -> JSONValue in
             var fields: [(String, JSONValue)] = [("status", .string(result.status.rawValue))]
             if let reason = result.reason { fields.append(("reason", .string(reason))) }
@@ -66,7 +69,7 @@ package struct RestoreResult: Hashable, Sendable {
     }
 
     /// Nil if the body is malformed or does not have `count` results.
-    package static func decode(_ body: [UInt8], count: Int) -> [RestoreResult]? {
+    static func decode(_ body: [UInt8], count: Int) -> [RestoreResult]? {
         guard let items = (try? JSONValue.parse(body))?.member("results")?.arrayValue else { return nil }
         let results = items.compactMap { item -> RestoreResult? in
             guard let status = item.member("status")?.stringValue.flatMap({ Status(rawValue: $0) }) else { return nil }

@@ -1,48 +1,44 @@
 import APISupport
-import Backup
-import ConsulAPI
-import EtcdAPI
-import HTTPAdmin
+import FeatureAPI
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
-/// Applies restore operations to one namespace as ordinary writes, which replicate with new versions.
-///
-/// Each write is conditional on the entry that was inspected, so an entry that gains a lease or a lock in the meantime
-/// is not overwritten.
-struct NamespaceRestorer: Sendable {
-    let transfer: TransferAPI
-    let tenant: Namespace
-    let isDryRun: Bool
-    /// Whether the client connected from this machine.
-    let isLocalClient: Bool
-
+/// Each write of a restore is conditional on the entry that was inspected, so an entry that gains a lease or a lock in
+/// the meantime is not overwritten.
+extension NamespaceWriter {
     /// Concurrent writes share a disk sync or a round trip to the external store.
     private static let concurrency = 32
     private static let maxAttempts = 8
-    private static let restoreError = APIError(.badRequest, "Failed to restore", detail: "")
-
-    private var registry: Registry { transfer.registry }
+    static let restoreError = APIError(.badRequest, "Failed to restore", detail: "")
 
     /// Throws if the store cannot accept writes at all. A problem with one entry is reported in its result.
-    func run(_ operations: [RestoreOperation]) async throws(APIError) -> [RestoreResult] {
+    func restore(_ operations: [RestoreOperation]) async throws(APIError) -> [RestoreResult] {
         var results: [RestoreResult] = []
         var group: [Request] = []
-        for request in operations.map({ Request($0) }) {
+        var groupBytes = 0
+        func finishGroup() async throws(APIError) {
+            results += try await runConcurrently(group)
+            (group, groupBytes) = ([], 0)
+        }
+        for operation in operations {
+            // A parsed line can take 30 times its size, so only one group is held in that form.
+            if groupBytes + operation.lineBytes > SavedEntry.largeBytes { try await finishGroup() }
+            let request = Request(operation)
             if group.count == Self.concurrency || group.contains(where: { request.mustFollow($0) }) {
-                results += try await runConcurrently(group)
-                group = []
+                try await finishGroup()
             }
             group.append(request)
+            groupBytes += operation.lineBytes
         }
-        results += try await runConcurrently(group)
+        try await finishGroup()
         return results
     }
 
     /// A parsed operation.
     private enum Request: Sendable {
-        case put(BackupEntry, claimedID: String?)
+        case put(SavedEntry, EntryID, claimedID: String?)
         case delete(EntryID)
         case invalid(String)
 
@@ -50,9 +46,9 @@ struct NamespaceRestorer: Sendable {
             switch operation {
             case .delete(let id): self = .delete(id)
             case .put(let line):
-                do throws(TransferEntry.ParseError) {
-                    let parsed = try BackupEntry(line: line)
-                    self = .put(parsed, claimedID: parsed.entry.claimedID)
+                do throws(SavedEntry.ParseError) {
+                    let entry = try SavedEntry(backupLine: line)
+                    self = .put(entry, entry.id, claimedID: entry.claimedID)
                 } catch {
                     self = .invalid(error.why)
                 }
@@ -63,8 +59,8 @@ struct NamespaceRestorer: Sendable {
         /// two writes with the same instance ID owns that ID.
         func mustFollow(_ earlier: Request) -> Bool {
             switch (self, earlier) {
-            case (.put(let new, let newClaim), .put(let old, let oldClaim)):
-                new.id.kind != old.id.kind || new.id == old.id || (newClaim != nil && newClaim == oldClaim)
+            case (.put(_, let new, let newClaim), .put(_, let old, let oldClaim)):
+                new.kind != old.kind || new == old || (newClaim != nil && newClaim == oldClaim)
             case (.delete(let new), .delete(let old)): new.kind != old.kind
             default: true
             }
@@ -85,66 +81,56 @@ struct NamespaceRestorer: Sendable {
     private func result(of request: Request) async -> Result<RestoreResult, APIError> {
         do throws(APIError) {
             switch request {
-            case .put(let parsed, let claimedID): return .success(try await put(parsed.entry, claimedID: claimedID))
+            case .put(let entry, _, let claimedID): return .success(try await put(entry, claimedID: claimedID))
             case .delete(let id): return .success(try await delete(id))
             case .invalid(let reason): return .success(RestoreResult(.failed, reason: reason))
             }
         } catch {
             // A full disk or an unreachable store would fail every other entry too.
-            if error.retryAfterSeconds != nil { return .failure(error) }
+            // A token without the right to one entry gets 403, as it does on every other route.
+            if error.retryAfterSeconds != nil || error.message == APIError.permissionDenied { return .failure(error) }
             return .success(RestoreResult(.failed, reason: error.detail.isEmpty ? error.message : error.detail))
         }
     }
 
     // MARK: Writes
 
-    private func put(_ entry: TransferEntry, claimedID: String?) async throws(APIError) -> RestoreResult {
+    private func put(_ entry: SavedEntry, claimedID: String?) async throws(APIError) -> RestoreResult {
         switch entry.kind {
         case .definition(let service, let text):
-            if let reason = BodyValidator.refusal(ofDefinition: text, of: service) {
-                throw Self.restoreError.with(detail: reason)
-            }
-            let key = KeyLayout.definitionKey(of: service)
-            return try await commit(to: transfer.writer) {
-                .write([.put(namespace: tenant.with(.definitions), key: key, value: .bytes(text), lease: .permanent)])
+            if let reason = entry.validationFailure() { throw Self.restoreError.with(detail: reason) }
+            let (namespace, key) = (tenant.with(.definitions), KeyLayout.definitionKey(of: service))
+            return try await commit {
+                .write([.put(namespace: namespace, key: key, value: .bytes(text), lease: .permanent)])
             }
         case .instance(_, let details):
-            let registration = try TransferAPI.registration(of: entry, details)
-            return try await commit(to: transfer.writer) { () throws(APIError) in
-                try planPut(registration, of: entry)
-            }
+            let registration = try entry.registration(details)
+            return try await commit { () throws(APIError) in try planPut(registration, of: entry) }
         case .drain(let record):
-            if !isDryRun { try await transfer.write(record, in: tenant) }
+            if !isDryRun { try await write(record) }
             return RestoreResult(.ok)
         case .policy(let service, let policy):
-            let put = try transfer.policies.put(policy, of: service, in: tenant, checksCapacity: !isDryRun)
-            return try await commit(to: transfer.writer) { .write([put]) }
-        case .record(let record):
-            let put = try transfer.put(record, in: tenant)
-            return try await commit(to: transfer.writer) { .write([put]) }
+            return try await commit { () throws(APIError) in .write([try put(policy, of: service)]) }
+        case .record(let record): return try await commit { () throws(APIError) in .write([try put(record)]) }
         case .key(let key):
-            guard key.consul == nil || ConsulAPI.isKV(key.key) else {
-                throw Self.restoreError.with(detail: "consul: expected a key below /consul/kv/")
-            }
-            let location = try await location(ofKey: key.key)
+            let location = try await location(ofKey: key.key, section(of: key))
             return try await commit(to: location.writer) { planPut(key, claimedID: claimedID, at: location) }
         case .directory(let path):
-            let location = try await location(ofDirectory: path)
-            let key = ExplicitDirectory.storeKey(of: path)
+            let location = try await location(of: path, in: tenant.with(.directories))
+            let (key, value) = (DirectoryMarker.key(of: path), DirectoryMarker(end: nil).value)
             return try await commit(to: location.writer) {
                 if expires(path, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
-                return .write([location.put(key, .bytes(ExplicitDirectory.permanentValue), over: location.entry(key))])
+                return .write([location.put(key, .bytes(value), over: location.entry(key))])
             }
-        case .consulNode(let node):
+        case .apiRecord(_, let value):
             try requireKeyStore()
-            let warning = try await transfer.consul.restoreNode(
-                node, isDryRun: isDryRun, isLocalClient: isLocalClient, in: tenant)
+            let warning = try await api.section(of: .consul)?
+                .restoreRecord(value, isDryRun: isDryRun, isLocalClient: isLocalClient, in: tenant)
             return RestoreResult(.ok, reason: warning)
-        case .consulSession: throw Self.restoreError.with(detail: "sessions are never restored")
         }
     }
 
-    private func planPut(_ saved: Registration, of entry: TransferEntry) throws(APIError) -> Decision {
+    private func planPut(_ saved: Registration, of entry: SavedEntry) throws(APIError) -> Decision {
         guard let instance = saved.instance else { throw Self.restoreError }
         // The entry that currently owns the instance ID, which may be under another key.
         let holder = registry.entry(namespace: tenant, id: instance.id)
@@ -159,31 +145,24 @@ struct NamespaceRestorer: Sendable {
         if let reason = skipReason(of: current, in: registry) ?? skipReason(of: holder, in: registry) {
             return .skip(reason)
         }
-        let admitted: Registration
-        let warning: String?
-        switch try transfer.admit(entry, as: saved, in: tenant, isLocalClient: isLocalClient) {
-        case .write(let registration, let text): (admitted, warning) = (registration, text)
-        case .requiresNode(let node): return .skip(TransferAPI.Admission.reason(requiring: node, command: "restore"))
+        var restored: RestoredInstance = try admit(entry, as: saved)
+        if let section = try section(of: instance) {
+            restored = try section.restoredInstance(saved, isLocalClient: isLocalClient, in: tenant)
         }
-        var service: ConsulAPI.RestoredService?
-        if instance.origin == ConsulAPI.origin {
-            service = try transfer.consul.restoredService(saved, isLocalClient: isLocalClient, in: tenant)
-        }
-        if let node = service?.requiredNode {
-            return .skip(TransferAPI.Admission.reason(requiring: node, command: "restore"))
-        }
-        let value = PutValue.registration(service?.registration ?? admitted)
-        var intents = [mainLocation(tenant).put(key, value, over: current)]
-        if current == nil, let holder, holder.derivedIdentity == nil {
+        switch restored {
+        case .requiresNode(let node): return .skip(Self.reason(requiring: node, command: "restore"))
+        case .write(let registration, let others, let warning):
+            let (location, value) = (mainLocation(tenant), PutValue.registration(registration))
+            guard current == nil, let holder, holder.derivedIdentity == nil else {
+                return .write([location.put(key, value, over: current)] + others, warning: warning)
+            }
             // The instance has moved to another service. Redis treats both as one key and allows one condition.
-            intents = [
-                mainLocation(tenant).delete(holder), .put(namespace: tenant, key: key, value: value, lease: .permanent),
-            ]
+            let put = Intent.put(namespace: tenant, key: key, value: value, lease: .permanent)
+            return .write([location.delete(holder), put] + others, warning: warning)
         }
-        return .write(intents + (service?.checkIntents ?? []), warning: service?.warning ?? warning)
     }
 
-    private func planPut(_ key: TransferEntry.Key, claimedID: String?, at location: Location) -> Decision {
+    private func planPut(_ key: SavedEntry.Key, claimedID: String?, at location: Location) -> Decision {
         let current = location.entry(key.key)
         if let reason = skipReason(of: current, in: location.registry) { return .skip(reason) }
         if expires(key.key, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
@@ -192,11 +171,17 @@ struct NamespaceRestorer: Sendable {
         {
             return .skip(reason)
         }
-        guard
-            let attributes = transfer.consul.attributeIntents(
-                ofKV: key.key, restoring: key.consul, isDeleting: false, in: tenant)
-        else { return .skip(Self.lockedReason) }
+        guard let attributes = attributeIntents(of: key, isDeleting: false, at: location) else {
+            return .skip(Self.lockedReason)
+        }
         return .write([location.put(key.key, .bytes(key.value), over: current)] + attributes)
+    }
+
+    /// Returns nil if a lock protects the key.
+    private func attributeIntents(of key: SavedEntry.Key, isDeleting: Bool, at location: Location) -> [Intent]? {
+        guard let section = location.section else { return [] }
+        return section.attributeIntents(
+            ofKey: key.key, value: key.value, restoring: key.consul, isDeleting: isDeleting, in: tenant)
     }
 
     // MARK: Deletions
@@ -204,58 +189,60 @@ struct NamespaceRestorer: Sendable {
     private func delete(_ id: EntryID) async throws(APIError) -> RestoreResult {
         let name = String(decoding: id.name, as: UTF8.self)
         switch id.kind {
-        case .definition:
-            let location = mainLocation(tenant.with(.definitions))
-            return try await commit(to: location.writer) {
-                planDelete(location.entry(KeyLayout.definitionKey(of: name)), at: location)
+        case .definition: return try await delete(KeyLayout.definitionKey(of: name), in: .definitions)
+        case .policy: return try await delete(RoutingPolicy.key(of: name), in: .policies)
+        case .record:
+            guard let key = DynamicRecord.key(entryName: id.name) else {
+                throw Self.restoreError.with(detail: "name: expected the name, type and data of a record")
             }
+            return try await delete(key, in: .records)
         case .instance:
             let location = mainLocation(tenant)
             let instanceID = String(decoding: id.instance, as: UTF8.self)
             let key = registry.layout.primaryKey(service: name, id: instanceID)
-            return try await commit(to: location.writer) {
+            return try await commit { () throws(APIError) in
                 let candidates = [location.entry(key), registry.entry(namespace: tenant, id: instanceID)]
                 // The writes of this restore may have put a key, or the instance of another service, in its place.
                 let entry = candidates.compactMap { $0 }.first { $0.storedValue == nil && $0.instance?.service == name }
+                // A build without the API must not delete what its backups could not contain.
+                _ = try api.section(of: .owner(ofOrigin: entry?.instance?.origin))
                 return planDelete(entry, at: location)
             }
         case .key:
-            let location = try await location(ofKey: id.name)
+            let location = try await location(ofKey: id.name, api.section(of: .owner(ofKey: id.name)))
             return try await commit(to: location.writer) {
-                guard let entry = location.entry(id.name), entry.storedValue != nil else { return .write([]) }
-                guard
-                    let attributes = transfer.consul.attributeIntents(
-                        ofKV: id.name, restoring: nil, isDeleting: true, in: tenant)
-                else { return .skip(Self.lockedReason) }
+                guard let entry = location.entry(id.name), let value = entry.storedValue else { return .write([]) }
+                let key = SavedEntry.Key(key: entry.key, value: value)
+                guard let attributes = attributeIntents(of: key, isDeleting: true, at: location) else {
+                    return .skip(Self.lockedReason)
+                }
                 return planDelete(entry, at: location, with: attributes)
             }
         case .directory:
-            let location = try await location(ofDirectory: id.name)
+            let location = try await location(of: id.name, in: tenant.with(.directories))
             return try await commit(to: location.writer) {
                 if expires(id.name, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
-                return planDelete(location.entry(ExplicitDirectory.storeKey(of: id.name)), at: location)
+                return planDelete(location.entry(DirectoryMarker.key(of: id.name)), at: location)
             }
         case .drain:
             guard let target = DrainRecord.Target(entryName: id.name) else {
                 throw Self.restoreError.with(detail: "name: expected instance/<ID> or host/<address>")
             }
-            if !isDryRun { try await transfer.undrain(target, in: tenant) }
-            return RestoreResult(.ok)
-        case .policy:
-            let location = mainLocation(tenant.with(.policies))
-            return try await commit(to: location.writer) {
-                planDelete(location.entry(RoutingPolicy.key(of: name)), at: location)
+            do throws(RegistryError) {
+                if !isDryRun { try await api.health.undrain(target, in: tenant) }
+            } catch {
+                throw APIError(error, failing: "Failed to delete the drain")
             }
-        case .record:
-            guard let key = DynamicRecord.key(entryName: id.name) else {
-                throw Self.restoreError.with(detail: "name: expected the name, type and data of a record")
-            }
-            let location = mainLocation(tenant.with(.records))
-            return try await commit(to: location.writer) { planDelete(location.entry(key), at: location) }
-        case .consulNode:
-            if !isDryRun { try await transfer.consul.pruneNode(name, in: tenant) }
-            return RestoreResult(.ok)
+        case .consulNode, .consulSession:
+            let section = try api.section(of: .consul)
+            if !isDryRun { try await section?.pruneRecord(named: name, in: tenant) }
         }
+        return RestoreResult(.ok)
+    }
+
+    private func delete(_ key: [UInt8], in kind: Namespace.Kind) async throws(APIError) -> RestoreResult {
+        let location = mainLocation(tenant.with(kind))
+        return try await commit { planDelete(location.entry(key), at: location) }
     }
 
     private func planDelete(_ entry: Entry?, at location: Location, with others: [Intent] = []) -> Decision {
@@ -275,14 +262,14 @@ struct NamespaceRestorer: Sendable {
     /// Why a restore must leave an entry alone; nil if it is permanent or missing.
     private func skipReason(of entry: Entry?, in registry: Registry) -> String? {
         guard let entry else { return nil }
-        if let origin = entry.catalogOrigin { return "it belongs to the \(origin.source) source" }
+        if let origin = entry.sourceOrigin { return "it belongs to the \(origin.source) source" }
         if entry.lease != nil { return "it has a lease on the server" }
         return expires(entry.key, in: registry) ? Self.expiringDirectoryReason : nil
     }
 
     private func expires(_ path: [UInt8], in registry: Registry) -> Bool {
         let directories = tenant.with(.directories)
-        return ExplicitDirectory.expires(path) { registry.entry(namespace: directories, key: $0) }
+        return DirectoryMarker.expires(path) { registry.entry(namespace: directories, key: $0) }
     }
 
     // MARK: The store
@@ -292,6 +279,8 @@ struct NamespaceRestorer: Sendable {
         let registry: Registry
         let writer: any RegistryWriter
         let namespace: Namespace
+        /// Set for the keys of an API.
+        var section: (any BackupSection)?
 
         func entry(_ key: [UInt8]) -> Entry? { registry.entry(namespace: namespace, key: key) }
 
@@ -306,17 +295,14 @@ struct NamespaceRestorer: Sendable {
     }
 
     private func mainLocation(_ namespace: Namespace) -> Location {
-        Location(registry: registry, writer: transfer.writer, namespace: namespace)
+        Location(registry: registry, writer: api.writer, namespace: namespace)
     }
 
-    private func location(ofKey key: [UInt8]) async throws(APIError) -> Location {
-        guard ConsulAPI.isKV(key) else { return try await location(of: key, in: tenant) }
+    private func location(ofKey key: [UInt8], _ section: (any BackupSection)?) async throws(APIError) -> Location {
+        guard let section else { return try await location(of: key, in: tenant) }
         try requireKeyStore()
-        return mainLocation(transfer.consul.kvNamespace(of: tenant))
-    }
-
-    private func location(ofDirectory path: [UInt8]) async throws(APIError) -> Location {
-        try await location(of: path, in: tenant.with(.directories))
+        return Location(
+            registry: registry, writer: api.writer, namespace: section.keyNamespace(of: tenant), section: section)
     }
 
     private func location(of path: [UInt8], in namespace: Namespace) async throws(APIError) -> Location {
@@ -324,16 +310,15 @@ struct NamespaceRestorer: Sendable {
         guard registry.isMirror, tenant == .default, !path.starts(with: registry.layout.prefixBytes) else {
             return mainLocation(namespace)
         }
-        guard let fullKeyspace = transfer.fullKeyspace, path.first == UInt8(ascii: "/") else {
+        guard path.first == UInt8(ascii: "/"), let store = try await api.externalKeys() else {
             throw Self.restoreError.with(detail: "this server cannot write to that part of its etcd cluster")
         }
-        let store = try await fullKeyspace.store()
-        return Location(registry: store.registry, writer: store.writer, namespace: namespace)
+        return Location(registry: store.registry, writer: ScopedWriter(store.writer), namespace: namespace)
     }
 
     /// Throws with the Redis store, which cannot hold keys, directories or Consul nodes.
     private func requireKeyStore() throws(APIError) {
-        guard transfer.writer.takesSingleWrites else { return }
+        guard api.writer.takesSingleWrites else { return }
         throw Self.restoreError.with(
             detail: "--store redis holds only instances and definitions, with their drains and policies")
     }
@@ -345,14 +330,15 @@ struct NamespaceRestorer: Sendable {
 
     /// Applies what `decide` returns, and decides again if the entry changed in between.
     private func commit(
-        to writer: any RegistryWriter, _ decide: () throws(APIError) -> Decision
+        to writer: (any RegistryWriter)? = nil, _ decide: () throws(APIError) -> Decision
     ) async throws(APIError) -> RestoreResult {
         for _ in 0..<Self.maxAttempts {
             switch try decide() {
             case .skip(let reason): return RestoreResult(.skipped, reason: reason)
             case .write(let intents, let warning):
                 do throws(RegistryError) {
-                    if !isDryRun, !intents.isEmpty { try await writer.apply(intents) }
+                    if isDryRun { try ScopedAccess.current?.check(intents) }
+                    if !isDryRun, !intents.isEmpty { try await (writer ?? api.writer).apply(intents) }
                     return RestoreResult(.ok, reason: warning)
                 } catch .preconditionFailed, .notFound {
                     continue

@@ -1,9 +1,10 @@
+import CommandSupport
 import RegistryClient
 import Settings
 
 extension APIClient {
     /// Drains an instance and adds it to `caches`. Returns false if it is not registered.
-    func drain(_ instance: ListedInstance, reason: String, caches: inout CacheNotice) async throws(UserError) -> Bool {
+    func drain(_ instance: ServiceInstance, reason: String, caches: inout CacheNotice) async throws(UserError) -> Bool {
         try await call { client throws(RegdnsError) in
             do throws(RegdnsError) {
                 let time: Duration? = try await client.drainReturningCacheTime(.instance(instance.id), reason: reason)

@@ -1,5 +1,5 @@
 import ArgumentParser
-import JSON
+import CommandSupport
 import RegistryClient
 import ServerRuntime
 import Settings

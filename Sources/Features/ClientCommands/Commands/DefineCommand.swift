@@ -1,7 +1,6 @@
 import ArgumentParser
-import Basics
+import CommandSupport
 import JSON
-import ServerRuntime
 import Settings
 
 /// `regdns define`: stores the definition of a service.
@@ -46,13 +45,9 @@ struct DefineCommand: AsyncParsableCommand {
     func run() async throws {
         let api = try client.api()
         let isNew = try await api.define(service, try await text(api))
-        switch client.format {
-        case .table:
-            StandardStreams.print((isNew ? "defined " : "replaced the definition of ") + PlainText.oneLine(service))
-        case .json:
-            StandardStreams.print(
-                JSONValue.object([("service_name", .string(service)), ("created", .bool(isNew))]).line)
-        }
+        client.format.print(
+            [(isNew ? "defined " : "replaced the definition of ") + service],
+            json: ["service_name": .string(service), "created": .bool(isNew)])
     }
 
     private func text(_ api: APIClient) async throws(UserError) -> [UInt8] {

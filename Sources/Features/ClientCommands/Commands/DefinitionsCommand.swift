@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import JSON
 import ServerRuntime
 
@@ -7,17 +8,13 @@ struct DefinitionsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "definitions", abstract: "List all service definitions.",
         usage: "regdns definitions [<options>]",
-        discussion: CommandHelp.discussion(
-            examples: "regdns definitions"))
+        discussion: CommandHelp.discussion(examples: "regdns definitions"))
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
         let definitions = try await client.api().definitions()
-        switch client.format {
-        case .table: StandardStreams.print(DefinitionReport.table(definitions).text(on: .standardOutput))
-        case .json: StandardStreams.print(JSONValue.object(definitions).line)
-        }
+        client.format.print(table: DefinitionReport.table(definitions), json: .object(definitions))
         if definitions.isEmpty, client.format == .table {
             StandardStreams.printError("regdns: no services are defined; add one with 'regdns define SERVICE FILE'")
         }

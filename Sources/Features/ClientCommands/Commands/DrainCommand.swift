@@ -1,6 +1,5 @@
 import ArgumentParser
-import Basics
-import JSON
+import CommandSupport
 import RegistryClient
 import ServerRuntime
 import Settings
@@ -52,6 +51,7 @@ struct DrainCommand: AsyncParsableCommand {
     }
 
     private func drain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
+        let target = try await target.resolved(with: api)
         let instances = try await api.instances(service: target.service)
         var drained: [String] = []
         var caches = CacheNotice()

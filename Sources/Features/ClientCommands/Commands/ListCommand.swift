@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import CommandSupport
 import ServerRuntime
 
 /// `regdns list`: lists all services or all instances.

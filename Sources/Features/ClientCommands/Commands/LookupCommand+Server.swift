@@ -1,22 +1,42 @@
 import Basics
+import CommandSupport
 import DNSClient
 import HTTPClient
 import ServerRuntime
 import Settings
 
 extension LookupCommand {
+    /// Whether the query goes to the HTTP port of the client's server, because no option selects a DNS server.
+    var usesHTTPPort: Bool {
+        let variable = ProcessEnvironment.environment[ClientVariables.server] ?? ""
+        return dns == nil && !tls && !https && !(client.servers.isEmpty && variable.isEmpty)
+    }
+
+    /// Warns about each option that does not apply to the selected server.
+    func warnAboutUnusedOptions() {
+        func warn(_ options: [(flag: String, value: String?)], _ text: String) {
+            for option in options where option.value != nil {
+                StandardStreams.printError("regdns: \(option.flag): has no effect \(text)")
+            }
+        }
+        warn([("--namespace", client.namespace)], "on a DNS query; query a name in the namespace's domain instead")
+        let isEncrypted = tls || https || dns?.contains("://") == true
+        let plain = "on a plain DNS query; add --tls or --https"
+        if !isEncrypted { warn([("--server-name", serverName)], plain) }
+        if usesHTTPPort { return }
+        if !isEncrypted { warn([("--cacert", client.cacert), ("--cert", client.cert), ("--key", client.key)], plain) }
+        warn([("--token", client.token), ("--token-file", client.tokenFile)], "on a DNS query; add --explain")
+        if dns != nil || tls {
+            warn([("--server", client.servers.first)], "with \(dns == nil ? "--tls" : "--dns"); use only one of them")
+        }
+    }
+
     /// The server that `--dns`, `--tls`, `--https` and `--server-name` select, or nil for plain DNS.
     func encryptedServer() throws(UserError) -> UpstreamAddress? {
         if tls, https {
             throw UserError(what: "--tls", why: "cannot be combined with --https", remedy: "use only one of them")
         }
-        guard let text = try encryptedServerText() else {
-            let options = [("--server-name", serverName), ("--cacert", client.cacert)]
-            for (flag, value) in options where value != nil {
-                StandardStreams.printError("regdns: \(flag): has no effect on a plain DNS query; add --tls or --https")
-            }
-            return nil
-        }
+        guard let text = try encryptedServerText() else { return nil }
         do {
             return try UpstreamAddress(parsing: text)
         } catch {

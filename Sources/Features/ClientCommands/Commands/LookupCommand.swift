@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import CommandSupport
 import DNSClient
 import DNSWire
 import JSON
@@ -15,6 +16,9 @@ struct LookupCommand: AsyncParsableCommand {
             """
             Prints the data of each answer record on its own line, like 'dig +short'. If NAME is an IP address, \
             sends a reverse query. Exits with status 1 if there is no answer.
+
+            The query goes to --dns. Without that option, it goes to the HTTP port in --server or REGDNS_SERVER, and \
+            otherwise to 127.0.0.1:5354.
 
             With --tls or --https, the query is encrypted and the server's certificate is verified against --cacert \
             or the system's CAs. --dns also accepts the tls:// and https:// addresses of 'regdns serve --forward'.
@@ -35,7 +39,7 @@ struct LookupCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "DNS server to query: IP[:PORT], or a tls:// or https:// URL (default: 127.0.0.1:5354).",
+            "DNS server to query: IP[:PORT], or a tls:// or https:// URL.",
             valueName: "ADDRESS"))
     var dns: String?
 
@@ -54,23 +58,16 @@ struct LookupCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
+    private static let localServer = "127.0.0.1:5354"
+
     func run() async throws {
         if traceForward { throw UserError.notInThisVersion("--trace-forward", remedy: "use --explain") }
         let question = try question()
         if explain { return try await explain(question) }
-        if client.namespace != nil {
-            StandardStreams.printError(
-                "regdns: --namespace: has no effect on a DNS query; query a name in the namespace's domain instead")
-        }
+        warnAboutUnusedOptions()
         let reply = try await send(question)
-        switch client.output ?? .table {
-        case .table:
-            for record in reply.message.answers {
-                StandardStreams.print(PlainText.oneLine(RecordText.format(type: record.type, rdata: record.rdata)))
-            }
-        case .json:
-            StandardStreams.print(LookupReport.json(reply, question))
-        }
+        let records: [String] = reply.message.answers.map { RecordText.format(type: $0.type, rdata: $0.rdata) }
+        (client.output ?? .table).print(records, json: LookupReport.json(reply, question))
         try requireAnswer(reply.message.rcode.name, hasAnswers: !reply.message.answers.isEmpty, question)
     }
 
@@ -80,7 +77,17 @@ struct LookupCommand: AsyncParsableCommand {
                 authorities: client.cacert, certificate: client.cert, key: client.key)
             return try await EncryptedLookup(server: server, certificates: certificates).send(question)
         }
-        guard let server = SocketEndpoint.parse(dns ?? "127.0.0.1:5354", defaultPort: 53), server.port != 0 else {
+        if usesHTTPPort {
+            do throws(UserError) {
+                return try await client.api().selecting(namespace: nil).query(question)
+            } catch {
+                // Scripts set the variable for other commands, and may rely on the local DNS port.
+                guard client.servers.isEmpty else { throw error }
+                let remedy = "querying \(Self.localServer) instead of \(ClientVariables.server)"
+                StandardStreams.printError(error.with(remedy: remedy).description)
+            }
+        }
+        guard let server = SocketEndpoint.parse(dns ?? Self.localServer, defaultPort: 53), server.port != 0 else {
             throw UserError(
                 what: "--dns", why: "\(PlainText.quoted(dns ?? "")) is not the address of a DNS server",
                 remedy: "use IP:PORT, such as 127.0.0.1:5354")
@@ -96,10 +103,7 @@ struct LookupCommand: AsyncParsableCommand {
                 remedy: "select the server with --server")
         }
         let response = try await client.api().lookup(question)
-        switch client.output ?? .table {
-        case .table: StandardStreams.print(ExplainedLookupReport.text(response))
-        case .json: StandardStreams.print(response.line)
-        }
+        (client.output ?? .table).print(ExplainedLookupReport.lines(response), json: response)
         let records = response.member("answers")?.arrayValue ?? []
         try requireAnswer(response.member("rcode")?.stringValue ?? "", hasAnswers: !records.isEmpty, question)
     }

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Basics
-import JSON
+import CommandSupport
 import RegistryClient
 import ServerRuntime
 import Settings
@@ -87,10 +87,7 @@ struct PolicyCommand: AsyncParsableCommand {
     private func delete(_ service: String, _ api: APIClient) async throws(UserError) {
         let existed = try await api.call { client throws(RegdnsError) in try await client.deletePolicy(of: service) }
         guard existed else { throw Self.missing(service) }
-        switch client.format {
-        case .table: StandardStreams.print("deleted the policy of \(PlainText.oneLine(service))")
-        case .json: StandardStreams.print(JSONValue.object([("deleted", .texts([service]))]).line)
-        }
+        client.format.print(["deleted the policy of \(service)"], json: ["deleted": .texts([service])])
     }
 
     /// Returns the policy with the given options applied.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import CommandSupport
 import Glibc
 import RegistryClient
 import Settings
@@ -58,7 +59,7 @@ struct RunCommand: AsyncParsableCommand {
 
     func run() async throws {
         let instance = try instance()
-        guard let stopTimeout = DurationText.parse(stopTimeout) else {
+        guard let stopTimeout = ValueParser.duration.read(stopTimeout) else {
             throw UserError(
                 what: "--stop-timeout", why: "\(PlainText.quoted(stopTimeout)) is not a duration",
                 remedy: "use a value such as 10s or 1m")

@@ -1,7 +1,6 @@
 import ArgumentParser
-import Basics
+import CommandSupport
 import JSON
-import ServerRuntime
 import Settings
 
 /// `regdns undefine`: deletes the definition of a service.
@@ -22,9 +21,6 @@ struct UndefineCommand: AsyncParsableCommand {
 
     func run() async throws {
         guard try await client.api().undefine(service) else { throw UserError.undefined(service) }
-        switch client.format {
-        case .table: StandardStreams.print("deleted the definition of \(PlainText.oneLine(service))")
-        case .json: StandardStreams.print(JSONValue.object([("deleted", .texts([service]))]).line)
-        }
+        client.format.print(["deleted the definition of \(service)"], json: ["deleted": .texts([service])])
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import RegistryClient
 import ServerRuntime
 import Settings
@@ -36,6 +37,7 @@ struct UndrainCommand: AsyncParsableCommand {
     }
 
     private func undrain(_ target: InstanceTarget, _ api: APIClient) async throws(UserError) {
+        let target = try await target.resolved(with: api)
         let drains = try await api.drains()
         let instances = try await api.instances(service: target.service)
         let matches = target.matches(among: instances)
@@ -76,7 +78,7 @@ struct UndrainCommand: AsyncParsableCommand {
     }
 
     /// Returns a notice for each instance that a drain of its host keeps out of service.
-    private func hostDrainNotices(_ instances: [ListedInstance], _ drains: [ServiceDrain]) -> [UserError] {
+    private func hostDrainNotices(_ instances: [ServiceInstance], _ drains: [ServiceDrain]) -> [UserError] {
         let hosts = drains.compactMap(\.host)
         return instances.compactMap { instance in
             hosts.first { instance.isOn(host: $0) }.map { host in

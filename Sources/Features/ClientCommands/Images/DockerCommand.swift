@@ -1,6 +1,5 @@
 import FoundationEssentials
 import JSON
-import RegistryStore
 import ServerRuntime
 import Settings
 import Subprocess

@@ -1,21 +1,40 @@
+import Basics
 import HTTPClient
-package import JSON
+import JSON
 import NIOCore
 import NIOHTTP1
-import RegistryStore
-package import Settings
+import Settings
 
-/// The image endpoints, which the command-line programs use.
-extension DockerClient {
+/// A client for the image endpoints of the Docker Engine API.
+struct ImageClient: Sendable {
+    private static let hostVariable: String = "DOCKER_HOST"
+
+    private let origin: HTTPOrigin
+    private let agent: HTTPAgent
+
+    /// Connects to the engine in `DOCKER_HOST`, or to the local socket if the variable is not set.
+    init(environment: [String: String] = ProcessEnvironment.environment) throws(UserError) {
+        let host = environment[Self.hostVariable].flatMap { $0.isEmpty ? nil : $0 } ?? "unix:///var/run/docker.sock"
+        let usesTLS = environment["DOCKER_TLS_VERIFY"]?.isEmpty == false
+        guard !usesTLS, let origin = HTTPOrigin.dockerHost(host), !origin.isSecure else {
+            throw UserError(
+                what: Self.hostVariable,
+                why: "\(PlainText.quoted(host)) is not a Unix socket or a TCP address without TLS",
+                remedy: "omit -content-id to use the Docker CLI")
+        }
+        self.origin = origin
+        agent = HTTPAgent(origin, settings: HTTPAgent.Settings(maxIdleConnections: 0))
+    }
+
     /// Returns `name` without its tag and digest. A colon before the last slash separates a port, not a tag.
-    package static func repository(of name: String) -> String {
+    static func repository(of name: String) -> String {
         let plain = name.prefix { $0 != "@" }
         let start = plain.lastIndex(of: "/") ?? plain.startIndex
         return String(plain[start...].lastIndex(of: ":").map { plain[..<$0] } ?? plain)
     }
 
     /// The engine's description of an image, or nil if it does not have the image.
-    package func inspect(_ image: String) async throws(UserError) -> JSONValue? {
+    func inspect(_ image: String) async throws(UserError) -> JSONValue? {
         // The Engine API expects the slashes in an image name unescaped.
         let path = image.split(separator: "/").map { PercentEncoding.part(String($0)) }.joined(separator: "/")
         let reply: HTTPReply
@@ -33,7 +52,7 @@ extension DockerClient {
     }
 
     /// Pulls an image without registry credentials.
-    package func pull(_ image: String) async throws(UserError) {
+    func pull(_ image: String) async throws(UserError) {
         // Without a tag or digest, the engine would pull every tag of the repository.
         let tag = Self.repository(of: image) == image ? "&tag=latest" : ""
         var request = HTTPRequest(.POST, "/images/create?fromImage=\(PercentEncoding.part(image))\(tag)", body: [])
@@ -75,7 +94,7 @@ extension DockerClient {
     }
 
     /// Returns the error for an image that the engine cannot provide.
-    package func refusal(_ why: String, _ image: String) -> UserError {
+    func refusal(_ why: String, _ image: String) -> UserError {
         UserError(
             .refused, what: "Docker engine \(origin)", why: why,
             remedy: "check the image name; for a private image, run 'docker login' and 'docker pull \(image)'")

@@ -1,6 +1,4 @@
-import DockerSource
 import JSON
-import RegistryStore
 import Settings
 
 /// An image description from `docker image inspect` or `GET /images/NAME/json`.
@@ -28,7 +26,7 @@ struct ImageRecord: Sendable {
 
     /// Returns the `REPOSITORY@DIGEST` reference for pulling the image that was pushed as `name`.
     func pushed(as name: String) throws(UserError) -> String {
-        let repository = DockerClient.repository(of: name)
+        let repository = ImageClient.repository(of: name)
         let digest = digests.compactMap { text -> Substring? in
             guard let mark = text.lastIndex(of: "@") else { return nil }
             let isSame = Self.shortName(text[..<mark]) == Self.shortName(repository[...])

@@ -1,14 +1,13 @@
 import Basics
 import Files
 import JSON
-import RegistryStore
-package import Settings
+import Settings
 
 /// The service configuration of PhysarumSM, a peer-to-peer service manager whose registry regdns can replace. It holds
 /// a service's requirements and how to build its image.
 ///
 /// Field names are case-insensitive. Null values and unknown fields are ignored.
-package struct ServiceConfig: Hashable, Sendable {
+struct ServiceConfig: Hashable, Sendable {
     /// A file that is copied into the image.
     struct Copy: Hashable, Sendable {
         let source: String
@@ -35,7 +34,7 @@ package struct ServiceConfig: Hashable, Sendable {
     private let path: String
     private static let maxFileBytes = 1 << 20
 
-    package init(path: String) throws(UserError) {
+    init(path: String) throws(UserError) {
         let text: [UInt8]
         do throws(TextFile.ReadError) {
             text = try TextFile.utf8(path, maxBytes: Self.maxFileBytes)
@@ -46,7 +45,7 @@ package struct ServiceConfig: Hashable, Sendable {
     }
 
     /// Parses the contents of a configuration file. `path` is used in error messages.
-    package init(path: String, text: [UInt8]) throws(UserError) {
+    init(path: String, text: [UInt8]) throws(UserError) {
         self.path = path
         var reader = JSONReader(text, skipsByteOrderMark: true)
         do throws(JSONError) {

@@ -1,43 +1,37 @@
 import Basics
-import DockerSource
+import CommandSupport
 import Files
 import FoundationEssentials
-package import JSON
-import RegistryStore
-package import Settings
+import JSON
+import Settings
 
 /// Builds, pushes and pulls the image described by a PhysarumSM service configuration.
-package struct ServiceImage: Sendable {
+struct ServiceImage: Sendable {
     /// A sidecar program that discovers other services on behalf of the service.
-    package struct Proxy: Sendable {
+    struct Proxy: Sendable {
         let path: String
         /// The command that starts the proxy, or nil for PhysarumSM's default.
-        let command: String?
-
-        package init(path: String, command: String? = nil) {
-            self.path = path
-            self.command = command
-        }
+        var command: String?
     }
 
     /// The hashes that identify an image in a service definition.
-    package struct Hashes: Hashable, Sendable {
-        package let content: String
+    struct Hashes: Hashable, Sendable {
+        let content: String
         /// The `REPOSITORY@DIGEST` reference for pulling the image.
-        package let docker: String
+        let docker: String
     }
 
-    package let config: ServiceConfig
+    let config: ServiceConfig
     /// The name that the image is pushed under.
-    package let name: String
+    let name: String
     /// The service name that the proxy announces.
-    package let service: String
+    let service: String
     /// The directory that files are copied from.
-    var folder: String
+    var folder: String = "."
     /// The proxy, or nil to run the service without one.
-    package var proxy: Proxy?
+    var proxy: Proxy?
     /// Called with a message for each step.
-    package let onStep: @Sendable (String) -> Void
+    let onStep: @Sendable (String) -> Void
     /// Called with each line of Docker's output. If it is nil, the output goes to standard error.
     var onDockerOutput: (@Sendable (String) -> Void)?
 
@@ -47,21 +41,8 @@ package struct ServiceImage: Sendable {
     private static let proxyName = "proxy"
     private static let proxyConfigName = "conf.json"
 
-    package init(
-        config: ServiceConfig, name: String, service: String, folder: String = ".", proxy: Proxy? = nil,
-        onStep: @escaping @Sendable (String) -> Void, onDockerOutput: (@Sendable (String) -> Void)? = nil
-    ) {
-        self.config = config
-        self.name = name
-        self.service = service
-        self.folder = folder
-        self.proxy = proxy
-        self.onStep = onStep
-        self.onDockerOutput = onDockerOutput
-    }
-
     /// Builds and pushes an image and returns the service definition for `regdns define --build`.
-    package static func definition(
+    static func definition(
         of service: String, building config: String, as name: String
     ) async throws(UserError) -> JSONValue {
         let progress = ProgressLine()
@@ -76,7 +57,7 @@ package struct ServiceImage: Sendable {
 
     // MARK: Building
 
-    package func build() async throws(UserError) {
+    func build() async throws(UserError) {
         onStep("Building new image")
         onStep("Dockerfile for \(service):\n\(dockerfile)")
         try await DockerCommand.run(
@@ -86,7 +67,7 @@ package struct ServiceImage: Sendable {
     }
 
     /// Pushes the image that was built.
-    package func push(contentID: String? = nil) async throws(UserError) -> Hashes {
+    func push(contentID: String? = nil) async throws(UserError) -> Hashes {
         onStep("Pushing the image")
         try await DockerCommand.run(
             "push", name, remedy: "check the image name, and run 'docker login'", onDockerOutput: onDockerOutput)
@@ -95,7 +76,7 @@ package struct ServiceImage: Sendable {
     }
 
     /// Pulls an existing image.
-    package func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
+    func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
         onStep("Pulling existing image")
         try await DockerCommand.run(
             "pull", name, remedy: "check the image name; for a private image, run 'docker login'")
@@ -104,8 +85,8 @@ package struct ServiceImage: Sendable {
     }
 
     /// The hashes of an image whose content ID is known. Pulls the image only if the engine does not have it.
-    package func existing(contentID: String) async throws(UserError) -> Hashes {
-        let engine = try DockerClient()
+    func existing(contentID: String) async throws(UserError) -> Hashes {
+        let engine = try ImageClient()
         var description = try await engine.inspect(name)
         if description == nil {
             // Only the Docker CLI has the user's registry credentials.
@@ -208,7 +189,7 @@ package struct ServiceImage: Sendable {
 
 extension ServiceConfig {
     /// Returns the service definition to store in regdns.
-    package func definition(_ hashes: ServiceImage.Hashes) -> JSONValue {
+    func definition(_ hashes: ServiceImage.Hashes) -> JSONValue {
         func rtt(_ time: Int64) -> JSONValue { .object([("rtt", .number("\(time)"))]) }
         let network = JSONValue.object([("soft", rtt(softRTT)), ("hard", rtt(hardRTT))])
         return .object([

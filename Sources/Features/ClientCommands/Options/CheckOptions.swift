@@ -1,6 +1,5 @@
 import ArgumentParser
 import Basics
-import JSON
 import RegistryClient
 import RegistryStore
 import Settings
@@ -133,7 +132,7 @@ struct CheckOptions: ParsableArguments {
     }
 
     private static func duration(_ text: String, flag: String) throws(UserError) -> Duration {
-        guard let duration = DurationText.parse(text) else {
+        guard let duration = ValueParser.duration.read(text) else {
             throw UserError(
                 what: flag, why: "\(PlainText.quoted(text)) is not a duration",
                 remedy: "use a value such as 500ms or 2s"

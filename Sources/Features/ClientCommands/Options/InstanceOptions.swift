@@ -1,6 +1,5 @@
 import ArgumentParser
 import Basics
-import JSON
 import RegistryClient
 import Settings
 
@@ -63,7 +62,7 @@ struct InstanceOptions: ParsableArguments {
 
     private static func lease(_ text: String) throws(UserError) -> NewInstance.Lease {
         if text == "never" { return .never }
-        guard let duration = DurationText.parse(text), duration.components.attoseconds == 0,
+        guard let duration = ValueParser.duration.read(text), duration.components.attoseconds == 0,
             duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
         else {
             throw UserError(

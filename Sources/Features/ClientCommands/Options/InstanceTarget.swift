@@ -1,4 +1,6 @@
 import Basics
+import CommandSupport
+import RegistryClient
 import Settings
 
 /// A `SERVICE[/ID]` argument, which selects one instance or every instance of a service.
@@ -16,15 +18,29 @@ struct InstanceTarget: Sendable {
         id = parts.dropFirst().first
     }
 
+    private init(service: Substring, id: Substring) { (self.service, self.id) = (String(service), String(id)) }
+
+    /// Returns the target split at the slash that selects a registered instance, because both a service name and an ID
+    /// may contain slashes.
+    func resolved(with api: APIClient) async throws(UserError) -> InstanceTarget {
+        guard id?.contains("/") == true else { return self }
+        let text = text
+        for slash in text.indices where text[slash] == "/" {
+            let target = InstanceTarget(service: text[..<slash], id: text[slash...].dropFirst())
+            if !target.matches(among: try await api.instances(service: target.service)).isEmpty { return target }
+        }
+        return self
+    }
+
     var text: String { id.map { "\(service)/\($0)" } ?? service }
 
     /// Returns those of the service's instances that the target selects.
-    func matches(among instances: [ListedInstance]) -> [ListedInstance] {
+    func matches(among instances: [ServiceInstance]) -> [ServiceInstance] {
         instances.filter { id == nil || $0.id == id }
     }
 
     /// Returns the error for a target that selects none of the service's instances, suggesting a similar ID.
-    func notRegistered(among instances: [ListedInstance]) -> UserError {
+    func notRegistered(among instances: [ServiceInstance]) -> UserError {
         let suggestion = id.map { EditDistance.suggestionText($0, among: instances.map(\.id)) { "\(service)/\($0)" } }
         return UserError(
             .refused, what: text, why: "is not registered",

@@ -14,13 +14,13 @@ struct CacheNotice: Sendable {
     /// Includes one drain.
     ///
     /// - Parameter reported: The server's figure. Earlier releases have none, so it is derived from `instances`.
-    mutating func add(_ reported: Duration?, of instances: [ListedInstance]) {
+    mutating func add(_ reported: Duration?, of instances: [ServiceInstance]) {
         if let reported {
             seconds = max(seconds, reported.components.seconds)
             return
         }
         for instance in instances {
-            let limit: Int64? = [instance.answerTTL, instance.leaseSeconds].compactMap { $0 }.min()
+            let limit: Int64? = [instance.answerTTL, instance.lease].compactMap { $0?.components.seconds }.min()
             if limit == nil { assumesDefaultTTL = true }
             seconds = max(seconds, limit ?? Self.defaultTTL)
         }

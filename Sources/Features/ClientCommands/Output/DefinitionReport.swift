@@ -1,5 +1,5 @@
+import CommandSupport
 import JSON
-import RegistryStore
 
 /// Formats service definitions.
 enum DefinitionReport {

@@ -1,7 +1,5 @@
-import Basics
-import JSON
+import CommandSupport
 import RegistryClient
-import ServerRuntime
 
 /// Formats drains, and the results of `regdns drain` and `regdns undrain`.
 enum DrainReport {
@@ -9,33 +7,24 @@ enum DrainReport {
     ///
     /// - Parameter action: `drained` or `undrained`.
     static func print(_ action: String, ids: [String], of service: String, _ format: OutputFormat) {
-        switch format {
-        case .table: for id in ids { StandardStreams.print(PlainText.oneLine("\(action) \(service)/\(id)")) }
-        case .json: StandardStreams.print(JSONValue.object([(action, .texts(ids))]).line)
-        }
+        format.print(ids.map { "\(action) \(service)/\($0)" }, json: [action: .texts(ids)])
     }
 
     /// Prints the host whose drain changed, with its current instances.
-    static func print(_ action: String, host: String, instances: [ListedInstance], _ format: OutputFormat) {
-        switch format {
-        case .table: StandardStreams.print(PlainText.oneLine("\(action) host \(host) (\(count(instances.count)))"))
-        case .json:
-            let ids = instances.map(\.id).sorted()
-            StandardStreams.print(JSONValue.object([(action, .texts(ids)), ("host", .string(host))]).line)
-        }
+    static func print(_ action: String, host: String, instances: [ServiceInstance], _ format: OutputFormat) {
+        format.print(
+            ["\(action) host \(host) (\(count(instances.count)))"],
+            json: [action: .texts(instances.map(\.id).sorted()), "host": .string(host)])
     }
 
     /// Prints a list of drains.
     ///
     /// - Parameter instances: The namespace's instances, which supply the service names.
-    static func print(_ drains: [ServiceDrain], instances: [ListedInstance], _ format: OutputFormat) {
-        switch format {
-        case .table: StandardStreams.print(table(drains, instances).text(on: .standardOutput))
-        case .json: StandardStreams.print(JSONValue.array(drains.map(\.json)).line)
-        }
+    static func print(_ drains: [ServiceDrain], instances: [ServiceInstance], _ format: OutputFormat) {
+        format.print(table: table(drains, instances), json: .array(drains.map(\.json)))
     }
 
-    private static func table(_ drains: [ServiceDrain], _ instances: [ListedInstance]) -> TextTable {
+    private static func table(_ drains: [ServiceDrain], _ instances: [ServiceInstance]) -> TextTable {
         let services = Dictionary(instances.map { ($0.id, $0.service) }) { first, _ in first }
         return TextTable(
             columns: [

@@ -1,10 +1,9 @@
-import Basics
 import JSON
 
 /// Formats the human-readable output of `regdns lookup --explain`.
 enum ExplainedLookupReport {
     /// Returns a summary line, the records in dig's format, and then the explanation.
-    static func text(_ response: JSONValue) -> String {
+    static func lines(_ response: JSONValue) -> [String] {
         func field(_ name: String) -> String { response.member(name)?.stringValue ?? "" }
         var head = "\(field("name")) \(field("type")): \(field("rcode")) (\(field("source")))"
         if response.member("truncated")?.boolValue == true { head += ", truncated" }
@@ -19,7 +18,7 @@ enum ExplainedLookupReport {
             lines.append("explanation:")
             lines += reasons.compactMap { $0.member("text")?.stringValue }.map { "  " + $0 }
         }
-        return lines.map(PlainText.oneLine).joined(separator: "\n")
+        return lines
     }
 
     private static func record(_ record: JSONValue) -> String {

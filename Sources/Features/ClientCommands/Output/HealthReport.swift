@@ -1,24 +1,27 @@
+import CommandSupport
 import RegistryClient
 
 /// Formats the health of instances. Reasons and outputs come from backends, and table cells escape them.
 enum HealthReport {
-    /// The columns that a table gets if any of its rows has health.
-    static let columns: [TextTable.Column] = [
+    private static let columns: [TextTable.Column] = [
         .init(title: "HEALTH"), .init(title: "REASON", cut: .end, defaultValue: "-"),
     ]
 
-    /// Returns the cells of `columns` for one instance.
-    static func cells(_ health: ServiceHealth?) -> [TextTable.Cell] {
-        [health.map { state($0.state) } ?? "-", text(health?.reason ?? "")]
+    /// Adds the health columns to a table of instances, if any of them has health.
+    static func appendColumns(to table: inout TextTable, for health: [ServiceHealth?]) {
+        guard health.contains(where: { $0 != nil }) else { return }
+        table.append(columns, cells: health.map { [$0.map { state($0.state) } ?? "-", text($0?.reason ?? "")] })
     }
 
-    /// Returns the cells of `columns` for a service.
-    static func cells(_ summary: HealthSummary?) -> [TextTable.Cell] {
-        [summary.map { .init($0.text, tone(of: $0.state)) } ?? "-", text(summary?.reason ?? "")]
+    /// Adds the health columns to a table of services, if any of them has health.
+    static func appendColumns(to table: inout TextTable, for summaries: [HealthSummary?]) {
+        guard summaries.contains(where: { $0 != nil }) else { return }
+        let states: [TextTable.Cell] = summaries.map { $0.map { .init($0.text, tone(of: $0.state)) } ?? "-" }
+        table.append(columns, cells: zip(states, summaries).map { [$0, text($1?.reason ?? "")] })
     }
 
     /// Returns a table with a row for each check and each drain, or nil if there are none.
-    static func checks(of instances: [ListedInstance]) -> TextTable? {
+    static func checks(of instances: [ServiceInstance]) -> TextTable? {
         var rows: [[TextTable.Cell]] = []
         for instance in instances {
             guard let health = instance.health else { continue }

@@ -1,4 +1,3 @@
-import JSON
 import RegistryClient
 
 /// The health of a service's instances, reduced to the state that most needs attention.

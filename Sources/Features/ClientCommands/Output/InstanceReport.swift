@@ -1,5 +1,5 @@
 import Basics
-import JSON
+import CommandSupport
 import RegistryClient
 import ServerRuntime
 
@@ -8,19 +8,15 @@ enum InstanceReport {
     /// Prints instances sorted by service and ID.
     ///
     /// - Parameter service: The service name, if all instances belong to one service.
-    static func print(_ instances: [ListedInstance], _ format: OutputFormat, of service: String? = nil) {
+    static func print(_ instances: [ServiceInstance], _ format: OutputFormat, of service: String? = nil) {
         let sorted = instances.sorted { ($0.service, $0.id) < ($1.service, $1.id) }
-        switch format {
-        case .json: StandardStreams.print(JSONValue.array(sorted.map(\.json)).line)
-        case .table:
-            StandardStreams.print(table(sorted, of: service).text(on: .standardOutput))
-            guard service != nil, let checks = HealthReport.checks(of: sorted) else { return }
-            StandardStreams.print("\n" + checks.text(on: .standardOutput))
-        }
+        format.print(table: table(sorted, of: service), json: .array(sorted.map(\.json)))
+        guard format == .table, service != nil, let checks = HealthReport.checks(of: sorted) else { return }
+        StandardStreams.print("\n" + checks.text(on: .standardOutput))
     }
 
     /// Returns the instance table. Lease and TTL are adjacent columns because users often confuse them.
-    static func table(_ instances: [ListedInstance], of service: String? = nil) -> TextTable {
+    static func table(_ instances: [ServiceInstance], of service: String? = nil) -> TextTable {
         var table = TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .end, defaultValue: service), .init(title: "ID", cut: .middle),
@@ -33,32 +29,32 @@ enum InstanceReport {
             ],
             rows: instances.map { instance in
                 [
-                    .init(instance.service), .init(instance.id), .init(instance.endpoint), .init(instance.endpointType),
-                    .init(instance.status.isEmpty ? "-" : instance.status, tone(ofStatus: instance.status)),
-                    .init(instance.leaseSeconds.map { DurationText.format(.seconds($0)) } ?? "none"),
-                    .init(instance.answerTTL.map { DurationText.format(.seconds($0)) } ?? "default"),
+                    .init(instance.service), .init(instance.id), .init(instance.endpoint),
+                    .init(instance.type.rawValue),
+                    statusCell(instance.status.rawValue),
+                    .init(instance.lease.map(DurationText.format) ?? "none"),
+                    .init(instance.answerTTL.map(DurationText.format) ?? "default"),
                     .init(instance.tags.isEmpty ? "-" : instance.tags.joined(separator: ",")),
                     dnsCell(instance),
                     .init(instance.names.isEmpty ? "-" : instance.names.joined(separator: ",")),
                 ]
             })
-        if instances.contains(where: { $0.health != nil }) {
-            table.append(HealthReport.columns, cells: instances.map { HealthReport.cells($0.health) })
-        }
+        HealthReport.appendColumns(to: &table, for: instances.map(\.health))
         return table
     }
 
-    private static func dnsCell(_ instance: ListedInstance) -> TextTable.Cell {
+    private static func dnsCell(_ instance: ServiceInstance) -> TextTable.Cell {
         guard let reason = instance.dnsReason else { return "yes" }
         // The REASON column already explains an unhealthy instance.
         return .init(instance.health?.state.isHealthy == false ? "no" : "no: \(reason)", .suspect)
     }
 
-    private static func tone(ofStatus status: String) -> Screen.Tone? {
+    private static func statusCell(_ status: String) -> TextTable.Cell {
         switch status.uppercased() {
-        case "", "UP": nil
-        case "STARTING", "WARNING": .suspect
-        default: .down
+        case "": "-"
+        case "UP": .init(status)
+        case "STARTING", "WARNING": .init(status, .suspect)
+        default: .init(status, .down)
         }
     }
 }

@@ -1,11 +1,10 @@
 import DNSClient
 import DNSWire
 import JSON
-import RegistryStore
 
 /// Formats the JSON output of `regdns lookup`.
 enum LookupReport {
-    static func json(_ reply: NameServer.Reply, _ question: Question) -> String {
+    static func json(_ reply: NameServer.Reply, _ question: Question) -> JSONValue {
         let message = reply.message
         func records(_ records: [ResourceRecord]) -> JSONValue {
             .array(
@@ -23,6 +22,6 @@ enum LookupReport {
             ("authoritative", .bool(message.flags.contains(.authoritative))), ("tcp", .bool(reply.transport == .tcp)),
             ("answers", records(message.answers)), ("authorities", records(message.authorities)),
             ("additionals", records(message.additionals)),
-        ]).line
+        ])
     }
 }

@@ -1,21 +1,14 @@
-import JSON
+import CommandSupport
 import RegistryClient
-import ServerRuntime
 
 /// Formats routing policies.
 enum PolicyReport {
     static func print(_ policy: ServicePolicy, of service: String, _ format: OutputFormat) {
-        switch format {
-        case .table: print([(service, policy)], format)
-        case .json: StandardStreams.print(json(policy, of: service).line)
-        }
+        format.print(table: table([(service, policy)]), json: json(policy, of: service))
     }
 
     static func print(_ policies: [(service: String, policy: ServicePolicy)], _ format: OutputFormat) {
-        switch format {
-        case .table: StandardStreams.print(table(policies).text(on: .standardOutput))
-        case .json: StandardStreams.print(JSONValue.array(policies.map { json($0.policy, of: $0.service) }).line)
-        }
+        format.print(table: table(policies), json: .array(policies.map { json($0.policy, of: $0.service) }))
     }
 
     private static func json(_ policy: ServicePolicy, of service: String) -> JSONValue {

@@ -1,6 +1,5 @@
 import Basics
 import FoundationEssentials
-import HTTPAdmin
 import RegistryClient
 import RegistryStore
 import Settings

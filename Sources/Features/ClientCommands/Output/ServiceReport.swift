@@ -1,6 +1,5 @@
-import JSON
+import CommandSupport
 import RegistryClient
-import ServerRuntime
 
 /// Formats service summaries.
 enum ServiceReport {
@@ -15,32 +14,29 @@ enum ServiceReport {
         let health: HealthSummary?
     }
 
-    static func services(of instances: [ListedInstance]) -> [Service] {
+    static func services(of instances: [ServiceInstance]) -> [Service] {
         Dictionary(grouping: instances, by: \.service).map { name, serviceInstances in
             var health: [String: ServiceHealth] = [:]
             for instance in serviceInstances { health[instance.id] = instance.health }
             return Service(
                 name: name, tags: Set(serviceInstances.flatMap(\.tags)).sorted(), instances: serviceInstances.count,
-                up: serviceInstances.count { $0.status.isEmpty || $0.status.uppercased() == "UP" },
+                up: serviceInstances.count(where: \.isUp),
                 // An instance's first name is the one that all instances of the service share.
                 dnsName: serviceInstances.lazy.compactMap(\.names.first).first, health: HealthSummary(health))
         }.sorted { $0.name < $1.name }
     }
 
     static func print(_ services: [Service], _ format: OutputFormat) {
-        switch format {
-        case .table: StandardStreams.print(table(services).text(on: .standardOutput))
-        case .json:
-            let rows = services.map { service in
-                var fields: [(String, JSONValue)] = [
-                    ("service_name", .string(service.name)), ("instances", .integer(service.instances)),
-                    ("up", .integer(service.up)), ("tags", .texts(service.tags)),
-                ]
-                if let dnsName = service.dnsName { fields.append(("dns_name", .string(dnsName))) }
-                return JSONValue.object(fields + (service.health?.fields ?? []))
-            }
-            StandardStreams.print(JSONValue.array(rows).line)
-        }
+        format.print(table: table(services), json: .array(services.map(json)))
+    }
+
+    private static func json(_ service: Service) -> JSONValue {
+        var fields: [(String, JSONValue)] = [
+            ("service_name", .string(service.name)), ("instances", .integer(service.instances)),
+            ("up", .integer(service.up)), ("tags", .texts(service.tags)),
+        ]
+        if let dnsName = service.dnsName { fields.append(("dns_name", .string(dnsName))) }
+        return .object(fields + (service.health?.fields ?? []))
     }
 
     static func table(_ services: [Service]) -> TextTable {
@@ -58,9 +54,7 @@ enum ServiceReport {
                     .init(service.dnsName ?? "-"),
                 ]
             })
-        if services.contains(where: { $0.health != nil }) {
-            table.append(HealthReport.columns, cells: services.map { HealthReport.cells($0.health) })
-        }
+        HealthReport.appendColumns(to: &table, for: services.map(\.health))
         return table
     }
 

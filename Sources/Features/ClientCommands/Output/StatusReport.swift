@@ -1,6 +1,6 @@
 import Basics
+import CommandSupport
 import JSON
-import RegistryStore
 
 /// Formats the output of `regdns status`.
 enum StatusReport {
@@ -50,7 +50,7 @@ enum StatusReport {
             lines += ["", title]
             for row in rows {
                 let label = TextWidth.padded(row.label, to: width)
-                lines.append(fit("  " + PlainText.oneLine(label + "  " + row.value), screen))
+                lines.append(screen.fit("  " + PlainText.oneLine(label + "  " + row.value)))
             }
         }
         if let upstreams = status.member("upstreams")?.arrayValue, !upstreams.isEmpty {
@@ -125,10 +125,6 @@ enum StatusReport {
     }
 
     private static func replacingUnderscores(_ name: String) -> String { String(name.map { $0 == "_" ? " " : $0 }) }
-
-    private static func fit(_ line: String, _ screen: Screen) -> String {
-        screen.columns.map { TextWidth.cut(line, to: $0) } ?? line
-    }
 
     /// Formats an uptime. Seconds are dropped from one hour on, and minutes from one day on.
     static func span(_ seconds: Int64) -> String {

@@ -1,4 +1,5 @@
 import Basics
+import CommandSupport
 import JSON
 
 /// Formats the upstream DNS servers in the output of `regdns status`.

@@ -1,6 +1,5 @@
-import CLI
+import CommandSupport
 import JSON
-import RegistryStore
 import ServerRuntime
 import Settings
 

@@ -1,13 +1,12 @@
 import Basics
-import CLI
+import CommandSupport
 import JSON
-import RegistryStore
 import ServerRuntime
-import Settings
+package import Settings
 
 /// Emulates PhysarumSM's `registry-cli`, which manages service definitions, on top of the HTTP API.
-enum RegistryCLIProgram {
-    static let name = ReplacedProgram.registryCLI.rawValue
+package enum RegistryCLIProgram {
+    static let name = "registry-cli"
 
     private static let flags = [
         GoFlags.Flag(
@@ -48,12 +47,9 @@ enum RegistryCLIProgram {
         fileprivate var flags: [GoFlags.Flag] { self == .add ? RegistryCLIAddition.flags : [] }
     }
 
-    static func run(_ arguments: some Collection<String>) async throws(UserError) -> ExitStatus {
+    package static func run(_ arguments: some Collection<String>) async throws(UserError) {
         let line = try GoFlags(arguments, of: name, flags: flags)
-        if line.isHelpRequested {
-            StandardStreams.print(help)
-            return .done
-        }
+        if line.isHelpRequested { return StandardStreams.print(help) }
         guard let argument = line.rest.first else {
             throw UserError(
                 .refused, what: name, why: "the command is missing", remedy: "see '\(name) --help'")
@@ -65,10 +61,7 @@ enum RegistryCLIProgram {
         }
         let options = try GoFlags(
             line.rest.dropFirst(), of: "\(name) \(subcommand.rawValue)", flags: subcommand.flags)
-        if options.isHelpRequested {
-            StandardStreams.print(help(subcommand))
-            return .done
-        }
+        if options.isHelpRequested { return StandardStreams.print(help(subcommand)) }
         // The usage text determines the number of arguments: every word that is not in brackets is required.
         let count = subcommand.usage.split(separator: " ").count { !$0.hasPrefix("[") }
         guard options.rest.count == count else {
@@ -83,11 +76,8 @@ enum RegistryCLIProgram {
             certificates: .ofClient())
         do throws(UserError) {
             try await run(subcommand, options, api)
-            return .done
         } catch  where error.status == .unreachable && error.what.hasPrefix("server") {
-            throw UserError(
-                error.status, what: error.what, why: error.why,
-                remedy: "start a server with 'regdns serve', or select another with -bootstrap")
+            throw error.with(remedy: "start a server with 'regdns serve', or select another with -bootstrap")
         }
     }
 

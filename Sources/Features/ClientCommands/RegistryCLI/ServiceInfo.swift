@@ -1,5 +1,4 @@
 import JSON
-import RegistryStore
 
 /// A service definition in the format of PhysarumSM's registry.
 struct ServiceInfo: Hashable, Sendable, CustomStringConvertible {

@@ -1,3 +1,4 @@
+import CommandSupport
 import RegistryClient
 import ServerRuntime
 import Settings
@@ -28,9 +29,7 @@ struct ProgramRegistration: Sendable {
             // This first waits for a re-registration in flight, and prevents any later one.
             try await registration?.deregisterRetrying()
         } catch {
-            let notice = UserError(
-                what: error.what, why: error.why, remedy: "the instance is removed when its lease expires")
-            StandardStreams.printError(notice.description)
+            StandardStreams.printError(error.with(remedy: "the instance is removed when its lease expires").description)
         }
         emit(.ended(wasRegistered: registration != nil))
     }

@@ -143,8 +143,7 @@ struct ProgramSupervisor {
             for line in notes.runLines { StandardStreams.printError(line) }
             if case .registering = phase { start() }
         case .unavailable(let error):
-            let notice = UserError(what: error.what, why: error.why, remedy: "running the program, and retrying")
-            StandardStreams.printError(notice.description)
+            StandardStreams.printError(error.with(remedy: "running the program, and retrying").description)
             if case .registering = phase { start() }
         case .rejected(let error):
             StandardStreams.printError(error.description)

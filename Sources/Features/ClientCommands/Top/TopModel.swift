@@ -1,6 +1,4 @@
-import JSON
 import RegistryClient
-import RegistryStore
 
 /// The state that `regdns top` displays.
 struct TopModel: Sendable {
@@ -13,13 +11,7 @@ struct TopModel: Sendable {
         var changes = 0
     }
 
-    struct Change: Sendable {
-        let event: String
-        let service: String
-        let id: String
-        let endpoint: String
-        let health: ServiceHealth?
-    }
+    typealias Change = (event: String, instance: ServiceInstance)
 
     /// The status document. It, `members` and `sources` stay empty if the token may not read them.
     var status: JSONValue?
@@ -51,18 +43,14 @@ struct TopModel: Sendable {
 
     /// Applies an event from the change feed.
     mutating func apply(_ event: String, _ instance: JSONValue) {
-        guard let record = ListedInstance(instance) else { return }
+        guard let record = ServiceInstance(instance) else { return }
         let isGone = event == "deregistered" || event == "expired"
-        services[record.service, default: Service()].instances[record.id] = isGone ? nil : Self.isUp(record.status)
+        services[record.service, default: Service()].instances[record.id] = isGone ? nil : record.isUp
         services[record.service]?.health[record.id] = isGone ? nil : record.health
         services[record.service]?.changes += 1
-        let change = Change(
-            event: event, service: record.service, id: record.id, endpoint: record.endpoint, health: record.health)
-        changes.insert(change, at: 0)
+        changes.insert((event, record), at: 0)
         if changes.count > Self.maxChanges { changes.removeLast() }
     }
-
-    static func isUp(_ status: String) -> Bool { status.isEmpty || status.uppercased() == "UP" }
 
     // MARK: Rows and JSON
 
@@ -109,11 +97,12 @@ struct TopModel: Sendable {
     }
 
     private static func json(_ change: Change) -> JSONValue {
+        let instance: ServiceInstance = change.instance
         var fields: [(String, JSONValue)] = [
-            ("event", .string(change.event)), ("service_name", .string(change.service)), ("id", .string(change.id)),
-            ("endpoint", .string(change.endpoint)),
+            ("event", .string(change.event)), ("service_name", .string(instance.service)), ("id", .string(instance.id)),
+            ("endpoint", .string(instance.endpoint)),
         ]
-        if let health = change.health {
+        if let health = instance.health {
             fields += [("health", .string(health.state.rawValue)), ("reason", .string(health.reason))]
         }
         return .object(fields)

@@ -1,6 +1,6 @@
 import Basics
-import JSON
-import RegistryStore
+import CommandSupport
+import RegistryClient
 
 /// Lays out the page of `regdns top`.
 struct TopPage {
@@ -41,17 +41,15 @@ struct TopPage {
         guard let rows else { return lines }
         lines = Array(lines.prefix(max(0, rows - 1)))
         lines += Array(repeating: "", count: max(0, rows - 1 - lines.count))
-        return lines + [screen.show(fit(Self.keys), .faint)]
+        return lines + [screen.show(screen.fit(Self.keys), .faint)]
     }
-
-    private func fit(_ text: String) -> String { screen.columns.map { TextWidth.cut(text, to: $0) } ?? text }
 
     // MARK: Sections
 
     private func head(_ model: TopModel) -> [String] {
         var lines: [String] = []
         if let connectionError = model.connectionError {
-            lines.append(screen.show(fit(PlainText.oneLine(connectionError)), .down))
+            lines.append(screen.show(screen.fit(PlainText.oneLine(connectionError)), .down))
         }
         guard let status = model.status else { return lines }
         lines.append(StatusReport.headline(status, on: screen))
@@ -65,12 +63,12 @@ struct TopPage {
         if let median = metric("dns_latency_median_ms"), let slow = metric("dns_latency_p99_ms") {
             metrics.append("Latency p50/p99: \(median)/\(slow) ms")
         }
-        lines.append(fit(metrics.joined(separator: "  ")))
+        lines.append(screen.fit(metrics.joined(separator: "  ")))
         let problems = StatusReport.problems(status, on: Screen(columns: nil))
         let limit = rows.map { max(1, $0 / 6) } ?? .max
         for (index, text) in problems.enumerated() where index < limit {
             let more = index == limit - 1 && problems.count > limit ? " (and \(problems.count - limit) more)" : ""
-            lines.append(screen.show(fit(text + more), .suspect))
+            lines.append(screen.show(screen.fit(text + more), .suspect))
         }
         return lines
     }
@@ -114,9 +112,7 @@ struct TopPage {
                     .init("\(row.changes)"),
                 ]
             })
-        if shown.contains(where: { $0.health != nil }) {
-            table.append(HealthReport.columns, cells: shown.map { HealthReport.cells($0.health) })
-        }
+        HealthReport.appendColumns(to: &table, for: shown.map(\.health))
         return table
     }
 
@@ -127,15 +123,13 @@ struct TopPage {
                 .init(title: "CHANGE"), .init(title: "SERVICE", cut: .middle), .init(title: "ID", cut: .middle),
                 .init(title: "ENDPOINT", cut: .middle, dropPriority: 1),
             ],
-            rows: shown.map { change in
+            rows: shown.map { event, instance in
                 [
-                    .init(change.event, change.event == "expired" ? .suspect : nil), .init(change.service),
-                    .init(change.id), .init(change.endpoint),
+                    .init(event, event == "expired" ? .suspect : nil), .init(instance.service), .init(instance.id),
+                    .init(instance.endpoint),
                 ]
             })
-        if shown.contains(where: { $0.health != nil }) {
-            table.append(HealthReport.columns, cells: shown.map { HealthReport.cells($0.health) })
-        }
+        HealthReport.appendColumns(to: &table, for: shown.map(\.instance.health))
         return table
     }
 }

@@ -1,3 +1,4 @@
+import CommandSupport
 import Dispatch
 import Glibc
 import ServerRuntime
@@ -42,7 +43,7 @@ struct TopScreen: Sendable {
         var (order, scrollOffset) = (TopModel.Order.instances, 0)
         var drawn: (at: ContinuousClock.Instant, size: TerminalDevice.Size)?
         while !Task.isCancelled {
-            let size = TerminalDevice.size(STDOUT_FILENO) ?? .init(columns: screen.columns ?? 80, rows: 24)
+            let size = TerminalDevice.size(STDOUT_FILENO) ?? (columns: screen.columns ?? 80, rows: 24)
             let now = ContinuousClock.now
             if drawn.map({ now - $0.at >= .seconds(1) || $0.size != size }) ?? true {
                 let model = watcher.model

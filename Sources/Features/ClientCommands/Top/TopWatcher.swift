@@ -1,8 +1,7 @@
+import CommandSupport
 import HTTPClient
-import JSON
 import NIOHTTP1
 import RegistryClient
-import RegistryStore
 import Settings
 import Synchronization
 

@@ -1,7 +1,8 @@
+import CommandSupport
 import HTTPClient
 import JSON
 import Memberlist
-import RegistryStore
+import NIOHTTP1
 import Replication
 import Settings
 
@@ -136,7 +137,7 @@ struct KeyRotation: Sendable {
 
     /// Throws unless the member's keys can be replaced with the new key.
     private func check(_ keys: JSONValue) throws(UserError) {
-        let rows = keys.member("keys")?.arrayValue ?? []
+        let rows = keys.elements("keys")
         guard !rows.isEmpty else {
             throw UserError(
                 .refused, what: "keys", why: "does not encrypt gossip",
@@ -198,7 +199,7 @@ struct KeyRotation: Sendable {
         if members.isEmpty, let failure { throw failure }
         var found: [(name: String, api: APIClient?)] = []
         for member in members where member.member("state")?.stringValue != "left" {
-            let name = member.member("name")?.stringValue ?? ""
+            let name = member.text("name")
             let api = if let api = clientsByName[name] { api } else { try server(of: member, name) }
             found.append((name, api))
         }
@@ -211,7 +212,7 @@ struct KeyRotation: Sendable {
             throw UserError(
                 .refused, what: "member \(name)",
                 why: "is dead and could not rejoin with the old key, so no keys were changed",
-                remedy: "start it, or remove it with POST /api/v1/cluster/force-leave/\(PercentEncoding.part(name))")
+                remedy: "start it, or remove it with 'regdns members --remove \(name)'")
         }
         guard member.member("role")?.stringValue == "regdns" else {
             throw UserError(
@@ -225,8 +226,9 @@ struct KeyRotation: Sendable {
         else { return nil }
         // Members advertise only their address, so assume that all of them use the same scheme.
         let scheme = servers.http.server.origin.isSecure ? "https" : "http"
-        let known = servers.http.current
-        return api(ServerClient(server: try ServerURL("\(scheme)://\(address)"), token: known.token, tls: known.tls))
+        var client: ServerClient = servers.http.current
+        (client.server, client.namespace) = (try ServerURL("\(scheme)://\(address)"), nil)
+        return api(client)
     }
 
     private func api(_ client: ServerClient) -> APIClient {
@@ -266,5 +268,23 @@ struct KeyRotation: Sendable {
             error.status, what: name(nodes[index]), why: "\(error.why): \(before)\(completionText(step)) \(progress)",
             remedy: error.status == .unreachable
                 ? Self.unreachableRemedy : "fix the problem, then run the same command again to resume")
+    }
+}
+
+extension APIClient {
+    /// Returns the server's gossip keys, identified by fingerprint.
+    func clusterKeys() async throws(UserError) -> JSONValue {
+        try document(await http.send(.GET, "/api/v1/cluster/keys"))
+    }
+
+    /// Performs one step of a gossip key rotation on the server.
+    ///
+    /// - Parameters:
+    ///   - step: `install`, `use` or `remove`.
+    ///   - key: The key in base64.
+    /// - Returns: The server's keys after the change.
+    func changeClusterKeys(_ step: String, key: String) async throws(UserError) -> JSONValue {
+        let body = JSONValue.object([("key", .string(key))])
+        return try document(await http.send(.POST, "/api/v1/cluster/keys/\(step)", json: body.serialized()))
     }
 }

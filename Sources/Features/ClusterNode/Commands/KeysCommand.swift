@@ -1,9 +1,8 @@
 import ArgumentParser
 import Basics
-import ClusterNode
+import CommandSupport
 import JSON
 import Memberlist
-import RegistryStore
 import Replication
 import ServerRuntime
 import Settings
@@ -12,8 +11,7 @@ import Settings
 struct KeysCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keys", abstract: "Manage the gossip keys of a cluster.",
-        discussion: CommandHelp.discussion(
-            examples: "regdns keys rotate --old old.key --new new.key"),
+        discussion: CommandHelp.discussion(examples: "regdns keys rotate --old old.key --new new.key"),
         subcommands: [RotateKeys.self])
 
     /// `regdns keys rotate`: replaces the gossip key on every node.

@@ -83,6 +83,16 @@ package struct ClusterConfiguration: Sendable {
         }
     }
 
+    /// The IP address of `bind`, or for a wildcard the one that gossip chooses.
+    package var bindHost: String? {
+        SocketEndpoint.parse("\(Exposure.advertised(for: bind))")?.host
+    }
+
+    /// Returns the IP address in `--advertise`, which the Consul API reports with or without gossip.
+    package static func advertisedHost(_ values: SettingValues) throws(UserError) -> String? {
+        try advertise(values).flatMap { SocketEndpoint.parse("\($0)")?.host }
+    }
+
     private static func advertise(_ values: SettingValues) throws(UserError) -> GossipAddress? {
         guard let endpoint = values.value(ClusterSettings.advertise) else { return nil }
         guard let address = GossipAddress(endpoint), address.ip.contains(where: { $0 != 0 }) else {

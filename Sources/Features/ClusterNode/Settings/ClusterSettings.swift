@@ -7,7 +7,8 @@ package enum ClusterSettings {
         help: "Listen address for cluster gossip over UDP and TCP, usually on port 7946. Enables clustering.")
     package static let advertise = Setting(
         "advertise", "IP:PORT", .endpoint, note: "the --gossip address",
-        help: "Gossip address to advertise to other nodes. Port 0 means the port of --gossip.")
+        help: "Gossip address to advertise to other nodes. Port 0 means the port of --gossip. With or without gossip, "
+            + "its IP is the address of this Consul node.")
     package static let join = Setting(
         "join", "HOST:PORT", .seed, list: true,
         help: "Gossip address of a cluster member to join.")
@@ -38,7 +39,7 @@ package enum ClusterSettings {
         "gossip-dialect", "plain|serf", .oneOf("plain", "serf"), default: "plain",
         help: "Gossip protocol: plain for memberlist, or serf to also work with Serf agents.")
     static let allowSkew = Setting(
-        "allow-skew", nil, .boolean, default: "false",
+        "allow-skew", "BOOL", .boolean, default: "false",
         reloadable: true,
         help: "Accept writes even if this node's clock differs from the cluster's by more than 5 seconds.")
     package static let preservation = Setting(
@@ -63,11 +64,11 @@ package enum ClusterSettings {
 
     /// The settings that have no effect without `--gossip`.
     package static let gossipOptions = [
-        advertise.spec, join.spec, joinDNS.spec, joinDirectory.spec, joinTimeout.spec, clusterName.spec, size.spec,
+        join.spec, joinDNS.spec, joinDirectory.spec, joinTimeout.spec, clusterName.spec, size.spec,
         minPeers.spec, profile.spec, dialect.spec, allowSkew.spec, preservation.spec, key.spec, keyFile.spec,
         passphraseFile.spec, keyEpoch.spec,
     ]
-    package static let all = [gossip.spec] + gossipOptions
+    package static let all = [gossip.spec, advertise.spec] + gossipOptions
 }
 
 extension ValueParser where Value == ListenSpec {

@@ -1,7 +1,6 @@
 import Files
 import FoundationEssentials
 package import Memberlist
-import Persistence
 import Replication
 package import Settings
 

@@ -20,6 +20,8 @@ package struct GossipKeys: Sendable {
     private let fixedEpoch: UInt32?
     /// The passphrase's setting, for error messages.
     private let passphraseLocation: String
+    /// Whether the passphrase differs from the bytes of its file, which releases before 0.2.0 used.
+    private let isPassphraseConverted: Bool
 
     package init(_ values: SettingValues) throws(UserError) {
         given = try Self.keys(values)
@@ -33,6 +35,10 @@ package struct GossipKeys: Sendable {
         clusterName = values.value(ClusterSettings.clusterName) ?? "regdns"
         fixedEpoch = values.value(ClusterSettings.keyEpoch).flatMap { UInt32(exactly: $0) }
         passphraseLocation = values.location(of: ClusterSettings.passphraseFile.spec.name)
+        isPassphraseConverted =
+            values.value(ClusterSettings.passphraseFile).map {
+                values.secrets[$0] == nil && TextFile.hasByteOrderMarkOrIsUTF16($0, maxBytes: GossipKeyFile.maxBytes)
+            } ?? false
         // A passphrase contributes three keys, one for each of three epochs.
         let count = given.count + fromFile.count + (passphrase == nil ? 0 : 3)
         guard count <= KeyRing.maxKeys else {
@@ -58,9 +64,16 @@ package struct GossipKeys: Sendable {
             problems.append("starts or ends with a space")
         }
         if passphrase.contains("\u{fffd}") { problems.append("is not valid UTF-8") }
-        return problems.map {
+        var warnings = problems.map {
             "\(passphraseLocation): the passphrase \($0); this node can only join nodes that use exactly the same bytes"
         }
+        if isPassphraseConverted {
+            warnings.append(
+                "\(passphraseLocation): the file's byte order mark or UTF-16 encoding is ignored, and releases before "
+                    + "0.2.0 derive another key from it; switch to a gossip key before a rolling upgrade from them, or "
+                    + "else save the file as UTF-8 without a byte order mark")
+        }
+        return warnings
     }
 
     /// Returns the key epoch for a point in time. It advances every 30 days.

@@ -1,3 +1,4 @@
+import APISupport
 package import HTTPServer
 import HealthChecks
 import RegistryStore
@@ -68,6 +69,6 @@ extension ConsulAPI {
         guard inventory.formerNode != nil || changes.registry.isReplicating else { return }
         inventory.refresh()
         // `supervise` retries and reports a failure, which must not fail a write to another service.
-        try? await recovery.step(isUrgent: true)
+        await ScopedAccess.lifted { try? await recovery.step(isUrgent: true) }
     }
 }

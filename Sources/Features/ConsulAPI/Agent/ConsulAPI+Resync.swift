@@ -32,17 +32,14 @@ extension ConsulAPI {
 }
 
 extension ServiceRecord {
-    /// The fields that a registration defines, as JSON.
-    var definitionText: String { String(decoding: renderedAtAgent([]).serialized(), as: UTF8.self) }
-
     /// The service without the catalog writes that its agent has yet to revert.
     var asDefinedAtAgent: ServiceRecord {
         var record = self
         record.agentDefinition = nil
-        guard let saved = agentDefinition.flatMap({ try? JSONValue.parse(Array($0.utf8)) }) else { return record }
+        guard let saved = agentDefinition.flatMap({ JSONSlice(Array($0.utf8)) })?.fields else { return record }
         record.name = saved.member("Service")?.stringValue ?? name
-        record.tags = saved.member("Tags")?.arrayValue?.compactMap(\.stringValue) ?? []
-        record.meta = Self.meta(saved.member("Meta")?.serialized())
+        record.tags = saved.member("Tags")?.elements.compactMap(\.stringValue) ?? []
+        record.meta = Self.meta(saved.member("Meta").map { Array($0.bytes) })
         record.port = Int(clamping: saved.member("Port")?.int64Value ?? 0)
         record.readDefinition(saved)
         return record

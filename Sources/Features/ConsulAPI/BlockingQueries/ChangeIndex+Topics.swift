@@ -1,3 +1,4 @@
+import APISupport
 import JSON
 import RegistryStore
 
@@ -34,11 +35,19 @@ extension ChangeIndex {
         }
         topics += nodes.map { .instances(change.namespace, onNode: $0) }
         // An instance from another API changes its node when its host changes.
-        if nodes.count > 1 { topics.append(.nodes(change.namespace)) }
+        // A mirrored service carries its node's address and metadata.
+        let isMirrored = change.contentChanged && change.current?.instance.map(ServiceRecord.isMirrored) == true
+        if nodes.count > 1 || isMirrored && mirroredNode(change.previous) != mirroredNode(change.current) {
+            topics.append(.nodes(change.namespace))
+        }
         if before?.service != after?.service || before?.tags != after?.tags {
             topics.append(.services(change.namespace))
         }
         return topics
+    }
+
+    private static func mirroredNode(_ entry: Entry?) -> JSONValue? {
+        entry.flatMap(ServiceRecord.mirroredNode(of:)).map { node in .written { node.write("", into: &$0) } }
     }
 
     /// Whether an instance came, went or changed in something other than the checks that the Consul API stores with it.
@@ -67,5 +76,22 @@ extension ChangeIndex {
     /// Returns the deepest folder that contains all keys with a prefix.
     static func folder(ofPrefix prefix: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         prefix.lastIndex(of: UInt8(ascii: "/")).map { prefix[...$0] } ?? prefix[prefix.startIndex..<prefix.startIndex]
+    }
+}
+
+extension ChangeIndex.Topic {
+    /// Adds what a cached response of the catalog depends on. Other topics add nothing, because their responses are
+    /// used only after comparing the `TopicState`.
+    func add(to sources: inout ResponseSources) {
+        switch self {
+        case .services(let tenant), .catalog(let tenant), .instances(let tenant, _): sources.add(.namespace(tenant))
+        case .service(let tenant, let name): sources.add(.service(tenant, name))
+        case .nodes(let tenant): sources.add(.folder(tenant.with(.consul), NodeRecord.keyStart[...]))
+        case .node(let tenant, let name): sources.add(.key(tenant.with(.consul), NodeRecord.key(of: name)))
+        case .everything(let tenant):
+            Self.catalog(tenant).add(to: &sources)
+            Self.nodes(tenant).add(to: &sources)
+        case .keys, .deletedKeys, .sessions, .members: break
+        }
     }
 }

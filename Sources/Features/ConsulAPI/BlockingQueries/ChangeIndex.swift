@@ -1,4 +1,6 @@
+import APISupport
 import HTTPServer
+import Metrics
 import RegistryStore
 import ServerRuntime
 import Synchronization
@@ -47,8 +49,19 @@ final class ChangeIndex: Sendable {
         var index: Int64 { max(1, ConsulIndex.of(revision), membersIndex) }
     }
 
-    fileprivate struct Waiter {
+    /// The topics of one response. Its waiters share the list, so each of them costs the same for any number of topics.
+    final class TopicList: Hashable, Sendable {
         let topics: [Topic]
+
+        init(_ topics: [Topic]) { self.topics = topics }
+
+        static func == (a: TopicList, b: TopicList) -> Bool { a === b }
+        func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
+    }
+
+    fileprivate struct Waiter {
+        let topics: TopicList
+        let deadline: ContinuousClock.Instant?
         let continuation: CheckedContinuation<Bool, Never>
     }
 
@@ -67,13 +80,17 @@ final class ChangeIndex: Sendable {
         /// The index of the last change of the members, or 0 if there was none.
         var membersIndex: Int64 = 0
         var numbers: ResponseIndexes
-        var shared: SharedResponses
         /// False until the first query, so that a server without Consul clients records no topics.
         var isTracking = false
         var waiters: [UInt64: Waiter] = [:]
-        /// The IDs in `waiters` of the queries that wait for each topic.
-        var waiting: [Topic: Set<UInt64>] = [:]
+        /// The lists with waiters that contain each topic, and the IDs of each list's waiters.
+        var lists: [Topic: Set<TopicList>] = [:]
+        var waiting: [TopicList: Set<UInt64>] = [:]
+        /// The last result of `state(of:)` for a list, until the next change.
+        var recent: (list: TopicList, state: TopicState)?
         var nextWaiter: UInt64 = 0
+        /// When the waiters' deadlines are next examined; nil if that is not planned.
+        var nextTimeout: ContinuousClock.Instant?
         /// The number of blocking queries rejected because of the limit.
         var refused = 0
         /// Deleted or expired heartbeat entries, for `takeEnded`.
@@ -83,6 +100,13 @@ final class ChangeIndex: Sendable {
         var changedRecords: Set<RecordKey>? = []
         /// The waiters that `follow` resumes after it has released the lock.
         var woken: [CheckedContinuation<Bool, Never>] = []
+
+        mutating func state(of list: TopicList) -> TopicState {
+            if let recent, recent.list === list { return recent.state }
+            let state: TopicState = state(of: list.topics)
+            recent = (list, state)
+            return state
+        }
 
         func state(of topics: [Topic]) -> TopicState {
             TopicState(
@@ -100,9 +124,14 @@ final class ChangeIndex: Sendable {
     /// Limits how many of the `maxWaiting` queries one tenant may use.
     private let share: TenantShare
     let hash = ResponseHash()
+    let cache: ResponseCache
 
-    init(registry: Registry, maxWaiting: Int, sharesRevisions: Bool = true, memory: MemoryPlan = .unlimited) {
+    init(
+        registry: Registry, maxWaiting: Int, sharesRevisions: Bool = true, memory: MemoryPlan = .unlimited,
+        cache: ResponseCache? = nil
+    ) {
         self.registry = registry
+        self.cache = cache ?? ResponseCache(registry: registry, maxBytes: memory.bytes(for: .consulResponses))
         self.sharesRevisions = sharesRevisions
         self.maxWaiting = memory.scaled(maxWaiting, like: .connections)
         share = TenantShare(registry.limits)
@@ -111,8 +140,7 @@ final class ChangeIndex: Sendable {
             State(
                 position: revision, floor: revision, maxTopics: memory.scaled(131_072, like: .consulResponses),
                 maxEndedEntries: memory.scaled(65_536, like: .consulResponses),
-                numbers: ResponseIndexes(maxQueries: memory.scaled(65_536, like: .consulResponses)),
-                shared: SharedResponses(maxBytes: memory.bytes(for: .consulResponses))))
+                numbers: ResponseIndexes(maxQueries: memory.scaled(65_536, like: .consulResponses))))
     }
 
     /// Reserves one of the tenant's blocking queries; nil, and counted as refused, if its share is used up.
@@ -139,7 +167,6 @@ final class ChangeIndex: Sendable {
                 }
             }
             defer { state.woken = [] }
-            if !state.woken.isEmpty { state.shared.removeAll() }
             return state.woken
         }
         for continuation in woken { continuation.resume(returning: true) }
@@ -147,6 +174,8 @@ final class ChangeIndex: Sendable {
 
     /// Wakes the queries that depend on `Topic.members`. Call it after the new member list has become readable.
     func membersChanged() {
+        // A query that sees the new index must not find what was encoded for the old members.
+        cache.invalidateAll()
         state.withLock { state in
             state.membersIndex = max(state.membersIndex, ConsulIndex.of(registry.revision), 1) + 1
             state.wake(.members)
@@ -154,7 +183,9 @@ final class ChangeIndex: Sendable {
         follow()
     }
 
-    func state(of topics: [Topic]) -> TopicState {
+    func state(of topics: [Topic]) -> TopicState { state(of: TopicList(topics)) }
+
+    func state(of topics: TopicList) -> TopicState {
         state.withLock { state in
             if !state.isTracking { startTracking(&state) }
             return state.state(of: topics)
@@ -188,26 +219,19 @@ final class ChangeIndex: Sendable {
     }
 
     /// Gives a response its final index. Returns false and does nothing if its topics have changed since it was built.
-    ///
-    /// - Parameter isShared: Whether to cache the response for other clients with the same query.
-    func publish(_ value: inout IndexedResponse, to query: UInt64, dependingOn topics: [Topic], isShared: Bool) -> Bool
-    {
+    func publish(_ value: inout IndexedResponse, to query: UInt64, dependingOn topics: TopicList) -> Bool {
         state.withLock { state in
             guard state.state(of: topics) == value.state else { return false }
             value.version = state.numbers.record(value.version, to: query, isExact: value.isExact)
-            if isShared { state.shared.insert(value, to: query) }
             return true
         }
     }
 
-    /// Returns the cached response to the same query, if its topics have not changed since.
-    func sharedResponse(to query: UInt64, at topicState: TopicState) -> IndexedResponse? {
-        state.withLock { $0.shared.response(to: query, at: topicState) }
-    }
-
-    /// Waits until one of the topics changes after `known` or the task is cancelled. Returns false if there are too
-    /// many waiters.
-    func wait(for topics: [Topic], after known: TopicState) async -> Bool {
+    /// Waits until one of the topics changes after `known`, the deadline passes or the task is cancelled. Returns false
+    /// if there are too many waiters.
+    func wait(for topics: TopicList, after known: TopicState, until deadline: ContinuousClock.Instant? = nil) async
+        -> Bool
+    {
         let id = state.withLock { state in
             state.nextWaiter += 1
             return state.nextWaiter
@@ -221,13 +245,40 @@ final class ChangeIndex: Sendable {
                         state.refused += 1
                         return false
                     }
-                    state.add(Waiter(topics: topics, continuation: continuation), id)
+                    state.add(Waiter(topics: topics, deadline: deadline, continuation: continuation), id)
+                    if let deadline { planTimeout(by: deadline, &state) }
                     return nil
                 }
                 if let result { continuation.resume(returning: result) }
             }
         } onCancel: {
             state.withLock { $0.remove(id) }?.resume(returning: true)
+        }
+    }
+
+    /// All waiters share one timer. It sleeps briefly, because a sleep that has become needless still holds its memory.
+    private func planTimeout(by deadline: ContinuousClock.Instant, _ state: inout State) {
+        guard state.nextTimeout.map({ deadline < $0 }) ?? true else { return }
+        let time: ContinuousClock.Instant = min(deadline, .now + .milliseconds(500))
+        state.nextTimeout = time
+        Task.detached { [self] in
+            try? await ContinuousClock().sleep(until: time)
+            for continuation in takeExpiredWaiters(plannedFor: time) { continuation.resume(returning: true) }
+        }
+    }
+
+    private func takeExpiredWaiters(plannedFor time: ContinuousClock.Instant) -> [CheckedContinuation<Bool, Never>] {
+        state.withLock { state in
+            guard state.nextTimeout == time else { return [] }
+            state.nextTimeout = nil
+            let now: ContinuousClock.Instant = .now
+            let ids: [UInt64] = state.waiters.compactMap { $0.value.deadline.map { $0 <= now } == true ? $0.key : nil }
+            let expired: [CheckedContinuation<Bool, Never>] = ids.compactMap { state.remove($0) }
+            // Each pass reads all waiters, so those that expire in quick succession are taken together.
+            if let next = state.waiters.values.lazy.compactMap(\.deadline).min() {
+                planTimeout(by: max(next, now + .milliseconds(20)), &state)
+            }
+            return expired
         }
     }
 
@@ -261,14 +312,20 @@ final class ChangeIndex: Sendable {
 extension ChangeIndex.State {
     fileprivate mutating func add(_ waiter: ChangeIndex.Waiter, _ id: UInt64) {
         waiters[id] = waiter
-        for topic in waiter.topics { waiting[topic, default: []].insert(id) }
+        if waiting[waiter.topics] == nil {
+            for topic in waiter.topics.topics { lists[topic, default: []].insert(waiter.topics) }
+        }
+        waiting[waiter.topics, default: []].insert(id)
     }
 
     fileprivate mutating func remove(_ id: UInt64) -> CheckedContinuation<Bool, Never>? {
         guard let waiter = waiters.removeValue(forKey: id) else { return nil }
-        for topic in waiter.topics {
-            waiting[topic]?.remove(id)
-            if waiting[topic]?.isEmpty == true { waiting[topic] = nil }
+        waiting[waiter.topics]?.remove(id)
+        guard waiting[waiter.topics]?.isEmpty == true else { return waiter.continuation }
+        waiting[waiter.topics] = nil
+        for topic in waiter.topics.topics {
+            lists[topic]?.remove(waiter.topics)
+            if lists[topic]?.isEmpty == true { lists[topic] = nil }
         }
         return waiter.continuation
     }
@@ -278,12 +335,11 @@ extension ChangeIndex.State {
         position = revision
         floor = revision
         last = [:]
-        shared.removeAll()
         needsFullScan = true
         changedRecords = nil
         woken += waiters.values.map(\.continuation)
         waiters = [:]
-        waiting = [:]
+        (lists, waiting, recent) = ([:], [:], nil)
     }
 
     fileprivate mutating func record(_ batch: ChangeBatch) {
@@ -319,16 +375,22 @@ extension ChangeIndex.State {
     }
 
     fileprivate mutating func wake(_ topic: ChangeIndex.Topic) {
-        for id in waiting[topic] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }
+        recent = nil
+        for list in lists[topic] ?? [] {
+            for id in waiting[list] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }
+        }
     }
 }
 
 /// Statistics about blocking queries on this node.
-package struct ConsulStatistics: Sendable {
-    /// The number of blocked queries. `refused` counts those rejected because of the limit.
-    package let waiting: Int
-    package let refused: Int
-    /// The number of topics tracked. `queries` is the number of queries whose last index is tracked.
-    package let topics: Int
-    package let queries: Int
+package struct ConsulStatistics: Sendable, MetricSet {
+    package static let metricPrefix: String = "regdns_consul_"
+
+    @Metric(.gauge("waiting", "Consul blocking queries currently waiting.")) package var waiting = 0
+    @Metric(.counter("waiting_refused", "Consul blocking queries rejected because too many were waiting."))
+    package var refused = 0
+    @Metric(.gauge("topics", "Services, nodes and keys whose last change is tracked for Consul blocking queries."))
+    package var topics = 0
+    @Metric(.gauge("questions", "Consul queries whose last result is tracked to detect changes."))
+    package var queries = 0
 }

@@ -1,3 +1,6 @@
+import JSON
+import RegistryStore
+
 /// Maps the store's revisions to the indexes that Consul clients see.
 ///
 /// An index is the revision without the constant prefix that revisions have in a gossip cluster. That keeps it below
@@ -19,4 +22,23 @@ enum ConsulIndex {
 
     /// Whether a number is one of the 16-digit indexes that earlier versions issued in a gossip cluster.
     static func hasClusterPrefix(_ number: Int64) -> Bool { number & ~mask == clusterPrefix }
+
+    /// The `CreateIndex` and `ModifyIndex` fields.
+    struct Pair {
+        /// The agent API shows no indexes.
+        static let atAgent: Pair = Pair(created: 0, modified: 0)
+
+        let created: Int64
+        let modified: Int64
+
+        func write(into json: inout JSONWriter) {
+            json.member("CreateIndex", created)
+            json.member("ModifyIndex", modified)
+        }
+    }
+
+    /// The indexes are 1 without an entry, because clients treat 0 as unset.
+    static func pair(of entry: Entry?) -> Pair {
+        Pair(created: entry.map { of($0.createRevision) } ?? 1, modified: entry.map { of($0.modRevision) } ?? 1)
+    }
 }

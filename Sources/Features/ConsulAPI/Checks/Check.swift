@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import JSON
@@ -95,25 +96,34 @@ struct Check: Sendable {
         self.output = output
     }
 
-    /// Decodes the stored form. Returns nil if it is malformed.
-    init?(_ value: JSONValue) {
-        guard let id = value.member("CheckID")?.stringValue,
-            let status = value.member("Status")?.stringValue.flatMap(Status.init)
-        else { return nil }
-        func text(_ name: String) -> String { value.member(name)?.stringValue ?? "" }
-        self.init(id: id, name: text("Name"), status: status, output: text("Output"))
-        notes = text("Notes")
-        type = text("Type")
-        declaredType = text("DeclaredType")
-        isFromFile = value.member("File")?.boolValue ?? false
-        ttl = value.member("TTL")?.int64Value
-        deregisterAfter = value.member("DeregisterAfter")?.int64Value
-        registrant = value.member("Registrant")?.stringValue
-        if case .object(let members)? = value.member("Definition") { definition = members }
+    /// Decodes the `Checks` of a stored service or node, without the malformed ones.
+    static func list(in fields: JSONSlice.Fields) -> [Check] {
+        fields.member("Checks")?.elements.compactMap { Check($0.fields) } ?? []
+    }
+
+    private init?(_ fields: JSONSlice.Fields) {
+        guard let id = fields.member("CheckID")?.stringValue,
+            let status = fields.member("Status")?.stringValue.flatMap(Status.init)
+        else {
+            return nil
+        }
+        self.init(id: id, name: fields.text("Name"), status: status, output: fields.text("Output"))
+        notes = fields.text("Notes")
+        type = fields.text("Type")
+        declaredType = fields.text("DeclaredType")
+        isFromFile = fields.isTrue("File")
+        ttl = fields.member("TTL")?.int64Value
+        deregisterAfter = fields.member("DeregisterAfter")?.int64Value
+        registrant = fields.member("Registrant")?.stringValue
+        definition = fields.member("Definition")?.fields.map(\.value) ?? []
     }
 
     var storedJSON: JSONValue {
-        var members = common(type: type)
+        var members: [(String, JSONValue)] = [
+            ("CheckID", .string(id)), ("Name", .string(name)), ("Status", .string(status.rawValue)),
+            ("Notes", .string(notes)), ("Output", .string(output)), ("Type", .string(type)),
+            ("Definition", .object(definition)),
+        ]
         if let ttl { members.append(("TTL", .number("\(ttl)"))) }
         if let deregisterAfter { members.append(("DeregisterAfter", .number("\(deregisterAfter)"))) }
         if let registrant { members.append(("Registrant", .string(registrant))) }
@@ -122,31 +132,30 @@ struct Check: Sendable {
         return .object(members)
     }
 
-    /// The fields that the stored form and the API form share.
-    private func common(type: String) -> [(String, JSONValue)] {
-        [
-            ("CheckID", .string(id)), ("Name", .string(name)), ("Status", .string(status.rawValue)),
-            ("Notes", .string(notes)), ("Output", .string(output)), ("Type", .string(type)),
-            ("Definition", .object(definition)),
-        ]
-    }
-
     // MARK: API form
 
     /// - Parameter service: The check's service; nil for a node check.
-    func rendered(node: String, service: ServiceRecord?, _ indexes: [(String, JSONValue)]) -> JSONValue {
-        .object(
-            [("Node", .string(node))] + common(type: isOfAgent ? type : declaredType) + [
-                ("Interval", definitionValue("Interval") ?? .string("")),
-                ("Timeout", definitionValue("Timeout") ?? .string("")),
-                ("ServiceID", .string(service?.id ?? "")), ("ServiceName", .string(service?.name ?? "")),
-                ("ServiceTags", .array((service?.tags ?? []).map(JSONValue.string))),
-            ] + indexes)
-    }
-
-    /// Returns the check as the agent API shows it, which is without indexes.
-    func renderedAtAgent(_ node: String, service: ServiceRecord?) -> JSONValue {
-        rendered(node: node, service: service, [("CreateIndex", .number("0")), ("ModifyIndex", .number("0"))])
+    func write(node: String, service: ServiceRecord?, _ indexes: ConsulIndex.Pair, into json: inout JSONWriter) {
+        // A definition may hold credentials.
+        let scope: TokenScope? = definition.isEmpty ? nil : ScopedAccess.current?.scope
+        let hidesDefinition: Bool =
+            scope.map { scope in service.map { !scope.includes(service: $0.name) } ?? true } ?? false
+        json.beginObject()
+        json.member("Node", node)
+        json.member("CheckID", id)
+        json.member("Name", name)
+        json.member("Status", status.rawValue)
+        json.member("Notes", notes)
+        json.member("Output", output)
+        json.member("Type", isOfAgent ? type : declaredType)
+        json.member("Definition", json: .object(hidesDefinition ? [] : definition))
+        json.member("Interval", json: definitionValue("Interval") ?? .string(""))
+        json.member("Timeout", json: definitionValue("Timeout") ?? .string(""))
+        json.member("ServiceID", service?.id ?? "")
+        json.member("ServiceName", service?.name ?? "")
+        json.member("ServiceTags", service?.tags ?? [])
+        indexes.write(into: &json)
+        json.endObject()
     }
 }
 

@@ -15,8 +15,10 @@ struct CheckHeartbeat: Sendable {
     var holder: CheckHolder { service.isEmpty ? .node(node) : .service(service) }
 
     static func isHeartbeat(_ entry: Entry) -> Bool {
-        entry.key.starts(with: keyStart) && entry.namespace.kind == .consul
+        isHeartbeat(key: entry.key) && entry.namespace.kind == .consul
     }
+
+    static func isHeartbeat(key: [UInt8]) -> Bool { key.starts(with: keyStart) }
 
     static func key(node: String, check: String) -> [UInt8] {
         keyStart + KeyLayout.encode(node.utf8) + [UInt8(ascii: "/")] + KeyLayout.encode(check.utf8)
@@ -33,7 +35,7 @@ struct CheckHeartbeat: Sendable {
         let parts = entry.key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         guard Self.isHeartbeat(entry), parts.count == 3 else { return nil }
         self.init(
-            node: KeyLayout.decode(parts[1]), check: KeyLayout.decode(parts[2]),
+            node: KeyLayout.decode(parts[1], allowsNUL: true), check: KeyLayout.decode(parts[2], allowsNUL: true),
             service: String(decoding: entry.storedValue ?? [], as: UTF8.self))
     }
 

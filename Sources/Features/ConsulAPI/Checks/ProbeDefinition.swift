@@ -22,31 +22,31 @@ struct ProbeDefinition: Hashable, Sendable {
         guard source.isOfAgent, source.ttl == nil else { return nil }
         outputBytes = min(source.outputLimit, Check.maxOutputBytes)
         let fields = JSONValue.object(source.definition)
-        func text(_ name: String) -> String { fields.member(name)?.stringValue ?? "" }
         func flag(_ name: String) -> Bool { fields.member(name)?.boolValue ?? false }
         func count(_ name: String) -> Int? {
             fields.member(name)?.int64Value.map { min(max(Int(clamping: $0), 1), Self.maxThreshold) }
         }
-        guard let interval = DurationText.parse(text("Interval")), interval > .zero else { return nil }
+        guard let interval = DurationText.parse(fields.text("Interval")), interval > .zero else { return nil }
         check = HealthCheck(id: source.id, kind: .tcp)
         switch source.type {
         case "http":
             check.headers = Self.headers(fields.member("Header"))
-            guard setURL(text("HTTP")) else { return nil }
-            if !text("Method").isEmpty { check.method = text("Method").uppercased() }
-            (check.body, check.followsRedirects) = (text("Body"), !flag("DisableRedirects"))
-        case "tcp": guard setAddress(Self.withDefaultHost(text("TCP"))) else { return nil }
+            guard setURL(fields.text("HTTP")) else { return nil }
+            if !fields.text("Method").isEmpty { check.method = fields.text("Method").uppercased() }
+            (check.body, check.followsRedirects) = (fields.text("Body"), !flag("DisableRedirects"))
+        case "tcp": guard setAddress(Self.withDefaultHost(fields.text("TCP"))) else { return nil }
         case "grpc":
-            let target = Self.withDefaultHost(text("GRPC"))
+            let target = Self.withDefaultHost(fields.text("GRPC"))
             guard setAddress("grpc://\(target)") else { return nil }
             (check.kind, check.grpcUsesTLS) = (.grpc, flag("GRPCUseTLS"))
             check.grpcService = String(target.drop { $0 != "/" }.dropFirst())
         default: return nil
         }
         check.tlsSkipsVerification = flag("TLSSkipVerify")
-        if !text("TLSServerName").isEmpty { check.tlsServerName = text("TLSServerName") }
+        if !fields.text("TLSServerName").isEmpty { check.tlsServerName = fields.text("TLSServerName") }
         check.interval = min(max(interval, Self.minInterval), HealthCheck.maxInterval)
-        let timeout = DurationText.parse(text("Timeout")).flatMap { $0 > .zero ? $0 : nil } ?? Self.defaultTimeout
+        let timeout =
+            DurationText.parse(fields.text("Timeout")).flatMap { $0 > .zero ? $0 : nil } ?? Self.defaultTimeout
         check.timeout = min(timeout, HealthCheck.maxTimeout)
         let beforeCritical = count("FailuresBeforeCritical") ?? 1
         check.rise = count("SuccessBeforePassing") ?? 1
@@ -70,6 +70,12 @@ struct ProbeDefinition: Hashable, Sendable {
 
     /// Rejects a target that could never be probed.
     func validate(at address: String, isLocalRequest: Bool, policy: TargetPolicy) throws(APIError) {
+        let size = check.headers.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count }
+        guard size <= HealthCheck.Header.maxTotalBytes else {
+            throw APIError(
+                .badRequest, "Invalid check",
+                detail: "Header: \(size) bytes with a name for each value, expected at most 256 KiB")
+        }
         do throws(RegistryError) {
             try policy.validate(target(at: address, hasLocalRegistrant: isLocalRequest))
         } catch {

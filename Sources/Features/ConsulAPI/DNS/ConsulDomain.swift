@@ -1,13 +1,14 @@
-package import DNSWire
+import DNSServer
+import DNSWire
 
 /// The domain that serves the default namespace's registrations under Consul-style names.
-package struct ConsulDomain: Sendable {
-    package let name: OwnerName
+struct ConsulDomain: Sendable {
+    let name: OwnerName
     /// The datacenter name as a lowercased label.
     let datacenter: [UInt8]
     let directory: any ConsulDirectory
 
-    package init(name: OwnerName, datacenter: String, directory: any ConsulDirectory) {
+    init(name: OwnerName, datacenter: String, directory: any ConsulDirectory) {
         self.name = name
         self.datacenter = Array(datacenter.lowercased().utf8)
         self.directory = directory
@@ -21,26 +22,27 @@ package struct ConsulDomain: Sendable {
     }
 }
 
-extension ViewConfiguration {
-    /// Serves Consul-style names, and adds their domain to the default namespace.
-    package mutating func serveConsulNames(in domain: ConsulDomain) { add(domain) }
-}
-
 extension ConsulDomain: NameScheme {
     var summary: String { "Consul-style names" }
 
     /// The Consul-compatible SOA, whose TTLs are 0.
     var authority: ServedZone.Authority {
-        let apex = name.wire
-        let server = TreeName.make(labels: [Array("ns".utf8)], under: apex)
-        let mail = TreeName.make(labels: [Array("hostmaster".utf8)], under: apex)
-        return ServedZone.Authority(
-            apex: apex, mname: server ?? apex, rname: mail ?? apex, serial: nil,
-            timers: (3_600, 600, 86_400, 0), ttl: 0, negativeTTL: 0, isDomain: true)
+        ServedZone.Authority(apex: name.wire, server: ["ns"], timers: (3_600, 600, 86_400, 0), ttl: 0, isDomain: true)
     }
 
     func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult {
-        resolver.findConsul(self, zone: zone, &lookup)
+        ConsulResolver(resolver: resolver, domain: self).find(zone: zone, &lookup)
+    }
+
+    func pointers(_ lookup: Lookup, using resolver: Resolver) -> [PlainRecord] {
+        ConsulResolver(resolver: resolver, domain: self).nodePointers(lookup)
+    }
+
+    /// Translates a service name to `SERVICE[.TAG].DOMAIN`. Returns other names unchanged.
+    func registryName(for name: [UInt8], in domains: Domains) -> [UInt8]? {
+        guard case .service(let label, let tag)? = ConsulName(name, in: self) else { return name }
+        let domain = domains.tenants[Domains.defaultTenant].domain.wire
+        return TreeName.make(labels: [label] + (tag.map { [$0] } ?? []), under: domain) ?? name
     }
 
     var permanentNames: [[UInt8]] {

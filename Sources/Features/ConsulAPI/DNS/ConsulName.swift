@@ -1,4 +1,5 @@
 import Basics
+import DNSServer
 import DNSWire
 import RegistryStore
 

@@ -1,11 +1,12 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
 /// The service names in the Consul domain.
-extension Resolver {
+extension ConsulResolver {
     /// The instances that a service name selects.
     private struct Selection {
-        var members: [Member] = []
+        var members: [NameMember] = []
         /// Whether some instance uses its node's address.
         var dependsOnNodes = false
         /// Whether some instance has a tag that ends with a dot and the queried tag.
@@ -13,11 +14,11 @@ extension Resolver {
     }
 
     /// Returns nil if the name does not exist.
-    func findConsulService(
-        _ label: [UInt8], tag: [UInt8]?, in domain: ConsulDomain, _ lookup: inout Lookup
+    func findService(
+        _ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup
     ) -> LookupResult? {
         lookup.isOpenEnded = tag != nil
-        let selection = select(label, tag: tag, in: domain, &lookup)
+        let selection = select(label, tag: tag, &lookup)
         let includesServers = tag == nil && label.elementsEqual("consul".utf8)
         let servers = includesServers ? domain.directory.servers : []
         guard !selection.members.isEmpty || !servers.isEmpty else {
@@ -26,16 +27,16 @@ extension Resolver {
         let owner = lookup.question
         var sections = Sections(unifiesTTL: false)
         if lookup.type == .srv {
-            sections = routedSections(of: selection.members, &lookup) { serviceRecords($0, in: domain, &$1) }
-        } else if Self.addressTypes.contains(lookup.type) {
-            sections = routedSections(of: selection.members, &lookup) { members, lookup in
-                addressSections(
+            sections = resolver.policySections(of: selection.members, &lookup) { serviceRecords($0, &$1) }
+        } else if Resolver.addressTypes.contains(lookup.type) {
+            sections = resolver.policySections(of: selection.members, &lookup) { members, lookup in
+                resolver.addressSections(
                     of: members, owner: owner, types: [lookup.type], chain: [owner], mayAlias: servers.isEmpty, &lookup)
             }
         } else if lookup.type == .cname, servers.isEmpty {
-            sections = self.sections(of: selection.members, owner: owner, &lookup)
+            sections = resolver.sections(of: selection.members, owner: owner, &lookup)
         }
-        for server in servers { add(server, in: domain, to: &sections, &lookup) }
+        for server in servers { add(server, to: &sections, &lookup) }
         for index in sections.answers.indices { sections.answers[index].ttl = 0 }
         sections.limitsAnswerCount = true
         return .sections(sections, selection.dependsOnNodes || includesServers ? nil : .synthesized)
@@ -44,14 +45,14 @@ extension Resolver {
     // MARK: Instances
 
     /// Returns the instances of a service that have the tag, each with the host that suits the query type.
-    private func select(_ label: [UInt8], tag: [UInt8]?, in domain: ConsulDomain, _ lookup: inout Lookup) -> Selection {
+    private func select(_ label: [UInt8], tag: [UInt8]?, _ lookup: inout Lookup) -> Selection {
         var selection = Selection()
         var nodes: [String: ConsulDomain.Node?] = [:]
         let type = lookup.type
         let suffix = tag.map { [UInt8(ascii: ".")] + $0 } ?? []
         for (treeNode, treeName) in spellings(ofService: label, &lookup) {
             guard var service = ServiceLabel(treeName) else { continue }
-            let members = members(below: treeNode, &lookup) { member in
+            let members = resolver.members(below: treeNode, &lookup) { member in
                 guard let identity = member.entry.identity, service.isOf(identity.service) else { return nil }
                 if let tag, case let tags = identity.tags.map({ Array($0.lowercased().utf8) }), !tags.contains(tag) {
                     if tags.contains(where: { $0.suffix(suffix.count) == suffix[...] }) {
@@ -76,16 +77,18 @@ extension Resolver {
 
     /// Returns the tree nodes of a service. Consul ignores letter case, while the tree has one node for each spelling.
     private func spellings(ofService label: [UInt8], _ lookup: inout Lookup) -> [(node: NameNode, name: [UInt8])] {
-        guard let name = TreeName.make(labels: [label], under: domains.tenants[Domains.defaultTenant].domain.wire),
-            let node = names.node(of: name)
+        guard
+            let name = TreeName.make(
+                labels: [label], under: resolver.domains.tenants[Domains.defaultTenant].domain.wire),
+            let node = resolver.names.node(of: name)
         else { return [] }
-        let (own, claimants) = readTree(&lookup) { tree in
+        let (own, claimants) = resolver.readTree(&lookup) { tree in
             (tree.ownName(of: node), (tree.claims[name]?.claimants ?? []).map { tree.name(of: $0.index) })
         }
         let otherCases = claimants.filter { claimant in
             TreeName.labels(of: claimant).first.map { TreeName.folded(Array(TreeLabel.original($0))) } == label
         }
-        var found = otherCases.compactMap { name in names.exactNode(of: name).map { (node: $0, name: name) } }
+        var found = otherCases.compactMap { name in resolver.names.exactNode(of: name).map { (node: $0, name: name) } }
         if let own, !otherCases.contains(own) { found.append((node, own)) }
         return found
     }
@@ -93,7 +96,7 @@ extension Resolver {
     // MARK: Records
 
     /// Returns an SRV record for each instance, with the target's addresses in the additional section.
-    private func serviceRecords(_ members: [Member], in domain: ConsulDomain, _ lookup: inout Lookup) -> Sections {
+    private func serviceRecords(_ members: [NameMember], _ lookup: inout Lookup) -> Sections {
         var sections = Sections(unifiesTTL: false)
         var nodes: [String: ConsulDomain.Node?] = [:]
         var targets: Set<[UInt8]> = []
@@ -105,10 +108,10 @@ extension Resolver {
                 nodes[name] = .some(data)
                 node = data.map { (name, $0) }
             }
-            guard let (target, addresses) = target(of: registration.host, on: node, in: domain) else { continue }
+            guard let (target, addresses) = target(of: registration.host, on: node) else { continue }
             let current = domain.directory.healthDependentWeight(of: member.entry)
             // A change of health alone does not invalidate cached responses.
-            if current != nil { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
+            if current != nil { lookup.validUntil = min(lookup.validUntil, lookup.now + Resolver.sampleMilliseconds) }
             let weight = UInt16(clamping: current ?? max(1, registration.weight))
             let data = PlainRecord.Data.srv(1, weight, UInt16(truncatingIfNeeded: registration.port), target)
             let record = PlainRecord(owner: lookup.question, type: .srv, ttl: 0, data: data)
@@ -122,12 +125,12 @@ extension Resolver {
 
     /// Adds the records of one instance of the `consul` service.
     private func add(
-        _ server: (node: String, port: Int), in domain: ConsulDomain, to sections: inout Sections,
+        _ server: (node: String, port: Int), to sections: inout Sections,
         _ lookup: inout Lookup
     ) {
         guard let node = domain.directory.node(named: server.node) else { return }
         sections.answers += node.addressRecords(owner: lookup.question).filter { $0.type == lookup.type }
-        guard lookup.type == .srv, let (target, addresses) = target(of: node.host, on: (server.node, node), in: domain)
+        guard lookup.type == .srv, let (target, addresses) = target(of: node.host, on: (server.node, node))
         else { return }
         let data = PlainRecord.Data.srv(1, 1, UInt16(truncatingIfNeeded: server.port), target)
         sections.answers.append(PlainRecord(owner: lookup.question, type: .srv, ttl: 0, data: data))
@@ -138,7 +141,7 @@ extension Resolver {
     ///
     /// - Parameter node: The node that the host belongs to, if it is not the instance's own.
     private func target(
-        of host: ServiceHost, on node: (name: String, data: ConsulDomain.Node)?, in domain: ConsulDomain
+        of host: ServiceHost, on node: (name: String, data: ConsulDomain.Node)?
     ) -> (name: [UInt8], addresses: [PlainRecord]?)? {
         if case .name(let text) = host { return TreeName.make(text: text).map { ($0, nil) } }
         if let node, let target = domain.name(node.name, kind: .node) {
@@ -147,16 +150,16 @@ extension Resolver {
         guard let label = ConsulName.hexLabel(of: host), let target = domain.name(label, kind: .addr) else {
             return nil
         }
-        return (target, Self.addressRecords([host], owner: target))
+        return (target, [host].addressRecords(owner: target))
     }
 
     /// Returns the additional records for an SRV target that is a host name, which may be another Consul name.
     private func resolvedAddresses(of target: [UInt8], _ lookup: inout Lookup) -> [PlainRecord] {
         let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
-        guard isSynthesized(TreeName.folded(target), &lookup) else {
-            return localAddresses(of: target, &lookup) ?? externalAddresses(of: target, &lookup)
+        guard resolver.isSynthesized(TreeName.folded(target), &lookup) else {
+            return resolver.localAddresses(of: target, &lookup) ?? resolver.externalAddresses(of: target, &lookup)
         }
-        return follow(target, types: Self.addressTypes, chain: [lookup.question], &lookup).answers
+        return resolver.follow(target, types: Resolver.addressTypes, chain: [lookup.question], &lookup).answers
     }
 }

@@ -16,7 +16,8 @@ struct KeyRecord: Sendable {
     init(name: [UInt8], _ entry: Entry, _ attributes: KeyAttributes, in registry: Registry) {
         self.name = name
         self.attributes = attributes
-        value = registry.value(of: entry)
+        let long = name.count > LongKey.maxPlainBytes ? LongKey.expand(entry) : nil
+        value = long.map { Array($0.value) } ?? registry.value(of: entry)
         (createRevision, modRevision) = (entry.createRevision, entry.modRevision)
     }
 

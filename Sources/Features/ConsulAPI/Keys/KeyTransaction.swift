@@ -28,6 +28,8 @@ struct KeyTransaction {
     /// The keys of `slots`, in the order of their first use.
     private var order: [[UInt8]] = []
     private var deletedPrefixes: [[UInt8]] = []
+    /// The long keys under `deletedPrefixes` that no range of store keys selects.
+    private var deletedLongNames: Set<[UInt8]> = []
     private var reads: Set<ReadKeys> = []
     private var otherWrites: [Intent] = []
 
@@ -85,13 +87,13 @@ struct KeyTransaction {
     /// Returns the keys with a prefix, in byte order.
     mutating func list(prefix: [UInt8]) -> [KeyRecord] {
         let source = snapshot ?? keys.registry.snapshot()
-        let range = KeyRange(prefix: KeyValues.key(of: prefix))
+        let range = KeyValues.ranges(prefix: prefix).values
         let entries = source.entries(in: values, range: range)
         reads.insert(ReadKeys(namespace: values, range: range, entries: entries))
         var found = slots.values.compactMap(\.current).filter { $0.name.starts(with: prefix) }
         for entry in entries {
-            let name = Array(KeyValues.name(ofKey: entry.key) ?? [])
-            guard slots[name] == nil, !isInDeletedPrefix(name) else { continue }
+            let name = Array(KeyValues.name(of: entry))
+            guard name.starts(with: prefix), slots[name] == nil, !isInDeletedPrefix(name) else { continue }
             let attributes = source.entry(namespace: records, key: KeyValues.attributesKey(of: name))
             found.append(
                 KeyRecord(name: name, entry, attributes.map { KeyAttributes($0) } ?? KeyAttributes(), in: keys.registry)
@@ -158,6 +160,11 @@ struct KeyTransaction {
             slots[name] = Slot()
         }
         deletedPrefixes.append(prefix)
+        guard prefix.count > LongKey.headBytes else { return }
+        let range = KeyRange(prefix: KeyValues.key(of: LongKey.storedPrefix(of: prefix)))
+        let entries = (snapshot ?? keys.registry.snapshot()).entries(in: values, range: range)
+        reads.insert(ReadKeys(namespace: values, range: range, entries: entries))
+        deletedLongNames.formUnion(entries.compactMap { LongKey.expand($0)?.name }.filter { $0.starts(with: prefix) })
     }
 
     /// Adds a write of something other than a KV key.
@@ -166,7 +173,7 @@ struct KeyTransaction {
     /// Drops the writes. The requirements remain, because the reported failure depends on them.
     mutating func rollBack() {
         for (name, slot) in slots { reads.formUnion(requirements(of: name, slot)) }
-        (slots, order, deletedPrefixes, otherWrites) = ([:], [], [], [])
+        (slots, order, deletedPrefixes, deletedLongNames, otherWrites) = ([:], [], [], [], [])
     }
 
     // MARK: Committing
@@ -188,7 +195,7 @@ struct KeyTransaction {
         // etcd cannot write inside a range that it deletes, so the keys that the mirror has there are deleted instead.
         for prefix in deletedPrefixes where keys.registry.isMirror {
             guard slots.contains(where: { $0.value.current != nil && $0.key.starts(with: prefix) }) else { continue }
-            let range = KeyRange(prefix: KeyValues.key(of: prefix))
+            let range = KeyValues.ranges(prefix: prefix).values
             let entries = (snapshot ?? keys.registry.snapshot()).entries(in: values, range: range)
             all.insert(ReadKeys(namespace: values, range: range, entries: entries))
         }
@@ -197,7 +204,7 @@ struct KeyTransaction {
 
     var writes: [Intent] {
         var intents: [Intent] = []
-        for prefix in deletedPrefixes {
+        for prefix in deletedPrefixes where prefix.count <= LongKey.maxPlainBytes {
             for (namespace, key) in [
                 (values, KeyValues.key(of: prefix)), (records, KeyValues.attributesKey(of: prefix)),
             ] {
@@ -205,12 +212,19 @@ struct KeyTransaction {
                 intents.append(.deleteRange(namespace: namespace, lower: range.lower, upper: range.upper))
             }
         }
+        for name in deletedLongNames {
+            KeyValues.authorizeStoredKey(of: name)
+            intents.append(.delete(namespace: values, key: KeyValues.key(of: name)))
+            let attributesKey = KeyValues.attributesKey(of: name)
+            if entry(records, attributesKey) != nil { intents.append(.delete(namespace: records, key: attributesKey)) }
+        }
         for name in order { if let slot = slots[name] { intents += writes(of: name, slot) } }
         return intents + otherWrites
     }
 
     private func writes(of name: [UInt8], _ slot: Slot) -> [Intent] {
         let (valueKey, attributesKey) = (KeyValues.key(of: name), KeyValues.attributesKey(of: name))
+        KeyValues.authorizeStoredKey(of: name)
         // In a gossip cluster, a request must also beat the writes of other nodes that have not arrived yet.
         let isReplicating = keys.registry.isReplicating
         guard slot.isWritten else {
@@ -223,7 +237,8 @@ struct KeyTransaction {
             intents.append(.delete(namespace: values, key: valueKey))
         }
         if let record = slot.current {
-            intents.append(.put(namespace: values, key: valueKey, value: .bytes(record.value), lease: .permanent))
+            let value = LongKey.storedValue(record.value, of: name)
+            intents.append(.put(namespace: values, key: valueKey, value: .bytes(value), lease: .permanent))
         }
         if let attributes = slot.current?.attributes.value {
             if attributes != slot.attributesEntry?.storedValue || isReplicating {

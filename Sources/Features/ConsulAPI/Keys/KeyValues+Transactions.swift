@@ -16,6 +16,8 @@ extension KeyValues {
     func transaction(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         try Self.checkSize(of: request)
         let operations = try TransactionBody.operations(in: request.body)
+        try checkScope(of: operations, in: request.namespace)
+        try Self.checkNames(of: operations)
         let verbs = operations.compactMap(\.verb)
         guard verbs.contains(where: \.isWrite) else { return try await read(operations, request) }
         if verbs.contains(where: \.isCondition) { try requireConditionalWrites() }

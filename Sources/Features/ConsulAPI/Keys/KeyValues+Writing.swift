@@ -33,6 +33,8 @@ extension KeyValues {
     }
 
     private func run(_ operation: KeyOperation, _ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        try checkScope(of: [operation], in: request.namespace)
+        try Self.checkNames(of: [operation])
         if operation.verb?.isCondition == true { try requireConditionalWrites() }
         let failure: KeyOperation.Failure? = try await transact(request.namespace) {
             (transaction) throws(APIError) in
@@ -76,6 +78,20 @@ extension KeyValues {
         throw APIError(
             .contentTooLarge, "Request body(\(request.body.count) bytes) too large, max size",
             detail: "\(maxBodyBytes) bytes")
+    }
+
+    /// Throws if an operation would create a key whose name is too long. Others treat it as a missing key.
+    static func checkNames(of operations: [KeyOperation]) throws(APIError) {
+        for operation in operations where [.set, .cas, .lock].contains(operation.verb) {
+            try checkName(byteCount: operation.key.utf8.count)
+        }
+    }
+
+    static func checkName(byteCount: Int) throws(APIError) {
+        guard byteCount > LongKey.maxBytes else { return }
+        throw APIError(
+            .badRequest, "The key name is too long",
+            detail: "\(byteCount) bytes, expected at most \(LongKey.maxBytes)")
     }
 
     /// Throws in a gossip cluster, where nodes accept writes independently and clients on two nodes could both win.

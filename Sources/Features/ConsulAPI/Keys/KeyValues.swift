@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -6,7 +7,7 @@ import RegistryStore
 ///
 /// Each value is stored under `/consul/kv/<key>`, where etcd clients can also see it. Its attributes (flags and lock)
 /// are stored in `Namespace.Kind.consul`. With an external store, which is mirrored only for SkyDNS keys and tenant
-/// data, the values are in that kind too.
+/// data, the values are in that kind too. `LongKey` describes how names of more than 501 bytes are stored.
 struct KeyValues: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
@@ -15,21 +16,42 @@ struct KeyValues: Sendable {
     let supportsConditionalWrites: Bool
     let clock: RegistryClock
 
-    private static let start = Array("/consul/kv/".utf8)
+    private static let start: [UInt8] = StoredAPI.consul.keyPrefix ?? []
     private static let attributesStart = Array("kv/".utf8)
 
-    /// Returns the Consul key for a store key; nil if it is not under `/consul/kv/`.
+    /// Returns the stored name in a store key; nil if it is not under `/consul/kv/`.
     static func name(ofKey key: [UInt8]) -> ArraySlice<UInt8>? {
         key.starts(with: start) ? key[start.count...] : nil
     }
 
-    /// Returns the Consul key that an attributes entry belongs to; nil for other store keys.
+    /// Returns the stored name that an attributes entry belongs to; nil for other store keys.
     static func name(ofAttributes key: [UInt8]) -> ArraySlice<UInt8>? {
         key.starts(with: attributesStart) ? key[attributesStart.count...] : nil
     }
 
-    static func key(of name: some Sequence<UInt8>) -> [UInt8] { start + name }
-    static func attributesKey(of name: some Sequence<UInt8>) -> [UInt8] { attributesStart + name }
+    /// Returns the name that clients see for a value entry.
+    static func name(of entry: Entry) -> ArraySlice<UInt8> {
+        LongKey.expand(entry)?.name[...] ?? name(ofKey: entry.key) ?? []
+    }
+
+    static func key(of name: some Sequence<UInt8>) -> [UInt8] { start + LongKey.storedName(name) }
+    static func attributesKey(of name: some Sequence<UInt8>) -> [UInt8] { attributesStart + LongKey.storedName(name) }
+
+    /// Returns a key as tokens and exports name it. For a long name, it differs from the store key.
+    static func fullKey(of name: some Sequence<UInt8>) -> [UInt8] { start + name }
+
+    /// Lets a scoped token write the entries of a long key, if the token's scope includes its whole name.
+    static func authorizeStoredKey(of name: [UInt8]) {
+        guard name.count > LongKey.maxPlainBytes else { return }
+        ScopedAccess.current?.allow(storedKey: key(of: name), standingFor: fullKey(of: name))
+    }
+
+    /// Returns the ranges of the values and attributes with a prefix. If the prefix is longer than the head of a
+    /// `LongKey`, they contain other keys too.
+    static func ranges(prefix: some Sequence<UInt8>) -> (values: KeyRange, attributes: KeyRange) {
+        let head = Array(prefix.prefix(LongKey.headBytes))
+        return (KeyRange(prefix: start + head), KeyRange(prefix: attributesStart + head))
+    }
 
     /// The store namespace that holds a tenant's values.
     func namespace(of tenant: Namespace) -> Namespace { registry.isMirror ? tenant.with(.consul) : tenant }
@@ -38,8 +60,10 @@ struct KeyValues: Sendable {
 
     /// Returns the topic that a query depends on: one key, or the folder that contains the requested prefix.
     func topics(_ request: ConsulRequest) -> [ChangeIndex.Topic] {
-        let name = Array(request.name.utf8)[...]
-        return [.keys(request.namespace, Self.isListing(request) ? ChangeIndex.folder(ofPrefix: name) : name)]
+        // Topics have stored names, in which the folders of a long key end with its head.
+        let name = LongKey.storedName(request.name.utf8)[...]
+        guard Self.isListing(request) else { return [.keys(request.namespace, name)] }
+        return [.keys(request.namespace, ChangeIndex.folder(ofPrefix: name.prefix(LongKey.headBytes)))]
     }
 
     static func isListing(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
@@ -50,33 +74,39 @@ struct KeyValues: Sendable {
     /// - Parameter isPrefix: Whether the request is for all keys that start with the name.
     func checkPath(_ request: ConsulRequest, isPrefix: Bool) throws(APIError) {
         guard request.hasUncleanKey else { return }
-        let key = Self.key(of: request.name.utf8)
-        let range = isPrefix ? KeyRange(prefix: key) : KeyRange(key: key, end: [])
-        let values = namespace(of: request.namespace)
-        guard registry.range(namespace: values, lower: range.lower, upper: range.upper, limit: 1).totalCount > 0 else {
-            throw ConsulPath.notClean
+        guard isPrefix ? !entries(under: request).isEmpty : entry(request) != nil else { throw ConsulPath.notClean }
+    }
+
+    /// Returns the value entries whose names start with the request's, in the order of their names.
+    private func entries(under request: ConsulRequest) -> [Entry] {
+        let prefix = Array(request.name.utf8)
+        let range = Self.ranges(prefix: prefix).values
+        let found = registry.range(
+            namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
+        ).entries
+        guard prefix.count > LongKey.headBytes || found.contains(where: { LongKey.expand($0) != nil }) else {
+            return found
         }
+        return found.map { (name: Self.name(of: $0), entry: $0) }.filter { $0.name.starts(with: prefix) }
+            .sorted { $0.name.lexicographicallyPrecedes($1.name) }.map(\.entry)
     }
 
     func respond(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard Self.isListing(request) else { return try one(request) }
-        let range = KeyRange(prefix: Self.key(of: request.name.utf8))
-        let found = registry.range(
-            namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
-        ).entries
+        let found = entries(under: request)
         guard !found.isEmpty else { return HTTPResponse(status: .notFound) }
         let index = ConsulIndex.of(found.lazy.map(\.modRevision).max() ?? 0)
         if request.has("keys") { return try .consul(list: names(found, request), request).withIndex(index) }
-        let attributes = KeyRange(prefix: Self.attributesKey(of: request.name.utf8))
+        let attributes = Self.ranges(prefix: request.name.utf8).attributes
         let others = registry.range(
             namespace: request.namespace.with(.consul), lower: attributes.lower, upper: attributes.upper
         ).entries
         var known: [ArraySlice<UInt8>: KeyAttributes] = [:]
         for entry in others { known[Self.name(ofAttributes: entry.key) ?? []] = KeyAttributes(entry) }
-        let values = found.lazy.map { [known] entry in
+        let response = try HTTPResponse.consul(entries: found, request) { [known] entry in
             rendered(entry, known[Self.name(ofKey: entry.key) ?? []] ?? KeyAttributes())
         }
-        return try .consul(list: values, request).withIndex(index)
+        return response.withIndex(index)
     }
 
     /// Responds to a request for a single key.
@@ -88,7 +118,7 @@ struct KeyValues: Sendable {
             let attributes = attributes(of: request.name.utf8, request.namespace)
             return try .consul(.array([rendered(entry, attributes)]), request).withIndex(index)
         }
-        let value = registry.value(of: entry)
+        let value = KeyRecord(name: Array(request.name.utf8), entry, KeyAttributes(), in: registry).value
         // The type is never guessed from the value, so that a browser cannot be made to run it.
         let headers: HTTPFields = value.isEmpty ? [:] : [.contentType: "text/plain; charset=utf-8"]
         return HTTPResponse(status: .ok, headers: headers, body: .bytes(value)).withIndex(index)
@@ -107,7 +137,7 @@ struct KeyValues: Sendable {
 
     /// Returns the attributes entries of the locked keys with a prefix.
     func locks(prefix: some Sequence<UInt8>, _ tenant: Namespace) -> [Entry] {
-        let range = KeyRange(prefix: Self.attributesKey(of: prefix))
+        let range = Self.ranges(prefix: prefix).attributes
         return registry.range(namespace: tenant.with(.consul), lower: range.lower, upper: range.upper).entries
             .filter { KeyAttributes($0).session != nil }
     }
@@ -119,7 +149,7 @@ struct KeyValues: Sendable {
         let prefixLength = request.name.utf8.count
         var names: [ArraySlice<UInt8>] = []
         for entry in entries {
-            guard var name = Self.name(ofKey: entry.key) else { continue }
+            var name = Self.name(of: entry)
             if !separator.isEmpty, let range = name.dropFirst(prefixLength).firstRange(of: separator) {
                 name = name[..<range.upperBound]
             }
@@ -129,6 +159,6 @@ struct KeyValues: Sendable {
     }
 
     private func rendered(_ entry: Entry, _ attributes: KeyAttributes) -> JSONValue {
-        KeyRecord(name: Array(Self.name(ofKey: entry.key) ?? []), entry, attributes, in: registry).rendered()
+        KeyRecord(name: Array(Self.name(of: entry)), entry, attributes, in: registry).rendered()
     }
 }

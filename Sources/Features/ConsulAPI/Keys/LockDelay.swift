@@ -5,9 +5,10 @@ import RegistryStore
 ///
 /// It is a leased entry, so all nodes observe it and it survives a restart. It outlives the deletion of its key.
 enum LockDelay {
-    private static let keyStart = Array("delay/".utf8)
+    /// A full store accepts these keys, because there is at most one for each lock and it expires within a minute.
+    static let keyStart = Array("delay/".utf8)
 
-    static func key(of name: [UInt8]) -> [UInt8] { keyStart + name }
+    static func key(of name: [UInt8]) -> [UInt8] { keyStart + LongKey.storedName(name) }
 
     static func intent(for name: [UInt8], session: String, milliseconds: Int64, in tenant: Namespace) -> Intent {
         let value = JSONValue.object([("Session", .string(session)), ("Delay", .number("\(milliseconds)"))])

@@ -17,8 +17,8 @@ extension ConsulAPI {
         }
         await memberMonitor.updateForClient()
         let members = agent.members.all.map { agent.rendered($0, hasACLs: dialect.requiresTokens, isWAN: isWAN) }
-        return try request.withFilter(.member) { matches throws(APIError) in
-            try .consul(list: members.filter(matches), request)
+        return try await request.evaluate(items: members.count) { () throws(APIError) in
+            try .consul(list: members.map { member in { $0.write(member) } }, .member, request)
         }
     }
 

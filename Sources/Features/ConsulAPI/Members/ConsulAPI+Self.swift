@@ -38,7 +38,8 @@ extension ConsulAPI {
             ("NodeName", .string(local.name)), ("PrimaryDatacenter", .string(agent.datacenter)),
             ("Revision", .string(ConsulAgent.revision)), ("SegmentName", .string("")),
             ("SerfPortLAN", .number("\(ConsulAgent.gossipPort(of: local))")), ("ServerMode", .bool(true)),
-            ("ServerPort", .number("\(local.serverPort)")), ("TaggedAddresses", node.taggedAddressesShown),
+            ("ServerPort", .number("\(local.serverPort)")),
+            ("TaggedAddresses", .written(by: node.writeTaggedAddresses)),
             ("Version", .string(ConsulAgent.consulVersion)), ("VersionPrerelease", .string("")),
         ])
     }

@@ -1,3 +1,4 @@
+import Basics
 import Synchronization
 
 /// The current list of agents, which the catalog, the sessions and the DNS server read. `MemberMonitor` updates it.
@@ -39,7 +40,7 @@ package final class ConsulMembers: Sendable {
 
     /// Returns a member that is alive or has failed.
     package func server(named name: String) -> ConsulMember? {
-        let name = name.lowercased()
+        let name = name.foldedCase
         return state.withLock { $0.byName[name] }
     }
 

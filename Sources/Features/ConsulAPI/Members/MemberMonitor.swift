@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import HealthChecks
 import RegistryStore
@@ -37,7 +38,7 @@ actor MemberMonitor {
             completeAt = deadline
             if deadline > now { try? await Task.sleep(for: .milliseconds(deadline - now)) }
         }
-        await update()
+        await ScopedAccess.lifted { await update() }
     }
 
     func update() async {

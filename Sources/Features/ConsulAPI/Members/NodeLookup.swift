@@ -14,13 +14,11 @@ struct NodeLookup: Sendable {
 
     /// Returns the lowercase names of the registered nodes and the members.
     func names(in tenant: Namespace) -> Set<String> {
-        let range = registry.range(
-            namespace: tenant.with(.consul), lower: NodeRecord.keys.lower, upper: NodeRecord.keys.upper)
-        return Set(range.entries.lazy.compactMap { NodeRecord.name(ofKey: $0.key) })
+        Set(NodeRecord.entries(of: tenant, in: registry).lazy.compactMap { NodeRecord.name(ofKey: $0.key) })
             .union(members.servers.map { $0.name.lowercased() })
     }
 
-    private static func combined(_ registered: NodeRecord?, _ member: ConsulMember?) -> NodeRecord? {
+    fileprivate static func combined(_ registered: NodeRecord?, _ member: ConsulMember?) -> NodeRecord? {
         guard let member else { return registered }
         var node = registered ?? NodeRecord(name: member.name, address: member.address)
         // The agent API stores the address that the node had at the time.
@@ -29,5 +27,37 @@ struct NodeLookup: Sendable {
         node.meta = meta + node.meta.filter { pair in !meta.contains { $0.name == pair.name } }
         node.agentStatus = member.status
         return node
+    }
+}
+
+/// Reads the nodes of a list that is sorted by node, each only once and only as far as it is needed.
+struct NodeReader {
+    private let lookup: NodeLookup
+    private let namespace: Namespace
+    private var name: String?
+    private var entry: Entry?
+    private var node: NodeRecord??
+
+    init(_ lookup: NodeLookup, _ tenant: Namespace) {
+        self.lookup = lookup
+        namespace = tenant.with(.consul)
+    }
+
+    /// Returns the entry of a registered node.
+    mutating func entry(named name: String) -> Entry? {
+        guard name != self.name else { return entry }
+        (self.name, node) = (name, .none)
+        entry = lookup.registry.entry(namespace: namespace, key: NodeRecord.key(of: name))
+        return entry
+    }
+
+    /// Like `NodeLookup.node(named:in:)`.
+    mutating func node(named name: String) -> NodeRecord? {
+        let entry: Entry? = entry(named: name)
+        if let node { return node }
+        let read: NodeRecord? = NodeLookup.combined(
+            entry.flatMap { NodeRecord($0) }, lookup.members.server(named: name))
+        node = .some(read)
+        return read
     }
 }

@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 import JSON
 import RegistryStore
@@ -25,16 +26,20 @@ struct NodeRecord: Sendable {
 
     // MARK: Stored form
 
-    private static let keyStart = Array("node/".utf8)
+    static let keyStart = Array("node/".utf8)
     /// The key range of all registered nodes in `Namespace.Kind.consul`.
     static let keys = KeyRange(prefix: keyStart)
 
+    static func entries(of tenant: Namespace, in registry: Registry) -> [Entry] {
+        registry.range(namespace: tenant.with(.consul), lower: keys.lower, upper: keys.upper).entries
+    }
+
     /// Returns a node's key. Node names are case-insensitive, as in the DNS.
-    static func key(of name: String) -> [UInt8] { keyStart + KeyLayout.encode(name.lowercased().utf8) }
+    static func key(of name: String) -> [UInt8] { keyStart + KeyLayout.encode(bytes: Array(name.foldedCase.utf8)) }
 
     /// Returns the lowercase node name in a key; nil if it is not a node key.
     static func name(ofKey key: [UInt8]) -> String? {
-        key.starts(with: keyStart) ? KeyLayout.decode(key[keyStart.count...]) : nil
+        key.starts(with: keyStart) ? KeyLayout.decode(key[keyStart.count...], allowsNUL: true) : nil
     }
 
     var value: [UInt8] { JSONValue.object(fields + (isOfAgent ? [("Agent", .bool(true))] : [])).serialized() }
@@ -44,8 +49,8 @@ struct NodeRecord: Sendable {
 
     private var fields: [(String, JSONValue)] {
         var members: [(String, JSONValue)] = [
-            ("Node", .string(name)), ("Address", .string(address)), ("ID", .string(id)), ("Meta", metaShown),
-            ("Checks", .array(checks.map(\.storedJSON))),
+            ("Node", .string(name)), ("Address", .string(address)), ("ID", .string(id)),
+            ("Meta", .object(meta.map { ($0.name, .string($0.text)) })), ("Checks", .array(checks.map(\.storedJSON))),
         ]
         if let taggedAddresses { members.append(("TaggedAddresses", taggedAddresses)) }
         return members
@@ -53,24 +58,23 @@ struct NodeRecord: Sendable {
 
     /// Returns nil if `entry` is not a node.
     init?(_ entry: Entry) {
-        guard entry.key.starts(with: Self.keyStart), let value = try? JSONValue.parse(entry.storedValue ?? []) else {
+        guard entry.key.starts(with: Self.keyStart), let fields = entry.storedValue.flatMap(JSONSlice.init)?.fields
+        else {
             return nil
         }
-        self.init(stored: value)
-        isOfAgent = value.member("Agent")?.boolValue ?? false
+        self.init(stored: fields)
+        isOfAgent = fields.isTrue("Agent")
         self.entry = entry
     }
 
-    init?(stored value: JSONValue) {
-        guard let name = value.member("Node")?.stringValue else { return nil }
+    init?(stored fields: JSONSlice.Fields) {
+        guard let name = fields.member("Node")?.stringValue else { return nil }
         self.name = name
-        address = value.member("Address")?.stringValue ?? ""
-        id = value.member("ID")?.stringValue ?? ""
-        taggedAddresses = value.member("TaggedAddresses")
-        if case .object(let members)? = value.member("Meta") {
-            meta = members.map { ($0.0, $0.1.stringValue ?? "") }
-        }
-        checks = (value.member("Checks")?.arrayValue ?? []).compactMap(Check.init)
+        address = fields.text("Address")
+        id = fields.text("ID")
+        taggedAddresses = fields.member("TaggedAddresses")?.value
+        meta = fields.member("Meta")?.fields.map { $0.stringValue ?? "" } ?? []
+        checks = Check.list(in: fields)
     }
 
     // MARK: API form
@@ -87,38 +91,36 @@ struct NodeRecord: Sendable {
 
     /// The node's ID, derived from its name if it has none. Clients such as Traefik identify instances by node ID and
     /// service ID.
-    var shownID: JSONValue { .string(id.isEmpty ? Self.derivedID(of: name) : id) }
+    var shownID: String { id.isEmpty ? Self.derivedID(of: name) : id }
 
-    static func derivedID(of name: String) -> String { UUIDText.named(name.lowercased()) }
+    static func derivedID(of name: String) -> String { UUIDText.named(name.foldedCase) }
 
-    /// `shownChecks` in order.
-    var renderedChecks: [JSONValue] {
-        shownChecks.sortedByID.map { $0.rendered(node: name, service: nil, Self.indexes(of: entry)) }
+    func write(_ datacenter: String, into json: inout JSONWriter) {
+        json.beginObject()
+        writeFields(datacenter, metaName: "Meta", into: &json)
+        ConsulIndex.pair(of: entry).write(into: &json)
+        json.endObject()
     }
 
-    var metaShown: JSONValue { .object(meta.map { ($0.name, .string($0.text)) }) }
-
-    var taggedAddressesShown: JSONValue {
-        if let taggedAddresses { return taggedAddresses }
-        let family = address.contains(":") ? "ipv6" : "ipv4"
-        let tags = agentStatus == nil ? ["lan", "wan"] : ["lan", "lan_\(family)", "wan", "wan_\(family)"]
-        return .object(tags.map { ($0, .string(address)) })
+    /// Writes the fields that a node has in common with the entries of `catalog/service`.
+    func writeFields(_ datacenter: String, metaName: String, into json: inout JSONWriter) {
+        json.member("ID", shownID)
+        json.member("Node", name)
+        json.member("Address", address)
+        json.member("Datacenter", datacenter)
+        json.name("TaggedAddresses")
+        writeTaggedAddresses(into: &json)
+        json.member(metaName, texts: meta)
     }
 
-    func rendered(_ datacenter: String) -> JSONValue {
-        .object(
-            [
-                ("ID", shownID), ("Node", .string(name)), ("Address", .string(address)),
-                ("Datacenter", .string(datacenter)), ("TaggedAddresses", taggedAddressesShown), ("Meta", metaShown),
-            ] + Self.indexes(of: entry))
-    }
-
-    /// Returns Consul's `CreateIndex` and `ModifyIndex` fields, which are 1 without an entry, because clients treat 0
-    /// as unset.
-    static func indexes(of entry: Entry?) -> [(String, JSONValue)] {
-        [
-            ("CreateIndex", .number("\(entry.map { ConsulIndex.of($0.createRevision) } ?? 1)")),
-            ("ModifyIndex", .number("\(entry.map { ConsulIndex.of($0.modRevision) } ?? 1)")),
-        ]
+    func writeTaggedAddresses(into json: inout JSONWriter) {
+        if let taggedAddresses { return json.write(taggedAddresses) }
+        let isIPv6: Bool = address.utf8.contains(UInt8(ascii: ":"))
+        json.beginObject()
+        json.member("lan", address)
+        if agentStatus != nil { json.member(isIPv6 ? "lan_ipv6" : "lan_ipv4", address) }
+        json.member("wan", address)
+        if agentStatus != nil { json.member(isIPv6 ? "wan_ipv6" : "wan_ipv4", address) }
+        json.endObject()
     }
 }

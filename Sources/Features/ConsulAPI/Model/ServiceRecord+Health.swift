@@ -18,6 +18,9 @@ extension ServiceRecord {
     /// The stored checks followed by the derived ones.
     var shownChecks: [Check] { checks + derivedChecks }
 
+    /// The ID of the derived check that shows a status other than `UP`.
+    var statusCheckID: String { "_status:\(id)" }
+
     // MARK: Reading
 
     /// Returns `agentFailedSince` without parsing `extra`.
@@ -40,7 +43,7 @@ extension ServiceRecord {
         if !instance.isAnswering, !isCritical, derivedChecks.status != .critical {
             derivedChecks.append(
                 Check(
-                    id: "_status:\(id)", name: "Registered status", status: .critical,
+                    id: statusCheckID, name: "Registered status", status: .critical,
                     output: "the instance status is \(instance.status)"))
         }
     }

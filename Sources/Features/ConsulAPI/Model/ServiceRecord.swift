@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import JSON
@@ -7,7 +8,7 @@ import RegistryStore
 /// registrations written through any API.
 struct ServiceRecord: Sendable {
     /// The `InstanceAttributes.origin` of services registered through the Consul API.
-    static let origin = "consul"
+    static let origin: String = StoredAPI.consul.origin
 
     struct Weights: Sendable {
         var passing = 1
@@ -44,6 +45,8 @@ struct ServiceRecord: Sendable {
     var health: InstanceHealth?
     /// The checks that the API shows for a drain, for native checks and for the owner's status. They are never stored.
     var derivedChecks: [Check] = []
+    /// The node of a service that `--catalog-consul` mirrors, as the other Consul shows it.
+    private(set) var mirroredNode: NodeRecord?
 
     init(name: String, id: String, node: String, nodeAddress: String) {
         self.name = name
@@ -73,19 +76,42 @@ struct ServiceRecord: Sendable {
         instance.origin.utf8.starts(with: "ssdp@".utf8)
     }
 
+    /// Whether `--catalog-consul` mirrors the instance. `ConsulFields` in ConsulSource writes its `extra`.
+    static func isMirrored(_ instance: InstanceAttributes) -> Bool {
+        instance.origin.utf8.starts(with: "consul@".utf8) && instance.extra != nil
+    }
+
+    /// Whether the instance has a Consul service's ID and fields, as its own or as a mirror's.
+    static func hasConsulFields(_ instance: InstanceAttributes) -> Bool {
+        instance.origin == origin || isMirrored(instance)
+    }
+
+    /// Whether an instance's ID starts with its node. The node of any other is named after its host.
+    static func hasNodeInID(_ entry: Entry) -> Bool {
+        entry.instance.map { hasConsulFields($0) || isDevice($0) } ?? false
+    }
+
     /// Returns an instance's node without parsing its `extra`.
     static func node(of entry: Entry) -> String {
-        if let instance = entry.instance, instance.origin == origin || isDevice(instance) {
-            return NodeServiceID.node(of: instance.id)
-        }
-        let host = entry.registration?.host.text ?? ""
+        if let instance = entry.instance, hasNodeInID(entry) { return NodeServiceID.node(of: instance.id) }
+        let host = entry.host?.text ?? ""
         return host.isEmpty ? entry.identity?.id ?? "" : host
+    }
+
+    /// Returns the services with Consul's fields on the node with exactly this name.
+    static func entries(onNode name: String, of tenant: Namespace, in registry: Registry) -> [Entry] {
+        var entries: [Entry] = []
+        registry.forEachInstance(in: tenant, idPrefix: storeID(node: name, id: "")) { entry in
+            if entry.instance.map(hasConsulFields) == true { entries.append(entry) }
+            return true
+        }
+        return entries
     }
 
     /// Whether an instance was registered without an address and so uses its node's. The DNS server calls this, so it
     /// avoids parsing `extra`.
     static func hasNoAddress(_ entry: Entry) -> Bool {
-        guard let instance = entry.instance, instance.origin == origin else { return false }
+        guard let instance = entry.instance, hasConsulFields(instance) else { return false }
         return instance.extra?.contains(text: #""Address":"","Weights":"#) ?? false
     }
 
@@ -116,6 +142,7 @@ struct ServiceRecord: Sendable {
         case agentDefinition = "AgentDefinition"
         case isFromFile = "File"
         case isOfAgent = "Agent"
+        case mirroredNode = "NodeRecord"
     }
 
     /// The service's registration without `extra` and health, which `registration(from:replacing:_:)` adds. It resolves
@@ -136,6 +163,9 @@ struct ServiceRecord: Sendable {
 
     /// The Consul fields that a `Registration` has no property for. They are stored as `InstanceAttributes.extra`.
     var extra: JSONValue {
+        let weightsShown = JSONValue.object([
+            ("Passing", .number("\(weights.passing)")), ("Warning", .number("\(weights.warning)")),
+        ])
         var members: [(Member, JSONValue)] = [
             (.node, .string(node)), (.nodeAddress, .string(nodeAddress)), (.id, .string(id)),
             (.address, .string(address)), (.weights, weightsShown), (.enableTagOverride, .bool(enableTagOverride)),
@@ -164,15 +194,30 @@ struct ServiceRecord: Sendable {
             return
         }
         meta = Self.meta(instance.metadata)
-        if Self.isDevice(instance) { id = NodeServiceID(instance.id).id }
-        if instance.origin == Self.origin, let extra = instance.extra.flatMap({ try? JSONValue.parse($0) }) {
+        // Spring Cloud Consul chooses HTTPS by this key.
+        if instance.endpointType == "https", !meta.contains(where: { $0.name == "secure" }) {
+            meta.append(("secure", "true"))
+        }
+        if Self.isDevice(instance) || Self.isMirrored(instance) { id = NodeServiceID(instance.id).id }
+        if Self.hasConsulFields(instance), let extra = instance.extra.flatMap(JSONSlice.init)?.fields {
             read(extra)
+            if Self.isMirrored(instance) { mirroredNode = Self.mirroredNode(in: extra) }
         }
         // An etcd client wrote this value, so no registrant that it names can be believed.
         if entry.storedValue != nil {
             for index in checks.indices { checks[index].registrant = CheckRegistrants.remote }
         }
         readHealth(of: instance)
+    }
+
+    /// Returns the node of a mirrored service, or nil for any other entry.
+    static func mirroredNode(of entry: Entry) -> NodeRecord? {
+        guard let instance = entry.instance, isMirrored(instance) else { return nil }
+        return instance.extra.flatMap(JSONSlice.init).flatMap { mirroredNode(in: $0.fields) }
+    }
+
+    private static func mirroredNode(in extra: JSONSlice.Fields) -> NodeRecord? {
+        extra.member(Member.mirroredNode.rawValue).flatMap { NodeRecord(stored: $0.fields) }
     }
 
     /// Returns nil unless `entry` is a service of the Consul API.
@@ -183,83 +228,39 @@ struct ServiceRecord: Sendable {
 
     /// The Consul fields of an exported instance; nil if they are malformed or belong to another instance.
     init?(importing instance: InstanceAttributes) {
-        guard let extra = instance.extra.flatMap({ try? JSONValue.parse($0) }) else { return nil }
+        guard let extra = instance.extra.flatMap(JSONSlice.init)?.fields else { return nil }
         self.init(name: instance.service, id: "", node: "", nodeAddress: "")
         read(extra)
-        let checkCount = extra.member(Member.checks.rawValue)?.arrayValue?.count ?? 0
+        let checkCount = extra.member(Member.checks.rawValue)?.elements.count ?? 0
         guard storeID == instance.id, checks.count == checkCount else { return nil }
     }
 
-    private mutating func read(_ extra: JSONValue) {
+    private mutating func read(_ extra: JSONSlice.Fields) {
         func text(_ member: Member) -> String? { extra.member(member.rawValue)?.stringValue }
+        func flag(_ member: Member) -> Bool { extra.isTrue(member.rawValue) }
         id = text(.id) ?? id
         node = text(.node) ?? node
         nodeAddress = text(.nodeAddress) ?? nodeAddress
         readDefinition(extra)
         agentDefinition = text(.agentDefinition)
-        isNodeCritical = extra.member(Member.isNodeCritical.rawValue)?.boolValue ?? false
-        isFromFile = extra.member(Member.isFromFile.rawValue)?.boolValue ?? false
-        isOfAgent = extra.member(Member.isOfAgent.rawValue)?.boolValue ?? false
-        checks = (extra.member(Member.checks.rawValue)?.arrayValue ?? []).compactMap(Check.init)
+        (isNodeCritical, isFromFile, isOfAgent) = (flag(.isNodeCritical), flag(.isFromFile), flag(.isOfAgent))
+        checks = Check.list(in: extra)
     }
 
     /// Reads the fields that `extra` and `definitionText` have in common.
-    mutating func readDefinition(_ fields: JSONValue) {
-        address = fields.member(Member.address.rawValue)?.stringValue ?? ""
-        let weights = fields.member(Member.weights.rawValue)
+    mutating func readDefinition(_ fields: JSONSlice.Fields) {
+        address = fields.text(Member.address.rawValue)
+        let weights = fields.member(Member.weights.rawValue)?.fields
         self.weights = Weights(
             passing: Int(weights?.member("Passing")?.int64Value ?? 1),
             warning: Int(weights?.member("Warning")?.int64Value ?? 1))
-        enableTagOverride = fields.member(Member.enableTagOverride.rawValue)?.boolValue ?? false
-        taggedAddresses = fields.member(Member.taggedAddresses.rawValue)
+        enableTagOverride = fields.isTrue(Member.enableTagOverride.rawValue)
+        taggedAddresses = fields.member(Member.taggedAddresses.rawValue)?.value
     }
 
     static func meta(_ metadata: [UInt8]?) -> [(name: String, text: String)] {
-        guard case .object(let members)? = metadata.flatMap({ try? JSONValue.parse($0) }) else { return [] }
         // Consul clients accept only a map of strings.
-        return members.map { ($0.0, $0.1.stringValue ?? String(decoding: $0.1.serialized(), as: UTF8.self)) }
-    }
-
-    // MARK: API form
-
-    private var weightsShown: JSONValue {
-        .object([("Passing", .number("\(weights.passing)")), ("Warning", .number("\(weights.warning)"))])
-    }
-
-    private var metaShown: JSONValue { .object(meta.map { ($0.name, .string($0.text)) }) }
-    private var tagsShown: JSONValue { .array(tags.map(JSONValue.string)) }
-
-    /// What Consul shows for a service that is not a proxy.
-    private static let noProxy = JSONValue.object([("MeshGateway", .object([])), ("Expose", .object([]))])
-
-    /// Returns the service as it appears in node and health responses.
-    func rendered(_ more: [(String, JSONValue)]) -> JSONValue {
-        renderedAtAgent([("Proxy", Self.noProxy), ("Connect", .object([]))] + more)
-    }
-
-    /// Returns the service as it appears in agent responses.
-    func renderedAtAgent(_ more: [(String, JSONValue)]) -> JSONValue {
-        var members: [(String, JSONValue)] = [
-            ("ID", .string(id)), ("Service", .string(name)), ("Tags", tagsShown), ("Meta", metaShown),
-            ("Port", .number("\(port)")), ("Address", .string(address)), ("Weights", weightsShown),
-            ("EnableTagOverride", .bool(enableTagOverride)),
-        ]
-        if let taggedAddresses { members.append(("TaggedAddresses", taggedAddresses)) }
-        return .object(members + more)
-    }
-
-    /// Returns the service as it appears in `catalog/service`.
-    func listed(on node: NodeRecord, _ datacenter: String, _ indexes: [(String, JSONValue)]) -> JSONValue {
-        .object(
-            [
-                ("ID", node.shownID), ("Node", .string(node.name)), ("Address", .string(node.address)),
-                ("Datacenter", .string(datacenter)), ("TaggedAddresses", node.taggedAddressesShown),
-                ("NodeMeta", node.metaShown), ("ServiceKind", .string("")), ("ServiceID", .string(id)),
-                ("ServiceName", .string(name)), ("ServiceTags", tagsShown), ("ServiceAddress", .string(address)),
-                ("ServiceTaggedAddresses", taggedAddresses ?? .object([])), ("ServiceWeights", weightsShown),
-                ("ServiceMeta", metaShown), ("ServicePort", .number("\(port)")),
-                ("ServiceEnableTagOverride", .bool(enableTagOverride)), ("ServiceProxy", Self.noProxy),
-                ("ServiceConnect", .object([])),
-            ] + indexes)
+        metadata.flatMap(JSONSlice.init)?.fields.map { $0.stringValue ?? String(decoding: $0.bytes, as: UTF8.self) }
+            ?? []
     }
 }

@@ -12,9 +12,8 @@ enum UUIDText {
         hash.append(name)
         let high = hash.value()
         hash.append(high)
-        let bytes = [high, hash.value()].flatMap { half in
-            stride(from: 56, through: 0, by: -8).map { UInt8(truncatingIfNeeded: half >> UInt64($0)) }
-        }
+        let low = hash.value()
+        let bytes = (0..<16).map { UInt8(truncatingIfNeeded: ($0 < 8 ? high : low) &>> UInt64(56 - $0 % 8 * 8)) }
         return text(bytes, version: 8)
     }
 
@@ -23,10 +22,13 @@ enum UUIDText {
         // Set the version (section 4.2) and the variant, binary 10 (section 4.1).
         bytes[6] = bytes[6] & 0x0f | version << 4
         bytes[8] = bytes[8] & 0x3f | 0x80
-        let digits = HexText.lower(bytes)
-        let ends = [8, 12, 16, 20, 32]
-        return zip([0] + ends, ends).map { start, end in
-            String(decoding: digits.utf8.dropFirst(start).prefix(end - start), as: UTF8.self)
-        }.joined(separator: "-")
+        var text: [UInt8] = []
+        text.reserveCapacity(36)
+        for (index, byte) in bytes.enumerated() {
+            if index == 4 || index == 6 || index == 8 || index == 10 { text.append(UInt8(ascii: "-")) }
+            text.append(HexText.lowerDigit(byte >> 4))
+            text.append(HexText.lowerDigit(byte & 15))
+        }
+        return String(decoding: text, as: UTF8.self)
     }
 }

@@ -11,7 +11,7 @@ extension ConsulAPI {
         let word: String
         let status: HTTPStatus
         /// Built on demand, because it repeats the checks of the node for each service.
-        let rendered: () -> JSONValue
+        let rendered: Rendering
 
         /// Orders the statuses: passing, warning, critical, maintenance.
         var severity: Int { word == Check.maintenanceType ? .max : Int(status.code) }
@@ -26,14 +26,17 @@ extension ConsulAPI {
                 case .warning: .tooManyRequests
                 case .critical: .serviceUnavailable
                 }
-            rendered = { [word] in
-                let shownChecks =
-                    record.shownChecks.map { $0.renderedAtAgent(name, service: record) }
-                    + node.map { $0.renderedAtAgent(name, service: nil) }
-                return .object([
-                    ("AggregatedStatus", .string(word)), ("Service", record.renderedAtAgent([])),
-                    ("Checks", .array(shownChecks)),
-                ])
+            rendered = { [word] json in
+                json.beginObject()
+                json.member("AggregatedStatus", word)
+                json.name("Service")
+                record.writeAtAgent(into: &json)
+                json.name("Checks")
+                json.beginArray()
+                for check in record.shownChecks { check.write(node: name, service: record, .atAgent, into: &json) }
+                for check in node { check.write(node: name, service: nil, .atAgent, into: &json) }
+                json.endArray()
+                json.endObject()
             }
         }
     }
@@ -51,7 +54,9 @@ extension ConsulAPI {
         let unknown = JSONValue.object([
             ("AggregatedStatus", .string(Check.Status.critical.rawValue)), ("Service", .null), ("Checks", .null),
         ])
-        let json = try HTTPResponse.consul(found?.rendered() ?? unknown, request)
+        let json = try HTTPResponse.consul(request) { json, _ in
+            if let found { found.rendered(&json) } else { json.write(unknown) }
+        }
         return respond(found, json, ifMissing: "ServiceId \(request.name) not found", request)
     }
 
@@ -60,7 +65,9 @@ extension ConsulAPI {
         let entries = changes.registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let found = health(of: entries, request.namespace)
         let worst = found.max { $0.severity < $1.severity }
-        let json = try HTTPResponse.consul(list: found.lazy.map { $0.rendered() }, request)
+        let json = try HTTPResponse.consul(request) { json, meter throws(APIError) in
+            try json.write(list: found.lazy.map(\.rendered), &meter)
+        }
         return respond(worst, json, ifMissing: "ServiceName \(request.name) Not Found", request)
     }
 

@@ -6,7 +6,9 @@ import RegistryStore
 /// The agent endpoints that list its own services and checks.
 extension ConsulAPI {
     func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let services = localServices(in: request.namespace).lazy.map { ($0.id, $0.renderedAtAgent(datacenterField)) }
+        let services = localServices(in: request.namespace).lazy.map { [agent] record -> (String, Rendering) in
+            (record.id, { record.writeAtAgent(["Datacenter": agent.datacenter], into: &$0) })
+        }
         return try request.withFilter(.agentService) { matches throws(APIError) in
             try .consul(fields: services.filter { matches($0.1) }, request)
         }
@@ -23,17 +25,21 @@ extension ConsulAPI {
                     .notFound, "unknown service ID: \(request.name)",
                     detail: ConsulChanges.unknown(service: request.name).detail)
             }
-            let hash = String(FNV1a(record.renderedAtAgent([]).serialized()).value, radix: 16)
-            let service = record.renderedAtAgent([("ContentHash", .string(hash))] + datacenterField)
-            return (try .consul(service, request), hash)
+            let hash = String(FNV1a(Array(record.definitionText.utf8)).value, radix: 16)
+            var json = JSONWriter()
+            record.writeAtAgent(["ContentHash": hash, "Datacenter": agent.datacenter], into: &json)
+            return (try .consul(text: json.bytes, request), hash)
         }
     }
 
     func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let nodeChecks = changes.node(agent.node, in: request.namespace)?.checks ?? []
-        let ofNode = nodeChecks.map { ($0.id, $0.renderedAtAgent(agent.node, service: nil)) }
-        let ofServices = localServices(in: request.namespace).lazy.flatMap { [agent] record in
-            record.shownChecks.map { ($0.id, $0.renderedAtAgent(agent.node, service: record)) }
+        func field(_ check: Check, of service: ServiceRecord?) -> (String, Rendering) {
+            (check.id, { check.write(node: agent.node, service: service, .atAgent, into: &$0) })
+        }
+        let ofNode = nodeChecks.map { field($0, of: nil) }
+        let ofServices = localServices(in: request.namespace).lazy.flatMap { record in
+            record.shownChecks.map { field($0, of: record) }
         }
         let checks = [AnySequence(ofNode), AnySequence(ofServices)].joined()
         return try request.withFilter(.agentCheck) { matches throws(APIError) in
@@ -50,8 +56,7 @@ extension ConsulAPI {
     }
 
     private func localServices(in namespace: Namespace) -> AnySequence<ServiceRecord> {
-        localServices(among: changes.registry.instances(namespace: namespace))
+        let entries: [Entry] = ServiceRecord.entries(onNode: agent.node, of: namespace, in: changes.registry)
+        return localServices(among: Entry.sortedByService(entries))
     }
-
-    private var datacenterField: [(String, JSONValue)] { [("Datacenter", .string(agent.datacenter))] }
 }

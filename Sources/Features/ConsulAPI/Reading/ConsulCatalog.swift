@@ -1,3 +1,5 @@
+import APISupport
+import Basics
 import HTTPServer
 import JSON
 import RegistryStore
@@ -7,22 +9,28 @@ import RegistryStore
 struct ConsulCatalog: Sendable {
     let registry: Registry
     let agent: ConsulAgent
+    let summaries: LazyIndex<CatalogSummary>
+    let cache: ResponseCache
 
-    private var lookup: NodeLookup { NodeLookup(registry: registry, members: agent.members) }
+    var lookup: NodeLookup { NodeLookup(registry: registry, members: agent.members) }
+
+    /// Release the result soon, because the next read would otherwise have to copy it.
+    func summary(of tenant: Namespace) -> CatalogSummary {
+        summaries.current(tenant) ?? CatalogSummary(scanning: tenant, in: registry)
+    }
 
     // MARK: Nodes
 
     /// Returns the members, the registered nodes and the nodes that services refer to, in order. They are parsed
     /// lazily.
     private func nodes(_ tenant: Namespace) -> AnySequence<NodeRecord> {
-        var firstInstances: [String: Entry] = [:]
-        for entry in registry.instances(namespace: tenant).reversed() {
-            firstInstances[ServiceRecord.node(of: entry).lowercased()] = entry
-        }
-        let names = AnySequence(lookup.names(in: tenant).union(firstInstances.keys).sorted())
-        let nodes = names.lazy.compactMap { [firstInstances] name -> NodeRecord? in
+        let summary: CatalogSummary = self.summary(of: tenant)
+        let names = AnySequence(lookup.names(in: tenant).union(summary.nodes.keys).sorted())
+        let nodes = names.lazy.compactMap { name -> NodeRecord? in
             if let node = lookup.node(named: name, in: tenant) { return node }
-            guard let entry = firstInstances[name], let record = ServiceRecord(entry) else { return nil }
+            guard let entry = summary.instances(onNode: name, limit: 1).first, let record = ServiceRecord(entry) else {
+                return nil
+            }
             return CatalogInstance(record, entry: entry, on: nil).node
         }
         return AnySequence(nodes)
@@ -31,7 +39,7 @@ struct ConsulCatalog: Sendable {
     func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let meta = request.nodeMeta
         let nodes = nodes(request.namespace).lazy.filter { $0.has(meta) }
-        return try respond(nodes.map { $0.rendered(agent.datacenter) }, .node, request)
+        return try .consul(list: nodes.map { node in { node.write(agent.datacenter, into: &$0) } }, .node, request)
     }
 
     /// Responds with one node and its services, or `null` if it does not exist.
@@ -40,8 +48,9 @@ struct ConsulCatalog: Sendable {
             guard let (node, instances) = find(nodeOrID: request.name, request.namespace) else {
                 return try .consul(.null, request)
             }
-            return try respond(node.rendered(agent.datacenter), request) { (json) throws(APIError) in
-                try json.write(fields: instances.lazy.map { ($0.record.id, $0.service) }.filter { matches($0.1) })
+            return try respond(node, request) { json, meter throws(APIError) in
+                try json.write(
+                    fields: instances.lazy.map { ($0.record.id, $0.service) }.filter { matches($0.1) }, &meter)
             }
         }
     }
@@ -50,34 +59,36 @@ struct ConsulCatalog: Sendable {
     func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try request.withFilter(.nodeService) { matches throws(APIError) in
             let found = find(nodeOrID: request.name, request.namespace)
-            return try respond(found?.node.rendered(agent.datacenter) ?? .null, request) { (json) throws(APIError) in
+            return try respond(found?.node, request) {
+                json, meter throws(APIError) in
                 guard let instances = found?.instances, request.hasFilter || instances.contains(where: { _ in true })
                 else {
-                    return json.raw(JSONValue.null.serialized())
+                    return json.null()
                 }
-                try json.write(list: instances.lazy.map(\.service).filter(matches))
+                try json.write(list: instances.lazy.map(\.service).filter(matches), &meter)
             }
         }
     }
 
     private func respond(
-        _ node: JSONValue, _ request: ConsulRequest, services: (inout JSONWriter) throws(APIError) -> Void
+        _ node: NodeRecord?, _ request: ConsulRequest,
+        services: (inout JSONWriter, inout ResponseMeter) throws(APIError) -> Void
     ) throws(APIError) -> HTTPResponse {
-        var json = JSONWriter()
-        json.beginObject()
-        json.name("Node")
-        json.raw(node.serialized())
-        json.name("Services")
-        try services(&json)
-        json.endObject()
-        return try .consul(text: json.bytes, request)
+        try .consul(request) { json, meter throws(APIError) in
+            json.beginObject()
+            json.name("Node")
+            if let node { node.write(agent.datacenter, into: &json) } else { json.null() }
+            json.name("Services")
+            try services(&json, &meter)
+            json.endObject()
+        }
     }
 
     private typealias NodeContent = (node: NodeRecord, instances: AnySequence<CatalogInstance>)
 
     private func find(node name: String, _ tenant: Namespace) -> NodeContent? {
         let name = name.lowercased()
-        let entries = registry.instances(namespace: tenant).filter { ServiceRecord.node(of: $0).lowercased() == name }
+        let entries = Entry.sortedByService(summary(of: tenant).instances(onNode: name))
         return content(ofNode: name, entries, tenant)
     }
 
@@ -100,7 +111,7 @@ struct ConsulCatalog: Sendable {
         guard Self.mayBeNodeID(text) else { return nil }
         let prefix = text.lowercased()
         let names = lookup.names(in: tenant).filter {
-            lookup.node(named: $0, in: tenant)?.shownID.stringValue?.lowercased().hasPrefix(prefix) == true
+            lookup.node(named: $0, in: tenant)?.shownID.lowercased().hasPrefix(prefix) == true
         }
         return names.count == 1 ? names.first.flatMap { find(node: $0, tenant) } : nil
     }
@@ -113,24 +124,15 @@ struct ConsulCatalog: Sendable {
 
     /// Returns the stored instances and the `consul` service of `servers`, in order. The sequence is lazy, so that a
     /// list that reaches `ResponseLimit` does not parse the remaining entries.
-    private func instances(_ entries: [Entry], servers: [ConsulMember], _ tenant: Namespace)
-        -> AnySequence<CatalogInstance>
-    {
-        var items = entries.map { ListItem($0) }
-        if !servers.isEmpty {
-            // A client may have registered its own service with this ID.
-            let taken = Set(items.filter { $0.id == ConsulMember.serviceName }.map(\.node))
-            items += servers.map { ListItem($0) }.filter { !taken.contains($0.node) }
-        }
-        items.sort { $0.node == $1.node ? $0.id < $1.id : $0.node < $1.node }
-        var last: (name: String, node: NodeRecord?)?
+    func instances(_ entries: [Entry], servers: [ConsulMember], _ tenant: Namespace) -> AnySequence<CatalogInstance> {
+        var nodes = NodeReader(lookup, tenant)
         // A lazy `compactMap` over a collection may run its closure twice for an element.
-        let instances = AnySequence(items).lazy.compactMap { item -> CatalogInstance? in
-            if last?.name != item.node { last = (item.node, lookup.node(named: item.node, in: tenant)) }
+        let items = AnySequence(ListItem.sorted(entries, servers: servers))
+        let instances = items.lazy.compactMap { item -> CatalogInstance? in
+            let node: NodeRecord? = nodes.node(named: item.node)
             switch item.source {
-            case .stored(let entry):
-                return ServiceRecord(entry).map { CatalogInstance($0, entry: entry, on: last?.node) }
-            case .server(let member): return last?.node.map { CatalogInstance(server: member, on: $0) }
+            case .stored(let entry): return ServiceRecord(entry).map { CatalogInstance($0, entry: entry, on: node) }
+            case .server(let member): return node.map { CatalogInstance(server: member, on: $0) }
             }
         }
         return AnySequence(instances)
@@ -143,72 +145,65 @@ struct ConsulCatalog: Sendable {
     func topics(ofService name: String, _ tenant: Namespace) -> [ChangeIndex.Topic] {
         var nodes = Set(servers(running: name).map { $0.name.lowercased() })
         for entry in registry.instances(namespace: tenant, ofServiceInAnyCase: name) {
-            nodes.insert(ServiceRecord.node(of: entry).lowercased())
+            nodes.insert(ServiceRecord.node(of: entry).foldedCase)
             if nodes.count > Self.nodesFollowed { break }
         }
         let service = ChangeIndex.Topic.service(tenant, name.lowercased())
         return [service] + (nodes.count > Self.nodesFollowed ? [.nodes(tenant)] : nodes.map { .node(tenant, $0) })
     }
 
-    private func servers(running service: String) -> [ConsulMember] {
+    func servers(running service: String) -> [ConsulMember] {
         service.lowercased() == ConsulMember.serviceName ? agent.members.servers : []
-    }
-
-    /// Returns the instances of the service in the path that have the tags and match `?node-meta=`.
-    private func instances(_ request: ConsulRequest, tags: [String]) -> some Sequence<CatalogInstance> {
-        let meta = request.nodeMeta
-        let entries = registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
-        return instances(entries, servers: servers(running: request.name), request.namespace).lazy
-            .filter { $0.has(tags: tags) && $0.node.has(meta) }
     }
 
     /// Responds with all service names, each with the union of its instances' tags.
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        // The keys are bytes, because Swift treats some different spellings as equal.
-        var services: [[UInt8]: (tags: [String], known: Set<String>)] = [:]
-        func add(_ name: String, _ tags: [String]) {
-            let key = Array(name.utf8)
-            var service = services.removeValue(forKey: key) ?? ([], [])
-            for tag in tags where service.known.insert(tag).inserted { service.tags.append(tag) }
-            services[key] = service
-        }
-        let meta = request.nodeMeta
-        let entries = registry.instances(namespace: request.namespace)
-        if meta.isEmpty, !request.hasFilter {
-            add(ConsulMember.serviceName, [])
-            var last: (service: String, tags: [String])?
-            for entry in entries {
-                guard let identity = entry.identity else { continue }
-                // Instances are ordered by service, and most repeat the tags of the previous one.
-                if let last, last.service.isExactly(identity.service), last.tags == identity.tags { continue }
-                add(identity.service, identity.tags)
-                last = (identity.service, identity.tags)
-            }
+        var services: [(name: String, tags: [String])]
+        if request.nodeMeta.isEmpty, !request.hasFilter {
+            services = summary(of: request.namespace).services
+            let own: String = ConsulMember.serviceName
+            let position = services.firstIndex { !$0.name.utf8.lexicographicallyPrecedes(own.utf8) } ?? services.count
+            if position == services.count || services[position].name != own { services.insert((own, []), at: position) }
         } else {
-            try request.withFilter(.catalogService) { matches throws(APIError) in
-                for instance in instances(entries, servers: agent.members.servers, request.namespace)
-                where instance.node.has(meta) && (!request.hasFilter || matches(instance.listed(agent.datacenter))) {
-                    add(instance.record.name, instance.record.tags)
-                }
+            services = try matchingServices(request)
+        }
+        return try .consul(request) { json, meter throws(APIError) in
+            json.beginObject()
+            for (name, tags) in services {
+                json.member(name, tags)
+                try meter.collect(json.count) { json.takeBytes() }
+            }
+            json.endObject()
+        }
+    }
+
+    /// Returns the services and tags of the instances that match `?node-meta=` and `?filter=`, in byte order.
+    private func matchingServices(_ request: ConsulRequest) throws(APIError) -> [(name: String, tags: [String])] {
+        // The keys are bytes, because Swift treats some different spellings as equal.
+        var services: [[UInt8]: TagUnion] = [:]
+        let (meta, entries) = (request.nodeMeta, registry.instances(namespace: request.namespace))
+        try request.withFilter(.catalogService) { matches throws(APIError) in
+            for instance in instances(entries, servers: agent.members.servers, request.namespace)
+            where instance.node.has(meta) && matches(instance.listed(agent.datacenter)) {
+                services[Array(instance.record.name.utf8), default: TagUnion()].add(instance.record.tags)
             }
         }
-        let fields = services.sorted { $0.key.lexicographicallyPrecedes($1.key) }.lazy.map { name, service in
-            (String(decoding: name, as: UTF8.self), JSONValue.array(service.tags.map(JSONValue.string)))
+        return services.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
+            (String(decoding: $0.key, as: UTF8.self), $0.value.all)
         }
-        return try .consul(fields: fields, request)
     }
 
     func service(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let instances = instances(request, tags: request.values("tag"))
-        return try respond(instances.lazy.map { $0.listed(agent.datacenter) }, .catalogService, request)
+        try instances(request, .catalogService) { $0.listed(agent.datacenter) }
     }
 
     // MARK: Health
 
     func health(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let needsPassing = try request.boolean("passing") ?? false
-        let instances = instances(request, tags: request.values("tag")).lazy.filter { !needsPassing || $0.isPassing }
-        return try respond(instances.map { $0.health(agent.datacenter) }, .healthService, request)
+        return try instances(request, .healthService) {
+            !needsPassing || $0.isPassing ? $0.health(agent.datacenter) : nil
+        }
     }
 
     /// Responds with a service's checks, excluding those of its nodes. As in Consul, `?tag=` does not apply.
@@ -217,25 +212,34 @@ struct ConsulCatalog: Sendable {
         let entries = registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let checks = nodeContents(entries, adding: [], request.namespace).lazy.filter { $0.node.has(meta) }
             .flatMap { CatalogInstance.checks(of: $0.instances, andOf: nil) }
-        return try respond(checks, .check, request)
+        return try .consul(list: checks, .check, request)
     }
 
     /// Responds with the checks of a node and of its services.
     func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let found = find(node: request.name, request.namespace).map { [$0] } ?? []
-        return try respond(
-            found.lazy.flatMap { CatalogInstance.checks(of: $0.instances, andOf: $0.node) }, .check, request)
+        return try .consul(
+            list: found.lazy.flatMap { CatalogInstance.checks(of: $0.instances, andOf: $0.node) }, .check, request)
     }
 
     /// Responds with all checks that have a status; `any` matches every status.
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let (tenant, meta, wanted) = (request.namespace, request.nodeMeta, request.name)
-        let nodes = nodeContents(
-            registry.instances(namespace: tenant), adding: Array(lookup.names(in: tenant)), tenant)
-        let checks = nodes.lazy.filter { $0.node.has(meta) }
-            .flatMap { CatalogInstance.checks(of: $0.instances, andOf: $0.node) }
-            .filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }
-        return try respond(checks, .check, request)
+        let summary: CatalogSummary = self.summary(of: tenant)
+        let keys: KeyPath<CatalogSummary.Checked, Set<[UInt8]>> = Self.checked(forState: wanted)
+        let entries = summary.checkedInstances[keyPath: keys].compactMap { registry.entry(namespace: tenant, key: $0) }
+        let names: [String] =
+            summary.checkedNodes[keyPath: keys].compactMap(NodeRecord.name)
+            + agent.members.servers.map { $0.name.lowercased() }
+        let checks = nodeContents(Entry.sortedByService(entries.filter(\.isVisibleInstance)), adding: names, tenant)
+            .lazy
+            .filter { $0.node.has(meta) }
+            .flatMap {
+                CatalogInstance.checks(of: $0.instances, andOf: $0.node) {
+                    wanted == "any" || $0.status.rawValue == wanted
+                }
+            }
+        return try .consul(list: checks, .check, request)
     }
 
     /// Groups instances by node, in order.
@@ -249,41 +253,47 @@ struct ConsulCatalog: Sendable {
         return AnySequence(names.lazy.compactMap { content(ofNode: $0, groups[$0] ?? [], tenant) })
     }
 
-    private func respond(_ list: some Sequence<JSONValue>, _ schema: Schema, _ request: ConsulRequest) throws(APIError)
-        -> HTTPResponse
-    {
-        try request.withFilter(schema) { matches throws(APIError) in
-            try .consul(list: list.lazy.filter(matches), request)
-        }
-    }
-}
-
-/// An instance before it is parsed, with its sort key in lowercase.
-private struct ListItem {
-    enum Source {
-        case stored(Entry)
-        case server(ConsulMember)
+    private static func checked(forState state: String) -> KeyPath<CatalogSummary.Checked, Set<[UInt8]>> {
+        state == "any" || state == "passing" ? \.all : \.failing
     }
 
-    let node: String
-    let id: String
-    let source: Source
+    // MARK: Estimates of how many items a request examines
 
-    init(_ entry: Entry) {
-        node = ServiceRecord.node(of: entry).lowercased()
-        let storeID = entry.identity?.id ?? ""
-        id = (entry.instance?.origin == ServiceRecord.origin ? NodeServiceID(storeID).id : storeID).lowercased()
-        source = .stored(entry)
+    /// Includes the work of updating or building the summary.
+    private func items(_ request: ConsulRequest, _ count: (CatalogSummary) -> Int) -> Int {
+        let work: Int = summaries.work(toUpdate: request.namespace)
+        return work < LargeListLimiter.items ? work + count(summary(of: request.namespace)) : work
     }
 
-    init(_ member: ConsulMember) {
-        (node, id, source) = (member.name.lowercased(), ConsulMember.serviceName, .server(member))
+    func itemsOfServices(_ request: ConsulRequest) -> Int {
+        request.has("node-meta") ? registry.entryCount(of: request.namespace) : items(request, \.services.count)
+    }
+
+    func itemsOfNodes(_ request: ConsulRequest) -> Int {
+        let (namespace, keys) = (request.namespace.with(.consul), NodeRecord.keys)
+        let registered: Int = registry.range(namespace: namespace, lower: keys.lower, upper: keys.upper, limit: 0)
+            .totalCount
+        return items(request) { max($0.nodes.count, registered) }
+    }
+
+    func itemsOfNode(_ request: ConsulRequest) -> Int {
+        let count: Int = items(request) { $0.nodes[request.name.lowercased()] ?? 0 }
+        return ConsulCatalog.mayBeNodeID(request.name) ? max(count, itemsOfNodes(request)) : count
+    }
+
+    func itemsOfService(_ request: ConsulRequest) -> Int {
+        registry.instanceCount(namespace: request.namespace, ofServiceInAnyCase: request.name)
+    }
+
+    func itemsOfState(_ request: ConsulRequest) -> Int {
+        let keys: KeyPath<CatalogSummary.Checked, Set<[UInt8]>> = Self.checked(forState: request.name)
+        return items(request) { $0.checkedInstances[keyPath: keys].count + $0.checkedNodes[keyPath: keys].count }
     }
 }
 
 extension ConsulRequest {
     /// The pairs of `?node-meta=KEY:VALUE`. A missing value is empty, and the last value of a key applies.
-    fileprivate var nodeMeta: [String: String] {
+    var nodeMeta: [String: String] {
         let pairs = values("node-meta").map { pair in
             let key = pair.prefix { $0 != ":" }
             return (String(key), String(pair.dropFirst(key.count + 1)))
@@ -293,7 +303,7 @@ extension ConsulRequest {
 }
 
 extension NodeRecord {
-    fileprivate func has(_ wanted: [String: String]) -> Bool {
+    func has(_ wanted: [String: String]) -> Bool {
         wanted.allSatisfy { name, text in meta.contains { $0.name == name && $0.text == text } }
     }
 }

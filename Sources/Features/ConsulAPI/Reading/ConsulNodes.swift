@@ -1,45 +1,52 @@
 import Basics
+import DNSServer
 import JSON
-package import RegistryStore
+import RegistryStore
 
 /// Fast lookups of nodes and Consul fields in the default namespace, for the DNS server.
-package struct ConsulNodes: Sendable {
+struct ConsulNodes: ConsulDirectory {
     private let lookup: NodeLookup
     private let index = NodeAddressIndex()
 
     /// Starts to observe the registry.
-    package init(registry: Registry, agent: ConsulAgent) {
+    init(registry: Registry, agent: ConsulAgent) {
         lookup = NodeLookup(registry: registry, members: agent.members)
         registry.addObserver(index)
     }
 
-    /// Looks up a registered node or a member, by case-insensitive name. Returns its addresses and its metadata as
+    /// A registered node or a member hides a mirrored node of the same name.
+    private func record(named name: String) -> NodeRecord? {
+        lookup.node(named: name, in: .default) ?? index.mirroredNode(named: name)
+    }
+
+    /// Looks up a node or a member, by case-insensitive name. Returns its addresses and its metadata as
     /// `name=value` strings (RFC 1464), or the bare value if the name starts with `rfc1035-`.
-    package func node(named name: String) -> (host: ServiceHost, taggedHosts: [ServiceHost], texts: [String])? {
-        guard let node = lookup.node(named: name, in: .default) else { return nil }
+    func node(named name: String) -> ConsulDomain.Node? {
+        guard let node = record(named: name) else { return nil }
         let texts = node.meta.map { name, text in
             name.lowercased().hasPrefix("rfc1035-") ? text : "\(name)=\(text.replacing("`", with: "``"))"
         }
-        return (ServiceHost(text: node.address), Self.hosts(tagged: node.taggedAddresses), texts)
+        return ConsulDomain.Node(
+            host: ServiceHost(text: node.address), taggedHosts: Self.hosts(tagged: node.taggedAddresses), texts: texts)
     }
 
     /// Whether some node's name ends with a dot and the lowercase `suffix`.
-    package func hasNodes(below suffix: String) -> Bool {
+    func hasNodes(below suffix: String) -> Bool {
         index.hasNodes(below: suffix)
             || lookup.members.servers.contains { $0.name.lowercased().hasSuffix(".\(suffix)") }
     }
 
     /// Returns the name of a node with this address: a member if there is one, and otherwise the first by name.
-    package func nodeName(at address: ServiceHost) -> String? {
+    func nodeName(at address: ServiceHost) -> String? {
         let text = address.text
         // The stored address of a member may be out of date.
         let names = [lookup.members.servers.first { $0.address == text }?.name, index.firstNode(at: address)]
-        return names.lazy.compactMap { $0.flatMap { lookup.node(named: $0, in: .default) } }
+        return names.lazy.compactMap { $0.flatMap { record(named: $0) } }
             .first { ServiceHost(text: $0.address) == address }?.name
     }
 
     /// The members that have no critical check, with the port of their `consul` service.
-    package var servers: [(node: String, port: Int)] {
+    var servers: [(node: String, port: Int)] {
         // Failed members stay listed for days, and need no lookup.
         lookup.members.all
             .filter {
@@ -50,18 +57,21 @@ package struct ConsulNodes: Sendable {
 
     /// Returns an instance's node if it has no address of its own, and its tagged addresses. Nil for the instances of
     /// other APIs.
-    package func details(of entry: Entry) -> (addressNode: String?, taggedHosts: [ServiceHost])? {
-        guard let instance = entry.instance, instance.origin == ServiceRecord.origin else { return nil }
+    func details(of entry: Entry) -> ConsulDomain.InstanceDetails? {
+        guard let instance = entry.instance, ServiceRecord.hasConsulFields(instance) else { return nil }
         // Most instances have no tagged addresses, and are not parsed.
         let isTagged = instance.extra?.contains(text: #""lan_ipv"#) ?? false
-        return (
-            ServiceRecord.hasNoAddress(entry) ? ServiceRecord.node(of: entry) : nil,
-            isTagged ? Self.hosts(tagged: ServiceRecord(entry)?.taggedAddresses) : []
-        )
+        var node = ServiceRecord.hasNoAddress(entry) ? ServiceRecord.node(of: entry) : nil
+        // A local node of the same name may have another address than the mirrored one.
+        if let name = node, ServiceRecord.isMirrored(instance), lookup.node(named: name, in: .default) != nil {
+            node = nil
+        }
+        return ConsulDomain.InstanceDetails(
+            addressNode: node, taggedHosts: isTagged ? Self.hosts(tagged: ServiceRecord(entry)?.taggedAddresses) : [])
     }
 
     /// Returns the weight that the checks of an instance and its node imply. Nil unless its two weights differ.
-    package func healthDependentWeight(of entry: Entry) -> Int? {
+    func healthDependentWeight(of entry: Entry) -> Int? {
         guard entry.instance?.extra?.contains(text: #""Weights":{"Passing":1,"Warning":1}"#) == false,
             let record = ServiceRecord(consul: entry), record.weights.passing != record.weights.warning
         else { return nil }
@@ -76,10 +86,7 @@ package struct ConsulNodes: Sendable {
                 return nil
             }
             let host = ServiceHost(text: text)
-            switch host {
-            case .ipv4, .ipv6: return host
-            case .name, .none: return nil
-            }
+            return host.recordType == nil ? nil : host
         }
     }
 }

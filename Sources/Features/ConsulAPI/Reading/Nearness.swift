@@ -14,7 +14,9 @@ extension ConsulAPI {
         var request = request
         request.distances = await distances(from: near.lowercased())
         var response = response
-        response.body = try evaluate(request).body
+        response.body = try await request.evaluate(items: changes.registry.entryCount(of: request.namespace)) {
+            () throws(APIError) in try evaluate(request).body
+        }
         return response
     }
 

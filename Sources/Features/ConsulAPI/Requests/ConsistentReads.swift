@@ -39,9 +39,12 @@ package struct ConsistentReads: Sendable {
         let consul = request.namespace.with(.consul)
         switch pattern.split(separator: "/").dropFirst().first {
         case "kv":
-            let isListing = request.has("recurse") || request.has("keys")
+            if KeyValues.isListing(request) {
+                let ranges = KeyValues.ranges(prefix: request.name.utf8)
+                return [(ranges.values, consul), (ranges.attributes, consul)]
+            }
             return [KeyValues.key(of: request.name.utf8), KeyValues.attributesKey(of: request.name.utf8)].map {
-                (isListing ? KeyRange(prefix: $0) : KeyRange(lower: $0, upper: $0 + [0]), consul)
+                (KeyRange(key: $0, end: []), consul)
             }
         case "txn": return [(.all, consul)]
         case "session": return [(Session.keys, consul)]

@@ -12,7 +12,9 @@ enum ConsulPath {
 
     /// Returns the target without empty, `.` and `..` segments in its decoded path; nil if it has none.
     static func cleanedTarget(of call: HTTPCall) -> String? {
-        guard let path = URLText.decodePathSegment(call.path).map({ Array($0.utf8) }) else { return nil }
+        guard mayBeUnclean(call.path), let path = URLText.decodePathSegment(call.path).map({ Array($0.utf8) }) else {
+            return nil
+        }
         var segments: [ArraySlice<UInt8>] = []
         for segment in path.split(separator: slash) where segment != [dot] {
             if segment == [dot, dot] { _ = segments.popLast() } else { segments.append(segment) }
@@ -22,6 +24,15 @@ enum ConsulPath {
         guard clean != path else { return nil }
         let encoded = PercentText.encode(clean) { PercentText.isUnreserved($0) || "/$&+,:;=@".utf8.contains($0) }
         return target(String(decoding: encoded, as: UTF8.self), queryOf: call)
+    }
+
+    private static func mayBeUnclean(_ path: Substring) -> Bool {
+        var last: UInt8 = 0
+        for byte in path.utf8 {
+            if byte == UInt8(ascii: "%") || last == slash && (byte == slash || byte == dot) { return true }
+            last = byte
+        }
+        return path.utf8.first != slash
     }
 
     private static func target(_ path: String, queryOf call: HTTPCall) -> String {

@@ -4,11 +4,11 @@ import HTTPServer
 /// their configured options to every request.
 struct EndpointTraits {
     /// The path after `/v1/`.
-    private let path: Substring
+    private let path: String
     private let isRead: Bool
 
     init(_ call: HTTPCall) {
-        path = call.path.dropFirst("/v1/".count)
+        path = String(Substring(call.path.utf8.dropFirst("/v1/".utf8.count)))
         isRead = call.method == .get
     }
 
@@ -37,6 +37,9 @@ struct EndpointTraits {
         !["agent/self", "agent/members", "catalog/nodes"].contains(path) && !isDatacenterList
             && !starts(with: "status/")
     }
+
+    /// Whether it would read `?peer=` in a Consul with cluster peering.
+    var hasPeers: Bool { reportsConsistency }
 
     /// Whether it reads `?cached`.
     var hasCache: Bool {

@@ -73,6 +73,17 @@ struct QueryOptions {
         }
     }
 
+    /// Rejects the options that select another cluster's services, whose clients must not get the local ones.
+    func checkPeering() throws(APIError) {
+        for name in ["peer", "sameness-group"] {
+            guard let value = text(name) else { continue }
+            throw APIError(
+                .badRequest, "Cluster peering is not supported",
+                detail: "?\(name): \(PlainText.quoted(value)), expected no value; mirror the services with "
+                    + "--catalog-consul instead")
+        }
+    }
+
     // MARK: Consul Enterprise
 
     /// Rejects namespaces and partitions, as Consul's community edition does. Its only partition is `default`.

@@ -1,5 +1,6 @@
 import APISupport
 import HTTPServer
+import RegistryStore
 
 extension ConsulAPI {
     func addAgentRoutes(to routes: inout RouteTable<Operation>) {
@@ -9,10 +10,18 @@ extension ConsulAPI {
                 return try await handle(request)
             }
         }
-        add(.get, "/v1/agent/services", "AgentServices") { request throws(APIError) in
-            try agentServices(request)
+        func list(
+            _ pattern: String, _ name: String,
+            _ evaluate: @escaping @Sendable (ConsulRequest) throws(APIError) -> HTTPResponse
+        ) {
+            add(.get, pattern, name) { request throws(APIError) in
+                try await request.evaluate(items: changes.registry.entryCount(of: request.namespace)) {
+                    () throws(APIError) in try evaluate(request)
+                }
+            }
         }
-        add(.get, "/v1/agent/checks", "AgentChecks") { request throws(APIError) in try agentChecks(request) }
+        list("/v1/agent/services", "AgentServices", agentServices)
+        list("/v1/agent/checks", "AgentChecks", agentChecks)
         add(.get, "/v1/agent/service/{id...}", "AgentService") { request throws(APIError) in
             try await agentService(request)
         }

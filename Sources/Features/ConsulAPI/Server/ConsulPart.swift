@@ -33,7 +33,7 @@ package struct ConsulPart: Service, ServerPart {
     ///   - roundTrips: Returns the round-trip time to each cluster member, by node name.
     package init(
         _ configuration: Configuration, context: ServerContext, registry: Registry, writer: any RegistryWriter,
-        health: HealthService, dialect: any APIDialect,
+        health: HealthService, dialect: any APIDialect, cache: ResponseCache? = nil,
         consistentReads: ConsistentReads? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64]
     ) {
@@ -44,12 +44,12 @@ package struct ConsulPart: Service, ServerPart {
             requiresTokens: configuration.requiresTokens,
             supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: health.signer,
             running: health.checks, membership: health.membership,
-            consistentReads: consistentReads, memory: context.memory, roundTrips: roundTrips)
+            consistentReads: consistentReads, memory: context.memory, cache: cache, roundTrips: roundTrips)
     }
 
     package func run() async throws {
         let report: @Sendable (APIError) -> Void = { error in
-            logger.warning("failed to update the status of Consul checks", metadata: ["reason": "\(error.detail)"])
+            logger.warning("failed to update Consul checks, sessions or locks", metadata: ["reason": "\(error.detail)"])
         }
         await cancelWhenGracefulShutdown {
             async let checks: Void = api.runChecks(report: report)
@@ -61,37 +61,17 @@ package struct ConsulPart: Service, ServerPart {
     }
 
     package func metrics() -> [MetricFamily] {
-        let counts = api.counts
-        return [
-            MetricFamily(
-                "regdns_consul_checks", .gauge, help: "Consul health checks that this node runs.",
-                value: api.checkCount),
-            MetricFamily(
-                "regdns_consul_probes_blocked_total", .counter,
-                help: "Probes that were not sent because their target is not allowed, for checks of any API.",
-                value: scheduler.blockedCount),
-            MetricFamily(
-                "regdns_consul_sessions", .gauge, help: "Consul sessions of all nodes.",
-                value: api.sessions.counts.sessions),
-            MetricFamily(
-                "regdns_consul_sessions_invalidated_total", .counter,
-                help: "Consul sessions that this node invalidated because a check or a node failed.",
-                value: api.sessions.counts.invalidated),
-            MetricFamily(
-                "regdns_consul_waiting", .gauge, help: "Consul blocking queries currently waiting.",
-                value: counts.waiting),
-            MetricFamily(
-                "regdns_consul_waiting_refused_total", .counter,
-                help: "Consul blocking queries rejected because too many were waiting.",
-                value: counts.refused),
-            MetricFamily(
-                "regdns_consul_topics", .gauge,
-                help: "Services, nodes and keys whose last change is tracked for Consul blocking queries.",
-                value: counts.topics),
-            MetricFamily(
-                "regdns_consul_questions", .gauge,
-                help: "Consul queries whose last result is tracked to detect changes.",
-                value: counts.queries),
+        api.counts.families() + api.indexMemory.metrics() + [
+            .gauge("regdns_consul_checks", "Consul health checks that this node runs.", api.checkCount),
+            .counter(
+                "regdns_consul_probes_blocked_total",
+                "Probes that were not sent because their target is not allowed, for checks of any API.",
+                scheduler.blockedCount),
+            .gauge("regdns_consul_sessions", "Consul sessions of all nodes.", api.sessions.counts.sessions),
+            .counter(
+                "regdns_consul_sessions_invalidated_total",
+                "Consul sessions that this node invalidated because a check or a node failed.",
+                api.sessions.counts.invalidated),
         ]
     }
 }

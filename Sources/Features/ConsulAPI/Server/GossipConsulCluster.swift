@@ -1,15 +1,13 @@
-import ClusterNode
-import ConsulAPI
-import HTTPAdmin
+import FeatureAPI
 import HTTPServer
 import Settings
 
 /// Connects the Consul API's member endpoints to the gossip cluster.
 struct GossipConsulCluster: ConsulCluster {
-    let gossip: GossipService
+    let gossip: any Cluster
 
     func members() async throws(APIError) -> [ConsulMember] {
-        guard gossip.phase != .left else { return [] }
+        guard !gossip.hasLeft else { return [] }
         let members = try await perform("Failed to list the members") { () throws(ClusterError) in
             try await gossip.control.members()
         }
@@ -34,7 +32,7 @@ struct GossipConsulCluster: ConsulCluster {
     }
 
     func leave() async throws(APIError) {
-        try await perform("Failed to leave") { () throws(ClusterError) in try await gossip.leave() }
+        try await perform("Failed to leave") { () throws(ClusterError) in try await gossip.control.leave() }
     }
 
     func forget(_ name: String) async throws(APIError) {

@@ -69,6 +69,8 @@ struct ServiceFile: Sendable {
     private static func split(_ text: [UInt8]) throws(JSONError) -> (items: [Item], unusedKeys: [String]) {
         var (items, unusedKeys): ([Item], [String]) = ([], [])
         var reader = JSONReader(text)
+        // Consul skips an empty file, which a template with nothing to define leaves behind.
+        guard reader.peek() != nil else { return (items, unusedKeys) }
         try reader.readObject { (name, reader) throws(JSONError) in
             let key = name.lowercased()
             guard usedKeys.contains(key) else {

@@ -155,19 +155,19 @@ package final class ServiceFilePart: Service, ServerPart {
         guard !state.paths.isEmpty else { return [] }
         let definitions = state.loader.definitions
         return [
-            MetricFamily(
-                "regdns_consul_config_files", .gauge, help: "Consul service definition files that are in effect.",
-                value: state.loader.fileCount),
-            MetricFamily(
-                "regdns_consul_config_services", .gauge, help: "Services that Consul service definition files define.",
-                value: definitions.services.count),
-            MetricFamily(
-                "regdns_consul_config_checks", .gauge, help: "Checks that Consul service definition files define.",
-                value: definitions.checkCount),
-            MetricFamily(
-                "regdns_consul_config_errors", .gauge,
-                help: "Consul service definition files that cannot be read, and definitions that cannot be written.",
-                value: state.errors.count),
+            .gauge(
+                "regdns_consul_config_files", "Consul service definition files that are in effect.",
+                state.loader.fileCount),
+            .gauge(
+                "regdns_consul_config_services", "Services that Consul service definition files define.",
+                definitions.services.count),
+            .gauge(
+                "regdns_consul_config_checks", "Checks that Consul service definition files define.",
+                definitions.checkCount),
+            .gauge(
+                "regdns_consul_config_errors",
+                "Consul service definition files that cannot be read, and definitions that cannot be written.",
+                state.errors.count),
         ]
     }
 }

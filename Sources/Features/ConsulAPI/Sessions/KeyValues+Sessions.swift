@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -10,6 +11,7 @@ extension KeyValues {
     func createSession(_ request: ConsulRequest, agent: ConsulAgent) async throws(APIError) -> HTTPResponse {
         try requireConditionalWrites()
         var session = try Session(request.body, node: agent.node)
+        session.keyPrefixes = ScopedAccess.current?.scope.keyPrefixes
         let checks = SessionChecks(registry: registry, members: agent.members)
         try await transact(request.namespace, failing: "The session was not created") {
             (transaction) throws(APIError) in
@@ -56,6 +58,7 @@ extension KeyValues {
             found = try await transact(tenant, failing: "The session was not renewed") { $0.session(request.name) }
                 .result
         }
+        try ScopedAccess.require { access throws(RegistryError) in try found?.checkOwner(access) }
         if let session = found, session.ttl != nil {
             do throws(RegistryError) {
                 try await writer.apply([.renew(namespace: tenant.with(.consul), key: Session.key(of: session.id))])

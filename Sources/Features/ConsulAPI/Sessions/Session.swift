@@ -46,6 +46,8 @@ struct Session: Sendable {
     var serviceChecks: [String]?
     /// Whether its `serfHealth` is the status of a regdns node, rather than a check that a client registered.
     var watchesAgent = false
+    /// The key prefixes of the scoped token that created it. Nil for any other token.
+    var keyPrefixes: [String]?
     /// True for a session stored by an earlier version, whose lease is only as long as its TTL.
     private(set) var hasShortLease = false
     private(set) var entry: Entry?
@@ -94,8 +96,8 @@ struct Session: Sendable {
 
     init(id: String, stored value: JSONValue) {
         func ids(_ name: String) -> [String]? { value.member(name)?.arrayValue?.compactMap(\.stringValue) }
-        self.init(id: id, node: value.member("Node")?.stringValue ?? "")
-        name = value.member("Name")?.stringValue ?? ""
+        self.init(id: id, node: value.text("Node"))
+        name = value.text("Name")
         terms = LockTerms(stored: value)
         ttl = value.member("TTL")?.int64Value
         ttlText = value.member("TTLText")?.stringValue
@@ -105,6 +107,7 @@ struct Session: Sendable {
             nodeChecks = ids("NodeChecks")
         }
         watchesAgent = value.member("WatchesAgent")?.boolValue ?? false
+        keyPrefixes = ids("KeyPrefixes")
     }
 
     private static func list(_ ids: [String]?) -> JSONValue { ids.map { .array($0.map(JSONValue.string)) } ?? .null }
@@ -118,6 +121,7 @@ struct Session: Sendable {
         if nodeChecks != [] { fields.append(("NodeChecks", Self.list(nodeChecks))) }
         if serviceChecks != nil { fields.append(("ServiceChecks", Self.list(serviceChecks))) }
         if watchesAgent { fields.append(("WatchesAgent", .bool(true))) }
+        if keyPrefixes != nil { fields.append(("KeyPrefixes", Self.list(keyPrefixes))) }
         return fields
     }
 

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import HealthChecks
@@ -47,7 +48,7 @@ final class SessionMonitor: Sendable {
     func settle() async {
         // A cancelled read must not interrupt the writes, or let them overlap with those of another task.
         guard follow(), !state.withLock({ $0.isFailing }) else { return }
-        await Task { _ = await step(unlessFailing: true) }.value
+        await Task { await ScopedAccess.lifted { _ = await step(unlessFailing: true) } }.value
     }
 
     /// Runs until the task is cancelled.

@@ -13,6 +13,7 @@ struct BodyFields: Sendable {
     var unsupported: [(field: String, feature: UnsupportedFeature)] = []
 
     func validate(_ body: JSONMembers) throws(APIError) {
+        guard body.fields(otherThan: supported).contains(where: { $0.value != .null }) else { return }
         for (field, feature) in unsupported {
             guard let value = body.any(field), Self.enablesFeature(value, field: field) else { continue }
             throw feature.error(.badRequest, usedBy: body.location(of: field))

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -28,15 +29,8 @@ extension ConsulAPI {
         if let id = service?.id { service?.checks = checks.removeValue(forKey: id) ?? [] }
         for id in checks.keys { try await requireService(id, on: node, in: namespace) }
 
-        try await releaseID(of: node, skipsUpdate: skipsNode, in: namespace)
-        try await changes.change(node: node.name, in: namespace, cause: .request, heartbeats: nodeChecks.map(\.id)) {
-            known in
-            var changed = skipsNode ? known ?? node : node
-            let oldChecks = known?.checks ?? []
-            let byID = oldChecks.byID
-            changed.checks = (oldChecks + nodeChecks.map { $0.writtenToCatalog(over: byID[$0.id]) }).withoutDuplicates
-            return changed
-        }
+        try await write(
+            node, checks: nodeChecks, skipsUpdate: skipsNode, isAlone: service == nil && checks.isEmpty, in: namespace)
         if let service {
             try await changes.register(service, replacesChecks: false, preservesStatus: false, in: namespace)
         }
@@ -51,6 +45,30 @@ extension ConsulAPI {
             try await removeDuplicates(of: checks, ownedBy: owner, onNode: node.name, in: namespace)
         }
         return .boolean(true)
+    }
+
+    /// Writes the node of a registration. A scoped token can only add services to a node as it is.
+    ///
+    /// - Parameter isAlone: Whether the registration has nothing for a service.
+    private func write(
+        _ node: NodeRecord, checks: [Check], skipsUpdate: Bool, isAlone: Bool, in namespace: Namespace
+    ) async throws(APIError) {
+        guard ScopedAccess.current == nil else {
+            return try ScopedAccess.require { access throws(RegistryError) in
+                guard checks.isEmpty, !isAlone else { throw Self.nodeDenial }
+                let existing: NodeRecord? = existingNode(named: node.name, in: namespace)
+                if existing == nil || !skipsUpdate { try Self.checkIsUnchanged(node, existing: existing, access) }
+            }
+        }
+        try await releaseID(of: node, skipsUpdate: skipsUpdate, in: namespace)
+        try await changes.change(node: node.name, in: namespace, cause: .request, heartbeats: checks.map(\.id)) {
+            known in
+            var changed = skipsUpdate ? known ?? node : node
+            let oldChecks = known?.checks ?? []
+            let byID = oldChecks.byID
+            changed.checks = (oldChecks + checks.map { $0.writtenToCatalog(over: byID[$0.id]) }).withoutDuplicates
+            return changed
+        }
     }
 
     /// Handles `catalog/deregister`: removes a service, a check or a whole node.
@@ -111,7 +129,7 @@ extension ConsulAPI {
     private func releaseID(of node: NodeRecord, skipsUpdate: Bool, in namespace: Namespace) async throws(APIError) {
         guard !node.id.isEmpty else { return }
         if let existing = existingNode(named: node.name, in: namespace) {
-            let id = existing.shownID.stringValue ?? ""
+            let id = existing.shownID
             guard !skipsUpdate, id.lowercased() != node.id.lowercased() else { return }
             guard existing.agentStatus != .alive else {
                 throw APIError(
@@ -129,7 +147,7 @@ extension ConsulAPI {
     /// Throws unless the service exists, so that a registration with a check for it fails before anything is written.
     private func requireService(_ id: String, on node: NodeRecord, in namespace: Namespace) async throws(APIError) {
         let storeID = ServiceRecord.storeID(node: node.name, id: id)
-        try await changes.seek(storeID, in: namespace)
+        try await changes.fetchMissing(storeID, in: namespace)
         guard changes.record(ofService: storeID, in: namespace) == nil else { return }
         if changes.registry.entry(namespace: namespace, id: storeID) != nil {
             throw changes.unknown(storeID: storeID, in: namespace)

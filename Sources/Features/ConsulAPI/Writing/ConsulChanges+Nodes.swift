@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import RegistryStore
 
@@ -16,6 +17,7 @@ extension ConsulChanges {
         node name: String, in namespace: Namespace, cause: Cause, heartbeats: [String] = [],
         by body: (NodeRecord?) throws(APIError) -> NodeRecord?
     ) async throws(APIError) -> Bool {
+        try ScopedAccess.require { _ throws(RegistryError) in throw ConsulAPI.nodeDenial }
         var change: NodeChange?
         try await applyWithRetry { () throws(APIError) in
             let known = node(name, in: namespace)
@@ -74,8 +76,8 @@ extension ConsulChanges {
 
     /// Rewrites the services that use their node's address, so that they resolve to the new one.
     private func moveServices(ofNode name: String, to address: String, in namespace: Namespace) async throws(APIError) {
-        for listed in registry.instances(namespace: namespace)
-        where ServiceRecord.node(of: listed) == name && ServiceRecord.hasNoAddress(listed) {
+        for listed in ServiceRecord.entries(onNode: name, of: namespace, in: registry)
+        where ServiceRecord.hasNoAddress(listed) {
             try await applyWithRetry {
                 guard let entry = registry.entry(namespace: namespace, key: listed.key),
                     let known = ServiceRecord(consul: entry), known.nodeAddress != address
@@ -89,16 +91,15 @@ extension ConsulChanges {
 
     /// Amends a node's services so that they reflect the node's current checks.
     private func updateServices(ofNode name: String, in namespace: Namespace) async throws(APIError) {
-        for entry in registry.instances(namespace: namespace) {
-            guard let instance = entry.instance, instance.origin == ServiceRecord.origin,
-                ServiceRecord.node(of: entry) == name
-            else { continue }
+        for entry in ServiceRecord.entries(onNode: name, of: namespace, in: registry) {
+            guard let instance = entry.instance, instance.origin == ServiceRecord.origin else { continue }
             try await update(service: instance.id, in: namespace, cause: .health, updatesTTL: true)
         }
     }
 
     /// Deregisters a node and all of its services.
     func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
+        try ScopedAccess.require { _ throws(RegistryError) in throw ConsulAPI.nodeDenial }
         try await endSessions(ofNode: name, in: namespace)
         let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
         let heartbeats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))

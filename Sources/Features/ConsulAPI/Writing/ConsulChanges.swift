@@ -43,6 +43,8 @@ struct ConsulChanges: Sendable {
         _ record: ServiceRecord, replacesChecks: Bool, preservesStatus: Bool = true, in namespace: Namespace
     ) async throws(APIError) {
         try await refresh(record.storeID, in: namespace)
+        // Repeating a registration may need no write.
+        try ScopedAccess.require { access throws(RegistryError) in try access.check(service: record.name) }
         let heartbeats = record.checks.map(\.id)
         try await applyWithRetry {
             var record = record
@@ -57,7 +59,7 @@ struct ConsulChanges: Sendable {
     /// Deregisters a service. Returns false if it does not exist.
     func deregister(node: String, id: String, in namespace: Namespace) async throws(APIError) -> Bool {
         let storeID = ServiceRecord.storeID(node: node, id: id)
-        try await seek(storeID, in: namespace)
+        try await fetchMissing(storeID, in: namespace)
         // Instances from other APIs have IDs without a node prefix.
         let entry = registry.entry(namespace: namespace, id: storeID) ?? foreign(id, on: node, in: namespace)
         guard let entry, let record = ServiceRecord(entry) else { return false }
@@ -72,7 +74,8 @@ struct ConsulChanges: Sendable {
     func deregisterUnseen(node: String, id: String, in namespace: Namespace) async throws(APIError) {
         let service = DeleteSelector.id(ServiceRecord.storeID(node: node, id: id), origin: ServiceRecord.origin)
         let intents = registry.intents(deletingUnseen: service, in: namespace)
-        if !intents.isEmpty { try await apply(intents) }
+        // It is not known yet whether a scoped token may delete that service.
+        if !intents.isEmpty, ScopedAccess.current == nil { try await apply(intents) }
     }
 
     /// Returns the instance with this ID on this node, if it was not registered through the Consul API.
@@ -167,7 +170,7 @@ struct ConsulChanges: Sendable {
         if self.node(node, in: namespace)?.checks.contains(where: { $0.id == id }) == true {
             try await set(check: nil, id: id, of: .node(node), in: namespace)
         }
-        for entry in registry.instances(namespace: namespace) where ServiceRecord.node(of: entry) == node {
+        for entry in ServiceRecord.entries(onNode: node, of: namespace, in: registry) {
             guard entry.instance?.origin == ServiceRecord.origin, let record = ServiceRecord(entry),
                 record.checks.contains(where: { $0.id == id })
             else { continue }
@@ -226,13 +229,13 @@ struct ConsulChanges: Sendable {
     }
 
     /// Fetches a service from the external store, if there is one, when the local registry does not have it.
-    func seek(_ storeID: String, in namespace: Namespace) async throws(APIError) {
+    func fetchMissing(_ storeID: String, in namespace: Namespace) async throws(APIError) {
         if registry.entry(namespace: namespace, id: storeID) == nil { try await refresh(storeID, in: namespace) }
     }
 
     /// Like `seek`, but also replaces an outdated copy, which could make a request look like a repetition.
     func refresh(_ storeID: String, in namespace: Namespace) async throws(APIError) {
-        try await writer.seek([storeID], in: namespace, failing: Self.failure)
+        try await writer.fetchMissing([storeID], in: namespace, failing: Self.failure)
     }
 
     private static let failure = "The change was rejected"

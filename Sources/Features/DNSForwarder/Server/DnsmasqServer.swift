@@ -5,7 +5,8 @@ import Settings
 /// syntax only to show its own equivalent in the error.
 struct DnsmasqServer {
     private enum Target {
-        case server(SocketEndpoint)
+        /// The equivalent upstream address.
+        case server(String)
         /// No address: the domains are never forwarded.
         case local
         /// `#`: the domains go to the default upstreams.
@@ -43,8 +44,7 @@ struct DnsmasqServer {
 
     private var remedy: String {
         switch target {
-        case .server(let server):
-            let address = server.port == 53 ? server.host : server.description
+        case .server(let address):
             guard !domains.isEmpty else { return "use --forward \(address)" }
             return "use " + domains.map { "--forward-zone \($0)=\(address)" }.joined(separator: " ")
         case .local: return "to resolve these names only locally, add \(domains.joined(separator: ",")) to --domain"
@@ -55,11 +55,12 @@ struct DnsmasqServer {
     }
 
     /// Parses `ADDRESS[#PORT][@SOURCE]`. regdns has no equivalent of the source address.
-    private static func server(_ text: Substring) -> SocketEndpoint? {
+    private static func server(_ text: Substring) -> String? {
+        if let address = UnboundServer.address(text) { return address }
         let parts = text.prefix { $0 != "@" }.split(separator: "#", maxSplits: 1, omittingEmptySubsequences: false)
         guard let host = parts.first, !host.isEmpty, !host.hasPrefix(":") || host.hasPrefix("::"),
             let port = parts.count == 2 ? UInt16(parts[1]) : 53, port != 0
         else { return nil }
-        return SocketEndpoint.parse(String(host), defaultPort: Int(port))
+        return SocketEndpoint.parse(String(host), defaultPort: Int(port)).map(UnboundServer.address(of:))
     }
 }

@@ -18,9 +18,13 @@ package enum ForwardSettings {
         "forward-ca", "FILE", .path, note: "the system CAs", reloadable: true,
         help: "PEM CA bundle that verifies the certificates of tls:// and https:// upstreams.")
     package static let policy = Setting(
-        "forward-policy", "random|rotate|sequential", .oneOf("random", "rotate", "sequential"),
-        note: "random, or sequential for a resolv.conf file", reloadable: true,
+        "forward-policy", "fastest|random|rotate|sequential", .oneOf("fastest", "random", "rotate", "sequential"),
+        note: "fastest, or sequential for a resolv.conf file", reloadable: true,
         help: "Order in which upstream servers are tried.")
+    package static let concurrency = Setting(
+        "forward-concurrency", "N", .integer(1...16_384), note: "up to 4096",
+        help: "Maximum number of upstream queries in flight, shared among the forward zones and the default upstreams. "
+            + "Each uses a socket, so regdns uses at most an eighth of the open file limit.")
     package static let allowRecursion = Setting(
         "allow-recursion", "CIDR", .network, note: "loopback and private networks", list: true,
         reloadable: true,
@@ -34,6 +38,9 @@ package enum ForwardSettings {
     package static let cacheMaxTTL = Setting(
         "cache-max-ttl", "DURATION", .duration, default: "1h", reloadable: true,
         help: "Maximum time to cache an upstream response.")
+    package static let cacheMaxNegativeTTL = Setting(
+        "cache-max-negative-ttl", "DURATION", .duration, note: "--cache-max-ttl", reloadable: true,
+        help: "Maximum time to cache an upstream's NXDOMAIN or NODATA response.")
     package static let cachePrefetch = Setting(
         "cache-prefetch", "BOOL", .boolean, default: "true", reloadable: true,
         help: "Refresh popular cached responses shortly before they expire.")
@@ -43,8 +50,9 @@ package enum ForwardSettings {
         help: "How long to serve expired responses from the cache while no upstream responds (RFC 8767).")
 
     package static let all = [
-        forward.spec, zone.spec, caBundle.spec, policy.spec, allowRecursion.spec, cacheSize.spec, cacheMinTTL.spec,
-        cacheMaxTTL.spec, cachePrefetch.spec, serveStale.spec,
+        forward.spec, zone.spec, caBundle.spec, policy.spec, concurrency.spec, allowRecursion.spec, cacheSize.spec,
+        cacheMinTTL.spec,
+        cacheMaxTTL.spec, cacheMaxNegativeTTL.spec, cachePrefetch.spec, serveStale.spec,
     ]
 }
 
@@ -68,6 +76,7 @@ extension ValueParser where Value == ForwardTarget {
             return DnsmasqServer(text) == nil || FileStatus(text) != nil ? .file(text) : nil
         }
         parser.diagnose = { text in
+            if let unbound = UnboundServer.diagnose(text, prefix: "--forward ") { return unbound }
             if let dnsmasq = DnsmasqServer(text) { return dnsmasq.diagnosis }
             if ValueParser<ForwardZoneEntry>.forwardZone.read(text) != nil {
                 return ValueDiagnosis(why: "is a forward zone", remedy: "use --forward-zone \(text)")

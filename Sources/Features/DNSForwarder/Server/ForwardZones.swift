@@ -13,7 +13,8 @@ struct ForwardZoneEntry: Sendable {
     /// Splits `text` at the `=` after the domain. A URL may contain further ones.
     fileprivate static func split(_ text: String) -> (domain: String?, server: String) {
         guard let sign = text.firstIndex(of: "="), !text[..<sign].contains("://") else { return (nil, text) }
-        return (String(text[..<sign]), String(text[text.index(after: sign)...]))
+        // systemd-resolved marks a routing domain with a tilde.
+        return (String(text[..<sign].trimmingPrefix("~")), String(text[text.index(after: sign)...]))
     }
 }
 
@@ -28,6 +29,9 @@ extension ValueParser where Value == ForwardZoneEntry {
         }
         parser.diagnose = { text in
             let (domain, server) = ForwardZoneEntry.split(text)
+            if let unbound = UnboundServer.diagnose(server, prefix: domain.map { "--forward-zone \($0)=" } ?? "") {
+                return unbound
+            }
             if let dnsmasq = DnsmasqServer(text), text.contains("/") { return dnsmasq.diagnosis }
             if let domain, let dnsmasq = DnsmasqServer("/\(domain)/\(server)"), !domain.contains("/"),
                 server.contains("#")
@@ -47,11 +51,12 @@ extension ValueParser where Value == ForwardZoneEntry {
 /// Builds the table of forward zones from `--forward-zone`.
 enum ForwardZones {
     /// Returns the servers of each zone. A domain that is given several times gets all of its servers.
-    static func table(_ values: SettingValues) throws(UserError) -> [OwnerName: [UpstreamAddress]] {
+    static func table(_ values: SettingValues, served: [OwnerName]) throws(UserError) -> [OwnerName: [UpstreamAddress]]
+    {
         let entries = values.list(ForwardSettings.zone)
         guard !entries.isEmpty else { return [:] }
         let location = values.location(of: ForwardSettings.zone.spec.name)
-        let served = try DNSConfiguration(values).servedDomains
+        let served = try TenantSettings(values).all.flatMap(\.domains) + served
         var table: [OwnerName: [UpstreamAddress]] = [:]
         var zones: [OwnerName] = []
         for entry in entries {
@@ -86,6 +91,12 @@ enum ForwardZones {
         }
         if name.isRoot { throw invalid("is the DNS root", "use --forward for all external names") }
         if text.hasPrefix("*") { throw invalid("is a wildcard", "remove the '*.'; a zone includes all names below it") }
+        // DNS allows any byte in a label, but such a zone would never match, and its names would go to the public.
+        if let stray = text.first(where: { !$0.isASCII || !($0.isLetter || $0.isNumber || "-_./\\".contains($0)) }) {
+            throw invalid(
+                "is not a domain name: it contains \(PlainText.quoted(String(stray)))",
+                stray.isASCII ? "use only the domain, such as corp.example" : "use its ASCII form, which has xn--")
+        }
         return [name]
     }
 

@@ -2,10 +2,10 @@ import Basics
 import DNSClient
 import DNSConnections
 import DNSServer
-import DNSWire
+package import DNSWire
 import Files
 package import NIOCore
-import ServerRuntime
+package import ServerRuntime
 package import Settings
 import TLS
 
@@ -28,25 +28,31 @@ package struct ForwardingConfiguration: Sendable {
     let zones: [OwnerName: [UpstreamAddress]]
     /// The CAs for TLS and HTTPS upstreams, read from `--forward-ca` when the settings were loaded.
     let trust: UpstreamTrust
-    /// The order in which upstreams are tried. If nil, the resolv.conf file decides, or else it is random.
+    /// The order in which upstreams are tried. If nil, the resolv.conf file decides, or else it is by latency.
     let policy: ForwardPolicy?
     /// The client networks whose queries are forwarded.
     let allowRecursion: [IPNetwork]
     let cacheSize: Int
     let cacheMinTTL: Duration
     let cacheMaxTTL: Duration
+    let cacheMaxNegativeTTL: Duration?
     let prefetches: Bool
     let serveStale: Duration
     let ndots: Int
     /// This server's own DNS addresses, which are never used as upstreams.
     let listeners: [SocketEndpoint]
+    private let concurrency: Int?
     /// Whether `--forward` is set.
     private let isExplicit: Bool
     private let caBundle: CertificateFiles.File?
 
-    package init(_ values: SettingValues) throws(UserError) {
+    /// Whether there are neither upstreams nor forward zones.
+    package var isOff: Bool { target == .off && zones.isEmpty }
+
+    /// - Parameter served: Domains that must not be forwarded, besides those of the namespaces.
+    package init(_ values: SettingValues, served: [OwnerName] = []) throws(UserError) {
         target = try Self.target(values)
-        zones = try ForwardZones.table(values)
+        zones = try ForwardZones.table(values, served: served)
         caBundle = CertificateFiles.File(ForwardSettings.caBundle, values)
         trust = try Self.readTrust(caBundle)
         policy = values.value(ForwardSettings.policy).flatMap(ForwardPolicy.init)
@@ -55,6 +61,8 @@ package struct ForwardingConfiguration: Sendable {
         cacheSize = values.value(ForwardSettings.cacheSize) ?? 10_000
         cacheMinTTL = values.value(ForwardSettings.cacheMinTTL) ?? .zero
         cacheMaxTTL = values.value(ForwardSettings.cacheMaxTTL) ?? .seconds(3_600)
+        cacheMaxNegativeTTL = values.value(ForwardSettings.cacheMaxNegativeTTL)
+        concurrency = values.value(ForwardSettings.concurrency)
         prefetches = values.value(ForwardSettings.cachePrefetch) ?? true
         serveStale = values.value(ForwardSettings.serveStale) ?? .seconds(86_400)
         ndots = values.value(DNSSettings.ndots) ?? 2
@@ -67,6 +75,12 @@ package struct ForwardingConfiguration: Sendable {
                     + DurationText.format(cacheMaxTTL),
                 remedy: "lower --cache-min-ttl or raise --cache-max-ttl")
         }
+    }
+
+    /// Returns the maximum number of forwarded queries in flight. Each uses its own socket.
+    package func maxInFlight(memory: MemoryPlan) -> Int {
+        // A query and its socket take a few KiB, which come out of the tenth of the limit that is reserved.
+        ProcessLimits.shareOfOpenFiles(limit: concurrency ?? min(4096, (memory.limit ?? .max) / (64 << 10)))
     }
 
     var recursion: RecursionPolicy {
@@ -85,6 +99,10 @@ package struct ForwardingConfiguration: Sendable {
             warnings.append(
                 "the host name in \(server) is resolved by the system, which fails if the system uses this server; "
                     + "use https://ADDRESS/PATH#NAME")
+        }
+        for case .plain(let address) in servers where address.port == UnboundServer.tlsPort {
+            let server = UpstreamAddress.plain(address)
+            warnings.append("\(server) is queried without encryption on the port of DNS over TLS; use tls://\(server)")
         }
         return warnings
     }

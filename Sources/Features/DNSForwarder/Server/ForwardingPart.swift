@@ -21,20 +21,18 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     private let loopDetector: LoopDetector
     private let logger: Logger
 
-    /// The maximum number of forwarded queries in flight. Each uses its own socket.
-    package static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(limit: 512) }
-
     /// The forwarder has no upstreams until `loadUpstreams` is called.
     ///
     /// - Parameter taps: Observers of every forwarded query.
-    package init(_ settings: ForwardingConfiguration, context: ServerContext, taps: [QueryTap]) {
+    package init(_ settings: ForwardingConfiguration, context: ServerContext, taps: [QueryRecorderFactory]) {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
+        configuration.maxInFlight = settings.maxInFlight(memory: context.memory)
         configuration.maxCacheBytes = context.memory.bytes(for: .forwardCache)
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
         logger = context.logs.logger("forward")
         provider = UpstreamProvider(settings, forwarder: forwarder, logger: logger)
-        loopDetector = LoopDetector(probes: forwarder.sharedCache.loopProbes, logger: logger) { [forwarder] in
+        loopDetector = LoopDetector(probes: forwarder.loopProbes, logger: logger) { [forwarder] in
             await Self.sendProbe($0, to: $1, over: forwarder.connections)
         }
         initialRecursion = settings.recursion
@@ -47,9 +45,9 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         configuration.cacheSize = settings.cacheSize
         configuration.cacheMinTTL = settings.cacheMinTTL
         configuration.cacheMaxTTL = settings.cacheMaxTTL
+        configuration.cacheMaxNegativeTTL = settings.cacheMaxNegativeTTL
         configuration.prefetches = settings.prefetches
         configuration.serveStale = settings.serveStale
-        configuration.maxInFlight = maxOutgoingSockets
         return configuration
     }
 
@@ -68,7 +66,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         var steps: [SettingChange.Step] = []
         if change.concerns(
             DNSSettings.ndots.spec, ForwardSettings.cacheSize.spec, ForwardSettings.cacheMinTTL.spec,
-            ForwardSettings.cacheMaxTTL.spec, ForwardSettings.cachePrefetch.spec, ForwardSettings.serveStale.spec)
+            ForwardSettings.cacheMaxTTL.spec, ForwardSettings.cacheMaxNegativeTTL.spec,
+            ForwardSettings.cachePrefetch.spec, ForwardSettings.serveStale.spec)
         {
             steps.append { [forwarder] in forwarder.use(Self.configuration(next)) }
         }
@@ -93,7 +92,18 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
             await withDiscardingTaskGroup { group in
                 group.addTask { await provider.watchFile() }
                 group.addTask { await detectLoops() }
+                group.addTask { await watchUpstreams() }
             }
+        }
+    }
+
+    private func watchUpstreams() async {
+        var log = UpstreamLog(logger)
+        while (try? await Task.sleep(for: UpstreamLog.interval)) != nil {
+            log.update(upstreams)
+            log.update(
+                dropped: forwarder.counters.dropped, zone: forwarder.lastDroppedZone, limit: forwarder.maxInFlight)
+            forwarder.probeUpstreams()
         }
     }
 
@@ -128,20 +138,13 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     }
 
     package var degradations: [Degradation] {
-        // A backup server may never be queried again, so an old failure must not leave this node degraded.
-        let failures = upstreams.filter(\.isHeldDown).compactMap { upstream -> String? in
-            switch upstream.health {
-            case .unresponsive: "upstream \(upstream.address) is not responding"
-            case .refusing: "upstream \(upstream.address) responds with REFUSED"
-            case .healthy, .looping: nil
-            }
-        }
+        let failures = upstreams.compactMap(\.problem)
         let loops = loopDetector.loops.map(\.description)
         return ([provider.degradation].compactMap { $0 } + loops + failures).map { .init(what: "forwarding", why: $0) }
     }
 
     package func metrics() -> [MetricFamily] {
-        forwarder.counters.metrics + upstreams.metrics + forwarder.connections.statistics.metrics + [
+        forwarder.counters.families() + upstreams.metrics + forwarder.connections.statistics.families() + [
             .gauge(
                 "regdns_forward_loops", "Forwarding loops that currently exist, counted per upstream and zone.",
                 loopDetector.loops.count),

@@ -144,8 +144,8 @@ final class UpstreamProvider: Sendable {
     ) throws(UserError) -> (upstreams: Upstreams, file: ResolvConf?) {
         let policy = configuration.policy
         switch configuration.target {
-        case .off: return (Upstreams(servers: [], policy: policy ?? .random), nil)
-        case .servers(let servers): return (Upstreams(servers: servers, policy: policy ?? .random), nil)
+        case .off: return (Upstreams(servers: [], policy: policy ?? .fastest), nil)
+        case .servers(let servers): return (Upstreams(servers: servers, policy: policy ?? .fastest), nil)
         case .file(let path):
             let file = ResolvConf.parse(try text(of: path))
             return (file.upstreams(policy: policy), file)

@@ -22,7 +22,7 @@ extension [UpstreamStatistics] {
         return [
             family(
                 "regdns_forward_server_healthy", .gauge,
-                "1 if the upstream server is healthy, and 0 if it is unresponsive, refusing or looping."
+                "1 if the upstream server is healthy, and 0 if it is unresponsive, refusing, failing or looping."
             ) { $0.health == .healthy ? 1 : 0 },
             family(
                 "regdns_forward_server_looping", .gauge, "1 if the upstream server forwards queries back to this one."

@@ -1,32 +1,34 @@
+import DNSServer
+
 extension HostsIndex {
     /// Collects the entries of a hosts file, without an allocation per name.
-    package struct Builder {
+    struct Builder {
         /// A limit that an entry would exceed.
-        package enum LimitError: Error {
+        enum LimitError: Error {
             case tooManyNames
             case tooManyAddresses
         }
 
         /// The limit on names that applies to every hosts file.
-        package static let defaultMaxNames = 10_000_000
+        static let defaultMaxNames = 10_000_000
         /// The maximum number of addresses of one name in one file.
-        package static let maxAddressesPerName = 64
+        static let maxAddressesPerName = 64
         /// A loopback address with more names than this belongs to a blocklist and gets no PTR record.
         private static let maxLoopbackNames = 16
         /// How many of the latest links are candidates for sharing. Blocklists alternate between a few addresses.
         private static let sharedLinkWindow = 4
 
         /// The maximum number of names in one file. As many of their ancestors are recorded.
-        package let maxNames: Int
+        let maxNames: Int
         private var index: HostsIndex
         private var ancestorCount = 0
         /// The address of the latest PTR candidate. Further names of that address need none.
         private var lastPointerAddress: HostsAddress?
 
         /// - Parameter byteCount: The size of the file, which is an upper estimate of the size of its names.
-        package init(path: String, byteCount: Int = 0, maxNames: Int = defaultMaxNames) {
+        init(path: String, byteCount: Int = 0, maxNames: Int = defaultMaxNames, ruleKind: RuleKind? = nil) {
             self.maxNames = maxNames
-            index = HostsIndex(path: path)
+            index = HostsIndex(path: path, ruleKind: ruleKind)
             // Growing the array would copy it, whereas unused capacity is never touched and takes no memory.
             index.names.reserveCapacity(byteCount)
         }
@@ -35,7 +37,7 @@ extension HostsIndex {
         /// built in (RFC 6761 §6.3).
         ///
         /// - Parameter name: A valid, lowercased name in wire format.
-        package mutating func add(_ name: [UInt8], address: HostsAddress, line: Int) throws(LimitError) {
+        mutating func add(_ name: [UInt8], address: HostsAddress, line: Int) throws(LimitError) {
             guard !Self.isLocalhost(name) else { return }
             let hash = HostsIndex.hash(name.span)
             let entry = if let known = index.find(name.span, hash: hash) { known } else { try append(name, hash: hash) }
@@ -53,7 +55,7 @@ extension HostsIndex {
             let link = link(Link(address: address, next: head))
             index.entries[entry].link = link
             guard !address.isSinkhole else { return }
-            if address != lastPointerAddress || address.isLoopback {
+            if address != lastPointerAddress {
                 index.pointers.append(Pointer(link: link, entry: UInt32(entry)))
                 lastPointerAddress = address
             }
@@ -61,7 +63,8 @@ extension HostsIndex {
         }
 
         /// Returns the index, in which each address points to the first of its names.
-        package consuming func finish() -> HostsIndex {
+        consuming func finish() -> HostsIndex {
+            markBlockingLinks()
             var sorted: [Pointer] = []
             swap(&sorted, &index.pointers)
             // The sort is stable, so the first name of an address stays first.
@@ -71,10 +74,29 @@ extension HostsIndex {
                 let address = index.address(of: sorted[start])
                 var end = start + 1
                 while end < sorted.count, index.address(of: sorted[end]) == address { end += 1 }
-                if !address.isLoopback || end - start <= Self.maxLoopbackNames { index.pointers.append(sorted[start]) }
+                if !index.links[Int(sorted[start].link)].isBlocking { index.pointers.append(sorted[start]) }
                 start = end
             }
             return index
+        }
+
+        private mutating func markBlockingLinks() {
+            var loopbackNames: [HostsAddress: Int] = [:]
+            if index.links.contains(where: \.address.isLoopback) {
+                for entry in index.entries {
+                    var next = entry.link
+                    while next != HostsIndex.none {
+                        let link = index.links[Int(next)]
+                        if link.address.isLoopback { loopbackNames[link.address, default: 0] += 1 }
+                        next = link.next
+                    }
+                }
+            }
+            for link in index.links.indices {
+                let address = index.links[link].address
+                index.links[link].isBlocking =
+                    address.isUnspecified || loopbackNames[address, default: 0] > Self.maxLoopbackNames
+            }
         }
 
         private static func isLocalhost(_ name: [UInt8]) -> Bool {

@@ -1,8 +1,11 @@
-/// The names and addresses of one hosts file, in a few flat arrays. `HostsIndex.Builder` creates it.
+import DNSServer
+
+/// The names and addresses of one hosts file, or the names of one kind of rule in a list, in a few flat arrays.
+/// `HostsIndex.Builder` creates it.
 ///
 /// A name takes its own length, 12 bytes for its entry and 5 to 11 bytes of hash slots. Its addresses form a linked
 /// list, which the names of a blocklist all share.
-package struct HostsIndex: Sendable {
+struct HostsIndex: Sendable {
     struct Entry: Equatable {
         /// The offset in `names`.
         let name: UInt32
@@ -14,6 +17,8 @@ package struct HostsIndex: Sendable {
 
     struct Link: Equatable {
         let address: HostsAddress
+        /// Whether the address blocks its names: it is 0.0.0.0, `::`, or a loopback address with many names.
+        var isBlocking = false
         let next: UInt32
     }
 
@@ -30,9 +35,11 @@ package struct HostsIndex: Sendable {
     static var entryMask: UInt32 { 0x00FF_FFFF }
     private static let seed = UInt64.random(in: .min ... .max)
 
-    package let path: String
+    let path: String
+    /// Nil for a hosts file.
+    let ruleKind: RuleKind?
     /// The number of listed names.
-    package internal(set) var nameCount = 0
+    var nameCount = 0
     /// The lowercased names in wire format.
     var names: [UInt8] = []
     var entries: [Entry] = []
@@ -46,15 +53,16 @@ package struct HostsIndex: Sendable {
     var pointers: [Pointer] = []
 
     /// The memory that the index uses, in bytes.
-    package var byteCount: Int {
+    var byteCount: Int {
         names.count + entries.count * MemoryLayout<Entry>.stride + (slots.count + ancestors.count)
             * MemoryLayout<UInt32>.stride
             + links.count * MemoryLayout<Link>.stride + pointers.count * MemoryLayout<Pointer>.stride
     }
 
     /// Whether both indexes list the same names and addresses on the same lines.
-    package func hasSameContent(as other: HostsIndex) -> Bool {
-        names == other.names && entries == other.entries && links == other.links && pointers == other.pointers
+    func hasSameContent(as other: HostsIndex) -> Bool {
+        ruleKind == other.ruleKind && names == other.names && entries == other.entries && links == other.links
+            && pointers == other.pointers
     }
 
     /// FNV-1a with a random start and a final mix, so that the author of a downloaded list cannot predict the slots.
@@ -114,12 +122,22 @@ package struct HostsIndex: Sendable {
         return start..<(end + 1)
     }
 
-    /// Adds an entry's addresses of one family to `addresses`.
-    func collectAddresses(of entry: Int, isIPv4: Bool, into addresses: inout HostsAddressSet) {
+    /// Returns the file and the first line that lists an entry, such as `/etc/hosts:12`.
+    func location(of entry: Int) -> String { "\(path):\(entries[entry].line)" }
+
+    /// Whether all addresses of an entry are for blocking.
+    func isBlocked(_ entry: Int) -> Bool {
+        var next = entries[entry].link
+        while next != Self.none, links[Int(next)].isBlocking { next = links[Int(next)].next }
+        return next == Self.none
+    }
+
+    /// Adds an entry's addresses of one family to `addresses`: either those for blocking, or the others.
+    func collectAddresses(of entry: Int, isIPv4: Bool, isBlocking: Bool, into addresses: inout HostsAddressSet) {
         var next = entries[entry].link
         while next != Self.none {
             let link = links[Int(next)]
-            if link.address.isIPv4 == isIPv4 { addresses.insert(link.address) }
+            if link.address.isIPv4 == isIPv4, link.isBlocking == isBlocking { addresses.insert(link.address) }
             next = link.next
         }
     }

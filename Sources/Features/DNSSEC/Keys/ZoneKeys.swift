@@ -1,5 +1,6 @@
 import DNSServer
 import DNSWire
+import SignedResponses
 
 /// The roles of one zone's keys at one time: which are published, which sign what, and which belong in the parent.
 struct ZoneKeys: Sendable {

@@ -13,13 +13,20 @@ struct HashedDenial {
     static let maxZoneBytes = 222
 
     /// The closest encloser proof, and the denial of the encloser's wildcard (RFC 5155 §7.2.2).
-    func records(denying name: OwnerName, closestEncloser: OwnerName, encloserTypes: [RRType]) -> [Zone.RRset] {
+    ///
+    /// - Parameter cachesEncloser: Makes the encloser's record span two hashes. Knot Resolver does not cache one that
+    ///   spans a single hash. Without it, it ignores the denial of the wildcard, and answers for `name` with a cached
+    ///   response to a `*` query (RFC 8198 §5.3).
+    func records(denying name: OwnerName, closestEncloser: OwnerName, encloserTypes: [RRType], cachesEncloser: Bool)
+        -> [Zone.RRset]
+    {
         let nextCloser = name.droppingFirst(max(0, name.labelCount - closestEncloser.labelCount - 1))
         var covered = [nextCloser]
         if let wildcard = try? closestEncloser.prepending(label: "*".utf8), wildcard != nextCloser {
             covered.append(wildcard)
         }
-        return records(matching: closestEncloser, types: encloserTypes)
+        let encloser = Self.hash(closestEncloser)
+        return records(encloser, next: Self.add(cachesEncloser ? 2 : 1, to: encloser), types: encloserTypes)
             + covered.map(Self.hash).flatMap { records(Self.add(-1, to: $0), next: Self.add(1, to: $0), types: []) }
     }
 

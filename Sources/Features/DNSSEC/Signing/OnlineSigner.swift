@@ -2,6 +2,7 @@ import Cryptography
 import DNSServer
 import DNSWire
 import Metrics
+import SignedResponses
 import Synchronization
 
 /// Signs RRsets with the current keys of their zones, and caches the signatures.
@@ -95,10 +96,12 @@ final class OnlineSigner: ZoneSigner {
         // An empty non-terminal has no RRSIG in an NSEC3 zone (RFC 5155 §7.1).
         func withRRSIG(_ types: [RRType]) -> [RRType] { types.isEmpty ? [] : types + [.rrsig] }
         switch denial {
-        case .noName(let name, let encloser, let types):
+        case .noName(let name, let encloser, let types, let cachesEncloser):
             if mode == .compact { return [compact.record(at: name, types: [.nxname])] }
             let types = encloser == zone && types.contains(.soa) ? types + apexTypes : types
-            return hashed.records(denying: name, closestEncloser: encloser, encloserTypes: withRRSIG(types))
+            return hashed.records(
+                denying: name, closestEncloser: encloser, encloserTypes: withRRSIG(types),
+                cachesEncloser: cachesEncloser)
         case .noData(let name, let type, let types):
             // A compact record is also the answer to an NSEC query, which denies nothing.
             let denied: [RRType] = mode == .compact && type == .nsec ? [] : [type, .cname]

@@ -1,5 +1,6 @@
 import Cryptography
 import DNSServer
+import SignedResponses
 
 /// A cache of signatures with a fixed number of entries. It is not thread-safe.
 ///

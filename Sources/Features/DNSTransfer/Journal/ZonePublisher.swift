@@ -14,6 +14,8 @@ final class ZonePublisher: Sendable {
         var version: ZoneVersion?
         /// False while the snapshot may be incomplete or out of date.
         var isAvailable = true
+        /// An earlier serial that secondaries may have, if the zone is pre-signed and its own is not after it.
+        var unsurpassedSerial: Serial?
     }
 
     private struct State {
@@ -25,6 +27,7 @@ final class ZonePublisher: Sendable {
         /// The numbers of the last request for current snapshots, and of the last one that has been served.
         var requested = 0
         var served = 0
+        var skippedAliases = 0
     }
 
     let snapshotter: ZoneSnapshotter
@@ -52,16 +55,34 @@ final class ZonePublisher: Sendable {
     /// The number of requests that are waiting for a version.
     var waitingCount: Int { gate.waitingCount }
 
+    /// The total of `ZoneSnapshotter.Update.skippedAliases`.
+    var skippedAliases: Int { state.withLock { $0.skippedAliases } }
+
+    /// Whether SOA responses already have a published serial.
+    func hasVersion(of apex: OwnerName) -> Bool { state.withLock { $0.zones[apex]?.version != nil } }
+
     /// The published versions of the zones that can be transferred.
     var versions: [OwnerName: ZoneVersion] {
         state.withLock { $0.zones.compactMapValues { $0.isAvailable ? $0.version : nil } }
     }
 
-    /// The zones whose published serial must be replaced, for example to overtake that of another node. A pre-signed
-    /// zone may still have a counter from before it was signed, but never uses it.
+    /// The zones whose published serial must be replaced, for example to overtake that of another node.
     var zonesWithOutdatedSerials: Set<OwnerName> {
-        let counted = versions.filter { !$0.value.snapshot.isPresigned }.keys
-        return serials.withTable { table, _ in Set(counted.filter { table[$0]?.isCurrent == false }) }
+        let apexes = versions.keys
+        return serials.withTable { table, _ in Set(apexes.filter { table[$0]?.isCurrent == false }) }
+    }
+
+    /// One line for each pre-signed zone that secondaries ignore because of its serial, which regdns cannot change.
+    var problems: [String] {
+        state.withLock { state in
+            state.zones.compactMap { apex, zone in
+                zone.unsurpassedSerial.map {
+                    "the signed zone file of \(apex.textWithoutFinalDot) has the serial \(zone.snapshot.soa.serial), "
+                        + "but secondaries may have \($0) and ignore it; "
+                        + "sign it again with a serial of at least \($0.advanced(by: 1))"
+                }
+            }.sorted()
+        }
     }
 
     /// Returns the zones that have changed since the last call.
@@ -119,6 +140,7 @@ final class ZonePublisher: Sendable {
             await accept(snapshot)
         }
         state.withLock { state in
+            state.skippedAliases += update.skippedAliases
             state.zones = state.zones.filter { update.zones[$0.key] != nil || update.unavailable.contains($0.key) }
             state.overrides = state.overrides.filter { state.zones[$0.key] != nil }
             for apex in state.zones.keys { state.zones[apex]?.isAvailable = update.zones[apex] != nil }
@@ -129,7 +151,8 @@ final class ZonePublisher: Sendable {
     /// Takes a zone's new snapshot, and gives the zone a serial counter if it needs one from now on.
     private func accept(_ snapshot: ZoneSnapshot) async {
         let apex = snapshot.apex
-        let previous = state.withLock { $0.zones[apex]?.snapshot }
+        let zone = state.withLock { $0.zones[apex] }
+        let (previous, unsurpassed) = (zone?.snapshot, unsurpassedSerial(of: snapshot, after: zone))
         if await needsCounter(snapshot, after: previous) {
             // Secondaries may hold the serial of the previous file.
             if let previous { startCounting(previous) }
@@ -138,8 +161,20 @@ final class ZonePublisher: Sendable {
         serials.withTable { table, now in table[apex]?.noteChange(now: now) }
         state.withLock { state in
             state.zones[apex, default: ZoneState(snapshot: snapshot)].snapshot = snapshot
+            state.zones[apex]?.unsurpassedSerial = unsurpassed
             state.changed.insert(apex)
         }
+    }
+
+    /// Ends the counter of a pre-signed zone, and returns the latest earlier serial unless the snapshot's is after it.
+    private func unsurpassedSerial(of snapshot: ZoneSnapshot, after zone: ZoneState?) -> Serial? {
+        guard snapshot.isPresigned else { return nil }
+        if let zone, zone.snapshot.hasSameContent(as: snapshot) { return zone.unsurpassedSerial }
+        let counted = serials.withTable { table, _ in table.retire(snapshot.apex) }
+        // A version that was published after the counter ended has replaced it at the secondaries, or is unsurpassed.
+        let last = zone?.snapshot.isPresigned == true ? zone?.unsurpassedSerial : counted
+        let published = zone?.version.flatMap { $0.snapshot.hasSameContent(as: snapshot) ? nil : $0.serial }
+        return (last?.orLater(published) ?? published).flatMap { Serial(snapshot.soa.serial).isAfter($0) ? nil : $0 }
     }
 
     /// Whether secondaries could miss a change if the zone had the serial of its file.

@@ -14,6 +14,10 @@ final class Notifier: Sendable {
         var secondaries: [Secondary] = []
         /// How long after a change the secondaries are probed, in milliseconds.
         var probeDelay: Int64 = 0
+        /// The longest time between two probes, in milliseconds.
+        var probeInterval: Int64 = 0
+        /// The markers of the serials that periodic probes have overtaken without gossip.
+        var overtakenMarkers: [NotifySchedule.Job: Set<UInt8>] = [:]
         var schedule = NotifySchedule()
         /// The zones that each secondary has been scheduled for at least once.
         var known: [Secondary: Set<OwnerName>] = [:]
@@ -42,6 +46,7 @@ final class Notifier: Sendable {
         state.withLock { state in
             state.secondaries = secondaries
             state.probeDelay = Int64(configuration.retry) * 1000
+            state.probeInterval = Int64(configuration.refresh) * 500
             state.schedule.retain(secondaries)
             state.known = state.known.filter { secondaries.contains($0.key) }
             state.announced = state.announced.filter { secondaries.contains($0.key) }
@@ -57,8 +62,17 @@ final class Notifier: Sendable {
         let now = clock.monotonicMilliseconds()
         // A serial that only overtakes another node's causes no probe, or two nodes would overtake each other forever.
         let overtaken = publisher.zonesWithOutdatedSerials
+        let counted = serials.withTable { table, _ in zones.filter { table[$0] != nil } }
         return state.withLock { state in
+            state.overtakenMarkers = state.overtakenMarkers.filter {
+                zones.contains($0.key.apex) && state.secondaries.contains($0.key.secondary)
+            }
             for secondary in state.secondaries {
+                // A secondary may take a later serial from a stray node at any time, and then finds ours outdated.
+                for apex in counted {
+                    let job = NotifySchedule.Job(secondary: secondary, apex: apex, kind: .periodicProbe)
+                    state.schedule.request(job, due: now + state.probeInterval)
+                }
                 let new = zones.subtracting(state.known.updateValue(zones, forKey: secondary) ?? [])
                 state.failures[secondary] = state.failures[secondary]?.filter { zones.contains($0.key) }
                 for apex in new.union(changed) {
@@ -109,9 +123,21 @@ final class Notifier: Sendable {
     private func probe(_ job: NotifySchedule.Job) async -> Bool {
         guard serials.withTable({ table, _ in table[job.apex] != nil }) else { return false }
         let serial: Serial?
-        do { serial = try await client.serial(of: job.apex, at: job.secondary) } catch { return error == .noResponse }
-        guard let serial, serials.withTable({ table, _ in table[job.apex]?.knows(serial) == false }) else {
+        do {
+            serial = try await client.serial(of: job.apex, at: job.secondary)
+        } catch {
+            return error == .noResponse && job.kind == .probe
+        }
+        guard let serial, let counter = serials.withTable({ table, _ in table[job.apex] }), !counter.knows(serial)
+        else {
             return false
+        }
+        if job.kind == .periodicProbe, counter.policy.reissueDelay != nil {
+            // A marker that comes back belongs to another node of the same registry, which would overtake in turn.
+            let marker = UInt8(truncatingIfNeeded: serial.value)
+            guard state.withLock({ $0.overtakenMarkers[job, default: []].insert(marker).inserted }) else {
+                return false
+            }
         }
         serials.withTable { table, _ in table[job.apex]?.overtake(serial) }
         logger.info(

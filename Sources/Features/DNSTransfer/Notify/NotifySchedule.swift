@@ -9,6 +9,8 @@ struct NotifySchedule: Sendable {
             case notify
             /// An SOA query, which finds out whether the secondary holds a later serial than this node's.
             case probe
+            /// The same query, repeated for as long as the zone is served. It yields to the other messages.
+            case periodicProbe
         }
 
         let secondary: Secondary
@@ -33,7 +35,7 @@ struct NotifySchedule: Sendable {
     private var entries: [Job: Entry] = [:]
     private var inFlightCount = 0
 
-    var pendingCount: Int { entries.values.count { $0.isPending || $0.isInFlight } }
+    var pendingCount: Int { entries.count { $0.kind != .periodicProbe && ($1.isPending || $1.isInFlight) } }
 
     /// Requests a message at `due` or later. A message that is already pending keeps its time.
     mutating func request(_ job: Job, due: Int64) {
@@ -47,7 +49,11 @@ struct NotifySchedule: Sendable {
     mutating func start(now: Int64) -> [Job] {
         entries = entries.filter { $0.value.isPending || $0.value.isInFlight || $0.value.due > now }
         let due = entries.filter { $0.value.isPending && !$0.value.isInFlight && $0.value.due <= now }
-        let started = due.sorted { $0.value.due < $1.value.due }.prefix(Self.maxInFlight - inFlightCount)
+        let sorted = due.sorted { $0.value.due < $1.value.due }
+        var started = Array(sorted.filter { $0.key.kind != .periodicProbe }.prefix(Self.maxInFlight - inFlightCount))
+        // Periodic probes of a secondary that is down must not use up the slots.
+        let spare = max(0, Self.maxInFlight / 2 - inFlightCount - started.count)
+        started += sorted.filter { $0.key.kind == .periodicProbe }.prefix(spare)
         for (job, entry) in started {
             entries[job] = Entry(
                 due: now + Self.minInterval, isPending: false, isInFlight: true, attempts: entry.attempts + 1)

@@ -51,7 +51,7 @@ struct SecondaryClient: Sendable {
             guard let key = keyring.key(named: name) else { throw .missingKey(name) }
             signed = TSIGRequest(signing: message, with: key, now: keyring.clock())
         }
-        let source = secondary.source(among: listen)
+        let source = await secondary.source(among: listen)
         guard
             let response = await NameServer(secondary.address).exchange(
                 datagram: signed?.bytes ?? message, from: source)

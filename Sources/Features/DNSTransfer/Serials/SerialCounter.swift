@@ -7,7 +7,7 @@ struct SerialCounter: Sendable {
     /// How the node shares the zone with other nodes.
     struct Policy: Hashable, Sendable {
         /// The low byte of this node's serials, which no other node uses. Nil on a standalone node.
-        var mark: UInt8?
+        var marker: UInt8?
         /// Set if other nodes serve the zone but cannot report their serials. An unchanged zone then gets a new serial
         /// this many milliseconds after its last change, and again at doubling intervals.
         var reissueDelay: Int64?
@@ -58,7 +58,7 @@ struct SerialCounter: Sendable {
     mutating func serial(now: Moment) -> Serial {
         if let issued, !needsSerial(now: now) { return issued }
         var next = floor(now: now).advanced(by: 1)
-        if let mark = policy.mark { next = next.advanced(by: Int(mark &- UInt8(truncatingIfNeeded: next.value))) }
+        if let marker = policy.marker { next = next.advanced(by: Int(marker &- UInt8(truncatingIfNeeded: next.value))) }
         // Some secondaries take 0 to mean that they have no zone.
         if next.value == 0 { next = next.advanced(by: stride) }
         (issued, highest, isCurrent, issuedAt) = (next, next, true, now.monotonic)
@@ -129,7 +129,7 @@ struct SerialCounter: Sendable {
     // MARK: Arithmetic
 
     /// The distance between two consecutive serials of this node.
-    private var stride: Int { policy.mark == nil ? 1 : 256 }
+    private var stride: Int { policy.marker == nil ? 1 : 256 }
 
     /// The value that the next serial must be after.
     private func floor(now: Moment) -> Serial { clockFloor(after: highest, now: now) }

@@ -7,9 +7,9 @@ struct SerialTable: Sendable {
     enum Topology: Hashable, Sendable {
         case standalone
         /// The nodes exchange `SerialTag`s.
-        case gossip(mark: UInt8)
+        case gossip(marker: UInt8)
         /// The nodes know nothing of each other, as with an external store.
-        case uncoordinated(mark: UInt8)
+        case uncoordinated(marker: UInt8)
     }
 
     private var topology: Topology
@@ -20,6 +20,8 @@ struct SerialTable: Sendable {
     private(set) var zones: [OwnerName] = []
     /// The ceilings on disk. They include zones that are no longer served, in case those return.
     private(set) var saved: [OwnerName: Serial]
+    /// The last serials of the counters that have been retired.
+    private var retired: [OwnerName: Serial] = [:]
     private var peers: [String: SerialTag] = [:]
 
     init(topology: Topology, refresh: Int64, saved: [OwnerName: Serial]) {
@@ -39,7 +41,8 @@ struct SerialTable: Sendable {
     mutating func add(_ apex: OwnerName, fileSerial: Serial? = nil, now: Moment) {
         let isNew = !hasHistory(apex)
         if counters[apex] == nil {
-            var counter = SerialCounter(policy: policy(at: zones.count), saved: saved[apex], now: now)
+            let last = retired.removeValue(forKey: apex) ?? saved[apex]
+            var counter = SerialCounter(policy: policy(at: zones.count), saved: last, now: now)
             for tag in peers.values { for report in tag.reports(for: apex) { counter.receive(report) } }
             counters[apex] = counter
             zones.append(apex)
@@ -50,9 +53,21 @@ struct SerialTable: Sendable {
         if isNew || counters[apex]?.isPlausible(fileSerial) == true { counters[apex]?.overtake(fileSerial) }
     }
 
+    /// Removes the counter of a zone whose file has been signed, and returns the highest serial that a secondary may
+    /// have from it. Returns nil if this node has never had a counter for the zone.
+    mutating func retire(_ apex: OwnerName) -> Serial? {
+        if let counter = counters.removeValue(forKey: apex) {
+            retired[apex] = counter.report.highest
+            zones.removeAll { $0 == apex }
+            configure(topology: topology, refresh: refresh)
+        }
+        return retired[apex] ?? saved[apex]
+    }
+
     /// Whether this node or a peer has had a counter for a zone.
     func hasHistory(_ apex: OwnerName) -> Bool {
-        counters[apex] != nil || saved[apex] != nil || peers.values.contains { !$0.reports(for: apex).isEmpty }
+        counters[apex] != nil || saved[apex] != nil || retired[apex] != nil
+            || peers.values.contains { !$0.reports(for: apex).isEmpty }
     }
 
     mutating func configure(topology: Topology, refresh: Int64) {
@@ -67,8 +82,9 @@ struct SerialTable: Sendable {
     private func policy(at index: Int) -> SerialCounter.Policy {
         switch topology {
         case .standalone: SerialCounter.Policy()
-        case .gossip(let mark) where index < SerialTag.maxZones: SerialCounter.Policy(mark: mark)
-        case .gossip(let mark), .uncoordinated(let mark): SerialCounter.Policy(mark: mark, reissueDelay: refresh / 2)
+        case .gossip(let marker) where index < SerialTag.maxZones: SerialCounter.Policy(marker: marker)
+        case .gossip(let marker), .uncoordinated(let marker):
+            SerialCounter.Policy(marker: marker, reissueDelay: refresh / 2)
         }
     }
 
@@ -99,7 +115,7 @@ struct SerialTable: Sendable {
 
     /// Returns the ceilings to write, or nil if those on disk suffice.
     func ceilings(now: Moment) -> [OwnerName: Serial]? {
-        var next = saved
+        var next = saved.merging(retired) { $1 }
         for (apex, counter) in counters {
             if let ceiling = counter.ceiling(replacing: saved[apex], now: now) { next[apex] = ceiling }
         }
@@ -107,7 +123,9 @@ struct SerialTable: Sendable {
     }
 
     /// The ceilings without a reserve, for a node that issues no more serials.
-    var finalCeilings: [OwnerName: Serial] { saved.merging(counters.mapValues(\.report.highest)) { $1 } }
+    var finalCeilings: [OwnerName: Serial] {
+        saved.merging(retired) { $1 }.merging(counters.mapValues(\.report.highest)) { $1 }
+    }
 
     mutating func didSave(_ ceilings: [OwnerName: Serial]) { saved = ceilings }
 }

@@ -9,8 +9,8 @@ package struct TransferEnvironment: Sendable {
     /// Which other nodes serve the same registry.
     package enum Peers: Sendable {
         case none
-        /// - Parameter mark: A number that no other member has.
-        case gossip(mark: UInt8, exchange: Exchange)
+        /// - Parameter marker: A number that no other member has.
+        case gossip(marker: UInt8, exchange: Exchange)
         case externalStore
     }
 
@@ -28,12 +28,12 @@ package struct TransferEnvironment: Sendable {
     /// - Parameter nodeID: The value of `--transfer-id`.
     func topology(nodeID: UInt8?, node: String) -> SerialTable.Topology {
         switch peers {
-        case .none: return nodeID.map { .uncoordinated(mark: $0) } ?? .standalone
-        case .gossip(let mark, _): return .gossip(mark: nodeID ?? mark)
+        case .none: return nodeID.map { .uncoordinated(marker: $0) } ?? .standalone
+        case .gossip(let marker, _): return .gossip(marker: nodeID ?? marker)
         case .externalStore:
             // Nodes on one host may have the same name, but not the same address.
             let hash = FNV1a("\(node) \(listen)".utf8).value
-            return .uncoordinated(mark: nodeID ?? UInt8(hash % 255) + 1)
+            return .uncoordinated(marker: nodeID ?? UInt8(hash % 255) + 1)
         }
     }
 }

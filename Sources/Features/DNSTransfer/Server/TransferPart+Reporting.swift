@@ -19,7 +19,8 @@ extension TransferPart {
     package var degradations: [Degradation] {
         let missing = Set(state.withLock { $0.configuration.keyNames }.filter { keyring.key(named: $0) == nil })
         let keys = missing.sorted().map { "the TSIG key \"\($0.textWithoutFinalDot)\" is no longer loaded" }
-        return (keys + notifier.problems + [serials.problem].compactMap(\.self)).map {
+        let zones = state.withLock { $0.publisher }?.problems ?? []
+        return (keys + zones + notifier.problems + [serials.problem].compactMap(\.self)).map {
             Degradation(what: "transfers", why: $0)
         }
     }
@@ -31,27 +32,19 @@ extension TransferPart {
 
     private var transferMetrics: [MetricFamily] {
         let counts = handler.counters.values
-        return [
-            MetricFamily(
-                "regdns_transfers_total", .counter,
-                help: "Completed zone transfers, by type of response. A fallback is the whole zone in response to "
-                    + "IXFR, and soa means that the client is up to date or must use TCP.",
-                samples: TransferKind.allCases.map {
-                    MetricSample(counts.completed[$0] ?? 0, labels: [("type", $0.rawValue)])
-                }),
-            MetricFamily(
-                "regdns_transfers_refused_total", .counter, help: "Zone transfers that were not started, by reason.",
-                samples: TransferRefusal.allCases.map {
-                    MetricSample(counts.refused[$0] ?? 0, labels: [("reason", $0.rawValue)])
-                }),
-            .counter("regdns_transfers_aborted_total", "Zone transfers that did not finish.", counts.aborted),
-            .gauge("regdns_transfers_active", "Zone transfers in progress.", counts.active),
-            .counter("regdns_transfer_records_total", "Records sent in zone transfers.", counts.records),
-            .counter("regdns_transfer_bytes_total", "Bytes sent in zone transfers, without signatures.", counts.bytes),
+        return counts.families() + [
             .counter(
-                "regdns_transfer_stale_soa_responses_total",
-                "SOA queries answered with the last published serial because too many were waiting.",
-                counts.unsynchronizedQueries),
+                "regdns_transfers_total",
+                "Completed zone transfers, by type of response. A fallback is the whole zone in response to "
+                    + "IXFR, and soa means that the client is up to date or must use TCP.", by: "type",
+                TransferKind.labeled(counts.completed)),
+            .counter(
+                "regdns_transfers_refused_total", "Zone transfers that were not started, by reason.", by: "reason",
+                TransferRefusal.labeled(counts.refused)),
+            .counter(
+                "regdns_transfer_skipped_aliases_total",
+                "Aliases whose addresses were omitted from a zone because resolving its aliases took too much work.",
+                state.withLock { $0.publisher }?.skippedAliases ?? 0),
         ]
     }
 

@@ -1,5 +1,5 @@
 package import DNSServer
-import DNSWire
+package import DNSWire
 import Logging
 package import RegistryStore
 package import ServerRuntime
@@ -16,6 +16,8 @@ package final class TransferPart: Service, ServerPart {
         var configuration: TransferConfiguration
         /// Nil while transfers are disabled.
         var publisher: ZonePublisher?
+        /// The warnings about zones that have been logged and still apply.
+        var warnings: Set<String> = []
     }
 
     /// Within this range, the pause after a round of background work is as long as the round, so that constant writes
@@ -30,6 +32,7 @@ package final class TransferPart: Service, ServerPart {
     private let server: DNSServerService
     private let environment: TransferEnvironment
     private let node: String
+    private let logger: Logger
     private let journalBytes: Int
     /// Yields a publisher each time transfers are enabled.
     private let publishers = AsyncStream.makeStream(of: ZonePublisher.self, bufferingPolicy: .bufferingNewest(1))
@@ -53,6 +56,7 @@ package final class TransferPart: Service, ServerPart {
         self.server = server
         self.environment = environment
         node = context.node
+        self.logger = logger
         use(configuration)
         server.add(handler)
     }
@@ -79,6 +83,15 @@ package final class TransferPart: Service, ServerPart {
         return { self.use(configuration) }
     }
 
+    /// Makes the SOA serial of a zone cover every change so far, as an SOA query does. Returns false if
+    /// transfers are enabled but the zone is not loaded.
+    package func publishSerial(of apex: OwnerName) async -> Bool {
+        guard let publisher = state.withLock({ $0.publisher }), publisher.snapshotter.isTransferable(apex) else {
+            return true
+        }
+        return await publisher.currentVersion(of: apex) != nil
+    }
+
     private func use(_ configuration: TransferConfiguration) {
         let topology = environment.topology(nodeID: configuration.nodeID, node: node)
         serials.withTable { table, _ in
@@ -99,6 +112,20 @@ package final class TransferPart: Service, ServerPart {
             state.publisher?.use(configuration)
             handler.use(state.publisher.map { .init(publisher: $0, rules: configuration.rules) })
         }
+        logNewWarnings()
+    }
+
+    private func logNewWarnings() {
+        let new = state.withLock { state in
+            let unsigned = (state.publisher?.snapshotter.zonesSignedOnline ?? []).map {
+                "the zone \($0.textWithoutFinalDot) is signed online but transferred unsigned, so validating resolvers "
+                    + "reject the responses of its secondaries; let the secondaries sign it instead"
+            }
+            let warnings = Set(unsigned + (state.publisher?.problems ?? []))
+            defer { state.warnings = warnings }
+            return warnings.subtracting(state.warnings)
+        }
+        for warning in new.sorted() { logger.warning("\(warning)") }
     }
 
     /// Does the background work after each change, and at least once a second, until transfers are disabled.
@@ -107,6 +134,7 @@ package final class TransferPart: Service, ServerPart {
             for await _ in publisher.snapshotter.changes {
                 exchangeSerials()
                 let duration = await ContinuousClock().measure { await publisher.refresh() }
+                logNewWarnings()
                 for job in notifier.startJobs(for: publisher) {
                     group.addTask { await self.notifier.perform(job, publisher: publisher) }
                 }

@@ -1,3 +1,4 @@
+import Metrics
 import Synchronization
 
 /// Why a transfer was not started. The raw values are metric labels.
@@ -25,14 +26,19 @@ enum TransferKind: String, CaseIterable {
 
 /// The statistics of transfers, and the count that limits how many run concurrently.
 final class TransferCounters: Sendable {
-    struct Values {
-        var active = 0
+    struct Values: MetricSet {
+        static let metricPrefix: String = "regdns_"
+
+        @Metric(.gauge("transfers_active", "Zone transfers in progress.")) var active = 0
         var completed: [TransferKind: Int] = [:]
         var refused: [TransferRefusal: Int] = [:]
-        var aborted = 0
-        var records = 0
-        var bytes = 0
-        /// The SOA queries that were answered without waiting for the latest changes.
+        @Metric(.counter("transfers_aborted", "Zone transfers that did not finish.")) var aborted = 0
+        @Metric(.counter("transfer_records", "Records sent in zone transfers.")) var records = 0
+        @Metric(.counter("transfer_bytes", "Bytes sent in zone transfers, without signatures.")) var bytes = 0
+        @Metric(
+            .counter(
+                "transfer_stale_soa_responses",
+                "SOA queries answered with the last published serial because too many were waiting, or for too long."))
         var unsynchronizedQueries = 0
     }
 

@@ -37,6 +37,7 @@ struct TransferEncoder: Sendable {
 
     mutating func nextMessage() throws(RecordTooLargeError) -> [UInt8] {
         var writer = ResponseWriter(limit: maxSize, id: id, flags: flags, question: question, edns: edns)
+        writer.preserveCase()
         while let record = pending, writer.limit - writer.remainingCapacity < Self.preferredSize {
             guard writer.append(.answer, record) else {
                 guard writer.count(of: .answer) == 0 else { break }

@@ -22,6 +22,8 @@ final class TransferHandler: MessageHandler {
     static let maxDuration: Int64 = 15 * 60_000
     /// Further SOA queries get the last published serial, so that a flood cannot fill the queue of deferred queries.
     static let maxWaitingQueries = 256
+    /// After this time, an SOA query gets the last published serial too, so that a large zone cannot delay the others.
+    static let maxQueryDelay = Duration.seconds(1)
 
     let counters = TransferCounters()
     private let source = Mutex<Source?>(nil)
@@ -62,7 +64,19 @@ final class TransferHandler: MessageHandler {
         guard publisher.waitingCount < Self.maxWaitingQueries else {
             return counters.update { $0.unsynchronizedQueries += 1 }
         }
-        _ = await publisher.currentVersion(of: apex)
+        guard publisher.hasVersion(of: apex) else { return _ = await publisher.currentVersion(of: apex) }
+        // A refresh cannot be cancelled, so it continues in its own task.
+        let (results, result) = AsyncStream.makeStream(of: Bool.self)
+        Task {
+            _ = await publisher.currentVersion(of: apex)
+            result.yield(true)
+        }
+        let timer = Task {
+            try await Task.sleep(for: Self.maxQueryDelay)
+            result.yield(false)
+        }
+        defer { timer.cancel() }
+        if await results.first(where: { _ in true }) == false { counters.update { $0.unsynchronizedQueries += 1 } }
     }
 
     func respond(to raw: HandlerRequest, on responses: inout ResponseStream) async throws {

@@ -17,7 +17,7 @@ struct TransferRule: Hashable, Sendable {
     }
 
     /// - Parameter signedWith: The key whose signature has been verified, or nil for an unsigned request.
-    func allows(_ client: ClientAddress, signedWith: OwnerName?) -> Bool {
+    func allows(_ client: IPAddress, signedWith: OwnerName?) -> Bool {
         (key == nil || key == signedWith) && network?.contains(client) != false
     }
 }

@@ -1,3 +1,4 @@
+import DNSServer
 import RegistryStore
 
 /// Collects the names whose records must be recomputed, by zone.
@@ -34,6 +35,11 @@ struct AffectedNames {
         keys[number].append(PackedName.key(of: name))
     }
 
+    /// Adds a name of an inner zone to the zone that delegates it.
+    mutating func add(_ name: [UInt8], toZone apex: [UInt8]) {
+        if let number = resolver.zone(of: apex) { keys[number].append(PackedName.key(of: name)) }
+    }
+
     /// Adds the changed names, and the reverse names of their instances.
     mutating func add(_ log: TreeChangeLog) {
         for name in log.names { add(name) }
@@ -44,7 +50,7 @@ struct AffectedNames {
             let entries: [Entry] = resolver.view.readTree { tree in
                 guard let index = tree.exactNode(of: name), let node = tree[index].published else { return [] }
                 // A service that has become small enough is the new target of all its PTR records.
-                guard pointsToServices, tree.memberCount(of: node) <= Resolver.maxPointerServiceSize else {
+                guard pointsToServices, tree.memberCount(of: node) <= ReverseNames.maxPointerServiceSize else {
                     return tree[index].leaf.entries
                 }
                 return tree[index].leaf.entries + (tree.members(below: node)?.elements.map(\.entry) ?? [])
@@ -72,8 +78,8 @@ struct AffectedNames {
         }
     }
 
-    /// Adds the names of these zones that `addAll` does not find: derived names, dynamic names, the reverse names of
-    /// instances, and the names from hosts files.
+    /// Adds the names of these zones that `addAll` does not find: derived, dynamic and reserved names, the reverse
+    /// names of instances, and the names from hosts files.
     mutating func addNamesOutsideSubtrees(of zones: [ServedZone]) {
         let numbers = Set(zones.compactMap { resolver.zone(of: $0.authority.apex) })
         let needsPointers = zones.contains { ReverseName.mayEnclose($0.authority.apex) }
@@ -81,6 +87,7 @@ struct AffectedNames {
         resolver.view.readTree { tree in
             for name in tree.claims.keys { add(name, ifInZone: numbers) }
             for name in tree.dynamic.names.keys { add(name, ifInZone: numbers) }
+            for name in tree.reserved.listed ?? [] where resolver.node(of: name) == nil { add(name, ifInZone: numbers) }
             guard needsPointers else { return }
             for index in 0..<ViewTree.Index(tree.slotCount) {
                 for entry in tree[index].leaf.entries {
@@ -88,12 +95,11 @@ struct AffectedNames {
                 }
             }
         }
-        for file in resolver.zones.hosts?.files ?? [] {
-            for entry in file.entries.indices { add(Array(file.names[file.nameRange(of: entry)]), ifInZone: numbers) }
-            for pointer in file.pointers where needsPointers {
-                let address = file.links[Int(pointer.link)].address.recordData.uncompressed
-                if let name = ReverseName.make(address) { add(name, ifInZone: numbers) }
-            }
+        let hosts = resolver.zones.hosts
+        hosts?.forEachName { add($0, ifInZone: numbers) }
+        guard needsPointers else { return }
+        hosts?.forEachPointer { address in
+            if let name = ReverseName.make(address.recordData.uncompressed) { add(name, ifInZone: numbers) }
         }
     }
 

@@ -95,7 +95,7 @@ struct PackedName: Equatable {
 }
 
 /// The records of one type at a name of a snapshot.
-struct SnapshotRRset {
+struct SnapshotRRset: Equatable {
     let type: RRType
     var ttl: UInt32
     var rdata: [[UInt8]]

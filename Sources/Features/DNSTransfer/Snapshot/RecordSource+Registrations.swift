@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -22,19 +23,20 @@ extension RecordSource {
         }
         lookup.type = .a
         lookup.dependsOnOthers = false
-        let virtual = Self.virtualName(name, in: context.zone)
+        // Names such as `_sip._tcp` follow other rules, even if a key spells them.
+        let virtual = VirtualName(name, in: context.zone)
         let ownOnly = !resolver.configuration.subtreeAnswers && virtual == nil
         let members = members(of: node, ownOnly: ownOnly, in: context, &lookup)
         if lookup.dependsOnOthers { result.depend(on: .everything) }
         let grouped = Resolver.grouped(members)
-        let routed = resolver.applyingPolicy(to: grouped, &lookup).members
-        let isService = (virtual != nil || name[1] == UInt8(ascii: "_")) && routed.first?.registration.port != 0
+        let chosen = resolver.applyingPolicy(to: grouped, &lookup).members
+        let isService = (virtual != nil || name[1] == UInt8(ascii: "_")) && chosen.first?.registration.port != 0
         let mayAlias = !isReverse && !isService && result.rrsets.isEmpty && location.file?.hasRecords != true
-        if mayAlias, routed.count == 1, let alias = alias(of: routed[0], at: name, &result, &lookup) {
+        if mayAlias, chosen.count == 1, let alias = alias(of: chosen[0], at: name, &result, &lookup) {
             return add([alias], to: &result)
         }
-        addAddresses(of: routed, at: name, to: &result, &lookup)
-        addServices(of: routed, at: name, to: &result, &lookup)
+        addAddresses(of: chosen, at: name, to: &result, &lookup)
+        addServices(of: chosen, at: name, to: &result, &lookup)
         if grouped.contains(where: { !$0.registration.text.isEmpty }) {
             addUnified(resolver.textRecords(grouped, owner: name, &lookup), to: &result)
         }
@@ -50,12 +52,6 @@ extension RecordSource {
         if isStripped { result.depend(on: .everything) }
     }
 
-    /// Recognizes names such as `_sip._tcp`, which follow other rules even if a key spells them.
-    private static func virtualName(_ name: [UInt8], in zone: ServedZone) -> VirtualName? {
-        guard zone.authority.isDomain, name.contains(UInt8(ascii: "_")) else { return nil }
-        return VirtualName(name, domain: zone.authority.apex)
-    }
-
     /// Adds records whose TTL is limited to the default TTL if there are several, as in a response.
     private func addUnified(_ records: [PlainRecord], to result: inout Result) {
         add(records, to: &result)
@@ -65,24 +61,24 @@ extension RecordSource {
         result.rrsets[index].ttl = min(result.rrsets[index].ttl, resolver.configuration.ttl)
     }
 
-    private func addDynamicRecords(
-        at location: Resolver.NameLocation, to result: inout Result, _ lookup: inout Lookup
+    func addDynamicRecords(
+        at location: NameLocation, to result: inout Result, _ lookup: inout Lookup
     ) {
         guard let dynamic = location.dynamic, !dynamic.isEmpty else { return }
         let name = lookup.question
         if let alias = resolver.dynamicAlias(at: location, &lookup) {
             return add([PlainRecord(owner: name, type: .cname, ttl: alias.ttl, data: .name(alias.rdata))], to: &result)
         }
-        var sections = Resolver.Sections()
+        var sections = Sections()
         resolver.addDynamicRecords(
             at: location, owner: name, types: Set(dynamic.dataTypes), chain: [name], mayAlias: false, to: &sections,
             &lookup)
         add(sections.answers, to: &result)
     }
 
-    private func addPointers(at location: Resolver.NameLocation?, to result: inout Result, _ lookup: inout Lookup) {
+    private func addPointers(at location: NameLocation?, to result: inout Result, _ lookup: inout Lookup) {
         lookup.type = .ptr
-        addUnified(resolver.reverseSections(inZoneAt: location, &lookup)?.answers ?? [], to: &result)
+        addUnified(resolver.reverseNames.sections(inZoneAt: location, &lookup)?.answers ?? [], to: &result)
         guard resolver.configuration.ptrNames == .service, let address = ReverseName.address(lookup.question) else {
             return
         }
@@ -90,14 +86,16 @@ extension RecordSource {
         for entry in resolver.view.entries(at: address).entries {
             guard let service = resolver.view.entryNames.possibleNames(of: entry).first.flatMap(TreeName.parent(of:)),
                 let node = resolver.node(of: service),
-                resolver.view.readTree({ $0.memberCount(of: node) }) <= Resolver.maxPointerServiceSize
+                resolver.view.readTree({ $0.memberCount(of: node) }) <= ReverseNames.maxPointerServiceSize
             else { continue }
             services.insert(service)
         }
         if !services.isEmpty { result.depend(on: .names(services)) }
     }
 
-    private func addServices(of members: [Member], at name: [UInt8], to result: inout Result, _ lookup: inout Lookup) {
+    private func addServices(
+        of members: [NameMember], at name: [UInt8], to result: inout Result, _ lookup: inout Lookup
+    ) {
         let existing = result.rrsets.first { $0.type == .srv }?.rdata ?? []
         lookup.zoneFilePriorities = Set(existing.filter { $0.count > 2 }.map { Int($0[0]) << 8 | Int($0[1]) })
         lookup.type = .srv
@@ -111,7 +109,7 @@ extension RecordSource {
     /// Queries get a CNAME for some types and SRV, MX or TXT records for others, but a zone cannot hold both. The CNAME
     /// is used unless the registration exists for those records: it has text, it is a mail server, or it has a port at
     /// a name such as `_sip._tcp`.
-    private func alias(of member: Member, at name: [UInt8], _ result: inout Result, _ lookup: inout Lookup)
+    private func alias(of member: NameMember, at name: [UInt8], _ result: inout Result, _ lookup: inout Lookup)
         -> PlainRecord?
     {
         let registration = member.registration
@@ -119,11 +117,14 @@ extension RecordSource {
             registration.text.isEmpty, !registration.mail
         else { return nil }
         guard resolver.zone(of: TreeName.folded(target)) != nil else { return alias }
-        // A host in a registry domain is an alias only while it has an address.
-        return addresses(of: [member], at: name, mayAlias: true, &result, &lookup).isEmpty ? nil : alias
+        // A host in a registry domain is an alias only while it has an address, and never if aliases are flattened.
+        let answers = addresses(of: [member], at: name, mayAlias: true, &result, &lookup)
+        return answers.contains(where: \.isAlias) ? alias : nil
     }
 
-    private func addAddresses(of members: [Member], at name: [UInt8], to result: inout Result, _ lookup: inout Lookup) {
+    private func addAddresses(
+        of members: [NameMember], at name: [UInt8], to result: inout Result, _ lookup: inout Lookup
+    ) {
         let records = addresses(of: members, at: name, mayAlias: false, &result, &lookup)
         for type in [RRType.a, .aaaa] { addUnified(records.filter { $0.type == type }, to: &result) }
     }
@@ -131,36 +132,27 @@ extension RecordSource {
     /// Returns the answers to the A and the AAAA query, and adds the hosts that they depend on to `result`. External
     /// hosts are not resolved.
     private func addresses(
-        of members: [Member], at name: [UInt8], mayAlias: Bool, _ result: inout Result, _ lookup: inout Lookup
+        of members: [NameMember], at name: [UInt8], mayAlias: Bool, _ result: inout Result, _ lookup: inout Lookup
     ) -> [PlainRecord] {
         let targets = Set(members.compactMap { resolver.aliasRecord(of: $0, owner: name)?.target.map(TreeName.folded) })
         guard !targets.isEmpty else { return members.compactMap { resolver.addressRecord(of: $0, owner: name) } }
-        var isDirect = targets.allSatisfy { isDirectTarget($0, &lookup) }
         var records: [PlainRecord] = []
         for type in [RRType.a, .aaaa] {
-            let budget = ViewTree.sampleMembers
-            (lookup.type, lookup.steps, lookup.chainBudget) = (type, 0, budget)
+            (lookup.type, lookup.steps) = (type, 0)
             records +=
                 resolver.addressSections(
                     of: members, owner: name, types: [type], chain: [name], mayAlias: mayAlias, &lookup
                 ).answers
-            if budget - lookup.chainBudget > targets.subtracting([name]).count { isDirect = false }
         }
-        result.depend(on: isDirect ? .names(targets) : .everything)
+        result.depend(on: .names(targets))
         return records
-    }
-
-    /// False if a host's addresses may come from a synthesized name or from a wildcard in a zone file.
-    private func isDirectTarget(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
-        guard let zone = resolver.zone(of: name).flatMap({ resolver.zones.zones[$0] }) else { return true }
-        return WildcardPattern(name, in: zone) == nil && !resolver.isSynthesized(name, &lookup)
-            && (zone.authority.serial == nil || resolver.exactLocation(of: name) != nil)
     }
 
     // MARK: Large sets
 
     /// Returns the registrations of a name. For a set that queries only sample, it returns the first in table order.
-    private func members(of node: NameNode, ownOnly: Bool, in context: Context, _ lookup: inout Lookup) -> [Member] {
+    private func members(of node: NameNode, ownOnly: Bool, in context: Context, _ lookup: inout Lookup) -> [NameMember]
+    {
         let (count, hasFailover) = resolver.view.readTree { tree in
             let policy = tree.serviceWithPolicy(namedBy: node).flatMap { tree.policies[$0] }
             return (tree.memberCount(of: node), policy?.failover == true)
@@ -188,9 +180,9 @@ extension ViewTree {
     /// depends on when they were registered, so it differs between nodes.
     fileprivate func firstMembers(
         of node: NameNode, count: Int, ownOnly: Bool, in records: RecordTable, where isWanted: (Registration) -> Bool
-    ) -> [Member] {
+    ) -> [NameMember] {
         guard let scope = scope(of: node), let top = derivedNames.plain(name(of: scope.top)) else { return [] }
-        var members: [Member] = []
+        var members: [NameMember] = []
         var visited: Set<Index> = []
         func visit(_ index: Index) {
             guard !self[index].leaf.isEmpty, isAt(index, orBelow: scope.top), visited.insert(index).inserted else {
@@ -201,7 +193,7 @@ extension ViewTree {
                 guard let registration = entry.registration, isWanted(registration),
                     !ownOnly || isOwn(entry, at: index, of: scope.top)
                 else { continue }
-                members.append(Member(entry: entry, registration: registration, name: name))
+                members.append(NameMember(entry: entry, registration: registration, name: name))
             }
         }
         visit(scope.top)

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -8,6 +9,9 @@ struct RecordSource {
         let zone: ServedZone
         /// The lowercased targets of the zone file's NS records.
         let nameServers: Set<[UInt8]>
+        let aliases: AliasCache
+        /// See `delegations()`.
+        var delegations: [[UInt8]: [SnapshotRRset]] = [:]
         /// The current records of all names for which `hasTooManyMembers` is false.
         var table = RecordTable()
     }
@@ -46,16 +50,17 @@ struct RecordSource {
     /// The client has no address, so that it sees only the unrestricted tenants in a reverse zone.
     private static func lookup(_ name: [UInt8], tenant: Int?, _ deadlines: LeaseDeadlines) -> Lookup {
         Lookup(
-            question: name, type: .a, client: ClientAddress(octets: []), tenant: tenant, deadlines: deadlines, now: 0,
+            question: name, type: .a, client: IPAddress.unspecified, tenant: tenant, deadlines: deadlines, now: 0,
             unixSeconds: 0)
     }
 
     /// Returns the records at a lowercased name in the context's zone.
     func records(at name: [UInt8], in context: Context) -> Result {
+        if let delegation = context.delegations[name] { return Result(rrsets: delegation) }
         let zone = context.zone
         let file = zone.names.find(name, resolver.table).map { ZoneNode(zone: zone, node: $0) }
         var result = Result(rrsets: file.map(Self.rrsets(of:)) ?? [])
-        guard zone.presigned == nil else { return result }
+        guard !zone.isPresigned else { return result }
         if let cut = zone.cut(above: name, resolver.table) {
             let isGlue = cut.isDelegation && context.nameServers.contains(name)
             let isDelegation = cut.node.nameLength == name.count
@@ -66,13 +71,28 @@ struct RecordSource {
         }
         guard isAnswered(name, from: zone) else { return Result() }
         var lookup = Self.lookup(name, tenant: resolver.domains.tenant(ofQuestion: name), deadlines)
+        lookup.aliasFollower = context.aliases.follow
         if let listed = resolver.zones.hosts?.answer(for: name, types: [.a, .aaaa, .ptr]),
             resolver.isListedForClient(name, &lookup)
         {
-            result.rrsets.removeAll { $0.type != .ns }
+            result.rrsets.removeAll {
+                $0.type != .ns && resolver.zones.hosts?.answer(for: name, types: [$0.type])?.isOverride == true
+            }
             add(listed.records, to: &result, limit: ViewTree.sampleMembers)
-        } else if file?[.cname] == nil, file?.hasRecords == true || !Self.hasWildcardLabel(name) {
+            for type in resolver.dynamicRRsets(at: name)?.dataTypes ?? [] {
+                let records =
+                    resolver.zones.hosts?.sections(of: name, types: [type], &lookup, using: resolver)?.answers ?? []
+                add(records, to: &result, limit: ViewTree.sampleMembers)
+            }
+        } else if file?.hasRecords != true, TreeName.hasWildcardLabel(name) {
+            // A secondary would treat a registered `*` as a DNS wildcard, which it is not.
+            addDynamicRecords(at: .only(resolver.dynamicRRsets(at: name)), to: &result, &lookup)
+        } else if file?[.cname] == nil {
             addRegistryRecords(at: name, in: context, to: &result, &lookup)
+            if result.rrsets.isEmpty, needsShieldFromWildcard(name, in: zone) {
+                let text = RDATA.txt("no healthy instances".utf8)
+                result.rrsets = [SnapshotRRset(type: .txt, ttl: UnavailableNames.maxNegativeTTL, rdata: [text])]
+            }
         }
         if file?.isApex == true, file?[.ns] == nil {
             lookup.type = .ns
@@ -85,13 +105,56 @@ struct RecordSource {
     /// False if a closer zone, a forward zone, a stub zone or `--local` takes the name away from the zone.
     private func isAnswered(_ name: [UInt8], from zone: ServedZone) -> Bool {
         if name.count == zone.authority.apex.count { return true }
-        return resolver.zone(of: name).flatMap { resolver.zones.zones[$0] } === zone && !resolver.isLocalAlias(name)
+        return resolver.servedZone(of: name) === zone && !resolver.isLocalAlias(name)
             && stubs?.zone(for: name, includingDefault: true) == nil
     }
 
-    /// A secondary would treat a registered `*` as a DNS wildcard, which it is not.
-    private static func hasWildcardLabel(_ name: [UInt8]) -> Bool {
-        name.contains(UInt8(ascii: "*")) && TreeName.labels(of: name).contains { $0.elementsEqual("*".utf8) }
+    /// Whether a name belongs to a service without healthy instances and lies below a wildcard. A secondary would apply
+    /// the wildcard unless the name has a record.
+    private func needsShieldFromWildcard(_ name: [UInt8], in zone: ServedZone) -> Bool {
+        guard resolver.node(of: name) == nil, resolver.belongsToService(name) else { return false }
+        return sequence(first: name, next: TreeName.parent(of:)).dropFirst()
+            .contains { $0.count >= zone.authority.apex.count && resolver.wildcard(below: $0, in: zone) != nil }
+    }
+
+    /// Returns the records with which each zone delegates the zones directly inside it (RFC 1034 section 4.2.2), by the
+    /// parent's apex and by owner name. A parent whose file has the delegation needs none.
+    func delegations() -> [[UInt8]: [[UInt8]: [SnapshotRRset]]] {
+        var found: [[UInt8]: [[UInt8]: [SnapshotRRset]]] = [:]
+        let domains = resolver.domains
+        for case let child? in resolver.zones.zones
+        where child.authority.isKnown && child.authority.apex != Localhost.name {
+            let apex = child.authority.apex
+            guard let parent = TreeName.parent(of: apex).flatMap(resolver.servedZone),
+                !parent.isPresigned, parent.cut(above: apex, resolver.table) == nil
+            else { continue }
+            // The records of a restricted tenant must not reach other secondaries, so it gets the parent's servers.
+            let isHidden = domains.owner(of: apex).map { tenant in
+                tenant != domains.owner(of: parent.authority.apex)
+                    && !domains.clients.allow(IPAddress.unspecified, tenant)
+            }
+            let source = isHidden == true ? parent.authority.apex : apex
+            guard let location = resolver.exactLocation(of: source) else { continue }
+            var lookup = Self.lookup(source, tenant: domains.tenant(ofQuestion: source), deadlines)
+            lookup.type = .ns
+            let servers = resolver.sections(at: location, owner: source, types: [.ns], chain: [source], &lookup)
+            var cut = Result(
+                rrsets: parent.find(apex, resolver.table).map(Self.rrsets(of:))?.filter { $0.type == .ds } ?? [])
+            add(servers.answers.filter { $0.type == .ns }, to: &cut)
+            guard cut.rrsets.contains(where: { $0.type == .ns }) else { continue }
+            var names = [apex: cut]
+            let glue = servers.additionals.filter { Resolver.addressTypes.contains($0.type) }
+            for (owner, records) in Dictionary(grouping: glue, by: { TreeName.folded($0.owner) })
+            where TreeName.isSubdomain(owner, of: apex) {
+                add(records, to: &names[owner, default: Result()])
+            }
+            for (name, result) in names {
+                found[parent.authority.apex, default: [:]][name] = result.rrsets.sorted {
+                    $0.type.rawValue < $1.type.rawValue
+                }
+            }
+        }
+        return found
     }
 
     private static func rrsets(of file: ZoneNode) -> [SnapshotRRset] {
@@ -118,11 +181,13 @@ struct RecordSource {
         var size = set.rdata.reduce(0) { $0 + Self.recordOverhead + $1.count }
         let mayRepeat = records.count + set.rdata.count > 1
         var known = Set(set.rdata.map { Self.canonical($0, type) })
-        let added = records.map { Self.canonical($0.data.uncompressed, type) }
-        for rdata in added.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+        let added = records.lazy.map(\.data.uncompressed).map { (key: Self.canonical($0, type), rdata: $0) }.sorted {
+            $0.key == $1.key ? $0.rdata.lexicographicallyPrecedes($1.rdata) : $0.key.lexicographicallyPrecedes($1.key)
+        }
+        for (key, rdata) in added {
             guard set.rdata.count < limit ?? maxRRsetSize else { break }
             guard size + Self.recordOverhead + rdata.count <= Self.maxRRsetBytes,
-                !mayRepeat || known.insert(rdata).inserted
+                !mayRepeat || known.insert(key).inserted
             else { continue }
             size += Self.recordOverhead + rdata.count
             set.rdata.append(rdata)
@@ -132,12 +197,10 @@ struct RecordSource {
 
     /// In a response, only its lease limits a record that has no TTL of its own. A transfer uses the default TTL.
     private func ttl(of record: PlainRecord) -> UInt32 {
-        record.ttl == UInt32(Int32.max) && record.deadlineSlot != LeaseDeadlines.none
-            ? resolver.configuration.ttl : record.ttl
+        record.hasOnlyLeaseTTL ? resolver.configuration.ttl : record.ttl
     }
 
     /// Lowercases the target in RDATA, because records that differ only in its case are duplicates (RFC 4343).
-    /// Secondaries do not preserve the case either.
     private static func canonical(_ rdata: [UInt8], _ type: RRType) -> [UInt8] {
         switch type {
         case .ns, .ptr, .cname: TreeName.folded(rdata)

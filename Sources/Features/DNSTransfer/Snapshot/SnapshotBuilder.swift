@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -8,6 +9,7 @@ struct SnapshotBuilder {
         var zone: ServedZone
         /// The targets of the zone file's NS records. Their addresses are glue if they are below a delegation.
         var nameServers: Set<[UInt8]> = []
+        var delegations: [[UInt8]: [SnapshotRRset]] = [:]
         var table = RecordTable()
     }
 
@@ -21,6 +23,9 @@ struct SnapshotBuilder {
     /// By apex.
     private var zones: [[UInt8]: ZoneState] = [:]
     private var dependencies = NameDependencies()
+    /// The dependencies of alias targets, which need not be names of a snapshot.
+    private var targetDependencies = NameDependencies()
+    private var skippedAliases = 0
     /// The inputs and the result of the previous refresh.
     private var maxRRsetSize = 0
     private var stubZones: Set<OwnerName> = []
@@ -42,6 +47,7 @@ struct SnapshotBuilder {
     mutating func refresh(maxRRsetSize: Int) -> ZoneSnapshotter.Update? {
         // Read these before the changes, which then include everything that has been loaded.
         guard original.isFilled, original.isRegistryCurrent(now: clock.monotonicMilliseconds()) else { return nil }
+        guard registry.completeness.gap == nil else { return nil }
         // A node that has lost its external store must not overtake the serials of the others with outdated records.
         guard registry.deadlines.maxAnswerSeconds == .max else { return nil }
         let awaitsSource = original.awaitsSource
@@ -69,12 +75,15 @@ struct SnapshotBuilder {
         let apexes = Set(served.map(\.authority.apex))
         zones = zones.filter { apexes.contains($0.key) }
         var names = AffectedNames(resolver: source.resolver)
-        if changes.affectsEverything {
-            dependencies = NameDependencies()
+        if changes.affectsEverything { dependencies = NameDependencies() } else { names.add(changes.tree) }
+        if replaced.isEmpty {
+            let (changed, resolver) = (changes.tree.names, source.resolver)
+            let affected = targetDependencies.removeAffected(by: changed, resolver)
+            for name in dependencies.dependents(of: affected) { names.add(name) }
+            for name in dependencies.dependentsOnEverything(after: changed, resolver) { names.add(name) }
         } else {
-            names.add(changes.tree)
-            let dependents = replaced.isEmpty ? dependencies.dependents(of: changes.tree.names) : dependencies.all
-            for name in dependents { names.add(name) }
+            targetDependencies = NameDependencies()
+            for name in dependencies.all { names.add(name) }
         }
         for zone in replaced {
             let table = zones[zone.authority.apex]?.table ?? RecordTable()
@@ -82,17 +91,29 @@ struct SnapshotBuilder {
             names.addAll(of: zone, previous: table)
         }
         if !replaced.isEmpty { names.addNamesOutsideSubtrees(of: replaced) }
-        for apex in apexes { recompute(names.takeKeys(ofZone: apex), inZone: apex, source) }
+        let delegations = source.delegations()
+        for apex in apexes {
+            let (old, new) = (zones[apex]?.delegations ?? [:], delegations[apex] ?? [:])
+            for name in Set(old.keys).union(new.keys) where old[name] != new[name] { names.add(name, toZone: apex) }
+            zones[apex]?.delegations = new
+            recompute(names.takeKeys(ofZone: apex), inZone: apex, source)
+        }
     }
 
     private mutating func recompute(_ keys: [[UInt8]], inZone apex: [UInt8], _ source: RecordSource) {
         guard !keys.isEmpty, let state = zones[apex] else { return }
         var table = state.table
-        var context = RecordSource.Context(zone: state.zone, nameServers: state.nameServers)
+        let number = source.resolver.zone(of: apex)
+        let aliases = AliasCache(maxSteps: AliasCache.maxSteps(nameCount: keys.count), maxRRsetSize: maxRRsetSize)
+        var context = RecordSource.Context(
+            zone: state.zone, nameServers: state.nameServers, aliases: aliases, delegations: state.delegations)
         func records(_ key: [UInt8]) -> PackedName? {
             let name = PackedName.name(ofKey: key[...])
             let found = source.records(at: name, in: context)
-            if found.dependencies != nil || !dependencies.isEmpty { dependencies.set(found.dependencies, of: name) }
+            // A delegation has the names of the inner zone, whose dependencies it must not replace.
+            if found.dependencies != nil || !dependencies.isEmpty && source.resolver.zone(of: name) == number {
+                dependencies.set(found.dependencies, of: name)
+            }
             return PackedName(key: key, rrsets: found.rrsets)
         }
         // A very large set is represented by its first names in the table, so those are computed before it.
@@ -102,6 +123,8 @@ struct SnapshotBuilder {
         context.table = table
         table.update(large, records: records)
         zones[apex]?.table = table
+        for (target, inputs) in aliases.dependencies { targetDependencies.add(inputs, to: target) }
+        skippedAliases += aliases.skippedCount
     }
 
     private mutating func makeUpdate(_ resolver: Resolver, awaitsSource: Bool) -> ZoneSnapshotter.Update {
@@ -116,12 +139,13 @@ struct SnapshotBuilder {
                 continue
             }
             let snapshot = ZoneSnapshot(
-                apex: apex, soa: soa, hasFile: authority.serial != nil, isPresigned: zone.presigned != nil,
+                apex: apex, soa: soa, hasFile: authority.serial != nil, isPresigned: zone.isPresigned,
                 table: table)
             update.zones[apex] = snapshot
             if previous[apex]?.hasSameContent(as: snapshot) != true { update.changed.insert(apex) }
         }
         previous = update.zones
+        (update.skippedAliases, skippedAliases) = (skippedAliases, 0)
         return update
     }
 }

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 import RegistryStore
 
@@ -19,7 +20,7 @@ final class ViewReplica {
     /// The state of the original that was copied last.
     private var configurationCount: UInt64?
     private var zones: [ServedZone] = []
-    private var hosts: HostsTable?
+    private var hosts: (any HostsLookup)?
     private var services = KubernetesServices.State()
 
     init(of original: DNSView, registry: Registry, clock: RegistryClock, queue: ChangeQueue) {
@@ -29,6 +30,7 @@ final class ViewReplica {
         view = DNSView(
             configuration: original.configuration, layout: registry.layout, seed: original.table.seed,
             retainedNames: original.readTree { $0.reserved.limit }, clock: clock, isReplica: true)
+        view.readTree { $0.reserved.listed = [] }
         view.restoreReservations(from: registry)
         registry.addObserver(queue)
     }
@@ -47,8 +49,13 @@ final class ViewReplica {
             view.finishLongBatch()
             guard !changes.affectsEverything else { continue }
             for change in batch.changes where change.isDynamic {
-                let record = (change.current ?? change.previous).flatMap { DynamicRecord($0) }
-                if let record { dynamicNames.append(record.owner.wire) }
+                guard let name = (change.current ?? change.previous).flatMap({ DynamicRecord($0) })?.owner.wire else {
+                    continue
+                }
+                dynamicNames.append(name)
+                // A wildcard affects the aliases and the reserved names that it may cover.
+                let isAddedOrRemoved = change.current == nil || change.previous == nil
+                if isAddedOrRemoved, TreeName.hasWildcardLabel(name) { changes.affectsEverything = true }
             }
         }
         view.reclaim()

@@ -1,4 +1,5 @@
-package import DNSWire
+import DNSServer
+import DNSWire
 import Dispatch
 import RegistryStore
 import Synchronization
@@ -7,26 +8,28 @@ import Synchronization
 ///
 /// It applies the registry's changes to a private copy of the view (`SnapshotBuilder`). A snapshot therefore shows the
 /// state between two transactions, and building one blocks neither queries nor writers.
-package final class ZoneSnapshotter: Sendable {
+final class ZoneSnapshotter: Sendable {
     /// The result of `refresh`.
-    package struct Update: Sendable {
+    struct Update: Sendable {
         /// The snapshots by apex.
-        package var zones: [OwnerName: ZoneSnapshot] = [:]
+        var zones: [OwnerName: ZoneSnapshot] = [:]
         /// The zones in `zones` that are new, or whose records or SOA differ from the previous update.
-        package var changed: Set<OwnerName> = []
+        var changed: Set<OwnerName> = []
         /// The zones that have no snapshot for now, because their file or a source has not been loaded.
-        package var unavailable: Set<OwnerName> = []
+        var unavailable: Set<OwnerName> = []
+        /// The aliases that this update did not follow, because their zone reached the limit on that work.
+        var skippedAliases = 0
     }
 
     /// The default limit on the records that registrations add to one RRset. By default, BIND rejects a zone that has
     /// a larger RRset.
-    package static let defaultMaxRRsetSize = 100
+    static let defaultMaxRRsetSize = 100
     /// The valid values of that limit.
-    package static let maxRRsetSizes = 1...4_000
+    static let maxRRsetSizes = 1...4_000
 
     /// Yields when `refresh` may find a change, and once a second for the changes that have no event, such as the end
     /// of loading. Elements are coalesced, and there must be only one consumer.
-    package let changes: AsyncStream<Void>
+    let changes: AsyncStream<Void>
     private let signal: AsyncStream<Void>.Continuation
     private let ticker: Task<Void, Never>
     private let view: DNSView
@@ -38,7 +41,7 @@ package final class ZoneSnapshotter: Sendable {
     private let isStopped = Mutex(false)
 
     /// Gives every domain NS records. The first `refresh` starts following the registry.
-    package convenience init(server: DNSServerService, maxRRsetSize: Int = defaultMaxRRsetSize) {
+    convenience init(server: DNSServerService, maxRRsetSize: Int = defaultMaxRRsetSize) {
         self.init(
             view: server.view, registry: server.registry, stubs: server.stubs, clock: server.clock,
             maxRRsetSize: maxRRsetSize)
@@ -61,7 +64,7 @@ package final class ZoneSnapshotter: Sendable {
     deinit { ticker.cancel() }
 
     /// Removes the SOA overrides, ends `changes`, and frees the snapshots in the background.
-    package func stop() {
+    func stop() {
         isStopped.withLock { isStopped in
             guard !isStopped else { return }
             isStopped = true
@@ -73,7 +76,7 @@ package final class ZoneSnapshotter: Sendable {
     }
 
     /// Changes the limit on the records that registrations add to one RRset. It is clamped to `maxRRsetSizes`.
-    package func setMaxRRsetSize(_ count: Int) {
+    func setMaxRRsetSize(_ count: Int) {
         maxRRsetSize.store(count, ordering: .relaxed)
         signal.yield()
     }
@@ -81,8 +84,8 @@ package final class ZoneSnapshotter: Sendable {
     /// Returns snapshots that include every change made before the call. The work is done in the background, and is
     /// proportional to the changes since the previous call.
     ///
-    /// - Returns: Nil while the registry is not loaded or may be out of date, and after `stop`.
-    package func refresh() async -> Update? {
+    /// - Returns: Nil while the registry is incomplete or may be out of date, and after `stop`.
+    func refresh() async -> Update? {
         await withCheckedContinuation { continuation in
             queue.async { continuation.resume(returning: self.refreshNow()) }
         }
@@ -98,7 +101,7 @@ package final class ZoneSnapshotter: Sendable {
 
     /// Sets the serials and timers of the SOA records in all responses. Zones that are not listed, and pre-signed
     /// zones, use their own.
-    package func setSOAOverrides(_ overrides: [OwnerName: SOAOverride]) {
+    func setSOAOverrides(_ overrides: [OwnerName: SOAOverride]) {
         let byWire = Dictionary(uniqueKeysWithValues: overrides.map { ($0.key.wire, $0.value) })
         isStopped.withLock { isStopped in
             guard !isStopped, view.base.zones.authoritySettings.soaOverrides != byWire else { return }
@@ -107,14 +110,21 @@ package final class ZoneSnapshotter: Sendable {
     }
 
     /// Whether a name is the apex of a zone that can be transferred, even if it has no snapshot yet.
-    package func isTransferable(_ apex: OwnerName) -> Bool {
+    func isTransferable(_ apex: OwnerName) -> Bool {
         let zones = view.base.zones
-        guard let zone = zones.number(of: apex.wire, view.table).flatMap({ zones.zones[$0] }) else { return false }
+        guard let zone = zones.zone(containing: apex.wire, view.table) else { return false }
         return zone.authority.apex == apex.wire && zone.isTransferable
     }
 
+    /// The transferable zones that are signed online. Their snapshots have no signatures.
+    var zonesSignedOnline: [OwnerName] {
+        let zones = view.base.zones
+        return zones.zones.compactMap(\.self).filter { $0.isTransferable && zones.signing?.signsOnline($0) == true }
+            .compactMap { try? OwnerName(wire: $0.authority.apex) }
+    }
+
     /// Whether `--namespace-clients` lets a client query a zone.
-    package func allows(_ client: ClientAddress, toQuery apex: OwnerName) -> Bool {
+    func allows(_ client: IPAddress, toQuery apex: OwnerName) -> Bool {
         view.domains.owner(of: apex.wire).map { view.domains.clients.allow(client, $0) } ?? true
     }
 }

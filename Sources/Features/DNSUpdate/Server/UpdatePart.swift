@@ -1,11 +1,14 @@
 package import DNSServer
-import DNSWire
+package import DNSWire
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
 package import Settings
 import Synchronization
 package import TSIG
+
+/// Makes the SOA serial of a zone cover every change so far. Returns false if that is not possible now.
+package typealias SerialPublisher = @Sendable (_ apex: OwnerName) async -> Bool
 
 /// Serves dynamic updates (RFC 2136).
 package final class UpdatePart: ServerPart {
@@ -14,22 +17,26 @@ package final class UpdatePart: ServerPart {
     ]
 
     private let handler: UpdateHandler
+    private let view: DNSView
     private let configuration: Mutex<UpdateConfiguration>
 
     /// Adds the handler to `server`. Throws if the policy names a key that `keyring` does not have.
     package init(
         _ configuration: UpdateConfiguration, context: ServerContext, server: DNSServerService, keyring: TSIGKeyring,
-        registry: Registry, writer: any RegistryWriter, clock: RegistryClock
+        registry: Registry, writer: any RegistryWriter, clock: RegistryClock, publishSerial: @escaping SerialPublisher
     ) throws(UserError) {
         if let error = configuration.missingKey(where: { keyring.key(named: $0) == nil }) { throw error }
         let view = server.view
-        let processor = UpdateProcessor(writer: writer, log: UpdateLog(registry: registry), clock: clock) {
-            view.isFilled ? view.contents(at: $0, deadlines: registry.deadlines, includesRRsets: $1) : nil
-        }
+        let processor = UpdateProcessor(
+            writer: writer, log: UpdateLog(registry: registry), clock: clock, publishSerial: publishSerial,
+            contents: { view.isFilled ? view.contents(at: $0, deadlines: registry.deadlines, includesRRsets: $1) : nil }
+        )
         handler = UpdateHandler(
             processor: processor, keyring: keyring, policy: configuration.policy,
             logger: context.logs.loggerForEventLoops("update"))
         self.configuration = Mutex(configuration)
+        self.view = view
+        view.setAllowsUpdates(!configuration.policy.grants.isEmpty)
         server.add(handler)
     }
 
@@ -41,6 +48,7 @@ package final class UpdatePart: ServerPart {
         return {
             self.configuration.withLock { $0 = next }
             self.handler.policy.withLock { $0 = next.policy }
+            self.view.setAllowsUpdates(!next.policy.grants.isEmpty)
         }
     }
 
@@ -53,22 +61,11 @@ package final class UpdatePart: ServerPart {
     package func metrics() -> [MetricFamily] {
         guard handler.isEnabled else { return [] }
         let counts = handler.counts.withLock { $0 }
-        let responses = Self.reportedRCODEs.map {
-            MetricSample(counts.responses[$0] ?? 0, labels: [("rcode", $0.name)])
-        }
-        let changes = [
-            MetricSample(counts.written, labels: [("change", "added")]),
-            MetricSample(counts.removed, labels: [("change", "removed")]),
-        ]
-        return [
-            MetricFamily(
-                "regdns_update_responses_total", .counter,
-                help: "Responses to dynamic updates, by RCODE, except those with an invalid signature.",
-                samples: responses),
-            MetricFamily(
-                "regdns_update_records_total", .counter, help: "Records that dynamic updates added or removed.",
-                samples: changes),
-            .counter("regdns_update_replays_total", "Repeated updates that got their first result.", counts.replays),
+        return counts.families() + [
+            .counter(
+                "regdns_update_responses_total",
+                "Responses to dynamic updates, by RCODE, except those with an invalid signature.", by: "rcode",
+                Self.reportedRCODEs.map { ($0.name, counts.responses[$0] ?? 0) }),
             .gauge(
                 "regdns_update_replay_entries", "Results that are stored to detect replays.",
                 handler.processor.log.resultCount),

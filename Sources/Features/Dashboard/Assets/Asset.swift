@@ -1,4 +1,5 @@
 import Basics
+import CEmbeddedFiles
 import HTTPServer
 
 /// A static file for the pages. Its name includes a content hash, so browsers may cache it forever.
@@ -9,16 +10,17 @@ final class Asset: Sendable {
     /// The gzip form, compressed once for all requests.
     private let compressed: [UInt8]
 
-    private init(_ stem: String, _ fileExtension: String, type: String, _ text: String) {
-        plain = Array(text.utf8)
+    private init(_ stem: String, _ fileExtension: String, type: String, _ text: UnsafePointer<CChar>) {
+        // SAFETY: every embedded file is a constant that ends in NUL.
+        plain = Array(unsafe String(cString: text).utf8)
         compressed = Gzip.compress(plain)
         name = "\(stem)-\(String(FNV1a(plain).value, radix: 36)).\(fileExtension)"
         self.type = type
     }
 
-    static let style = Asset("dashboard", "css", type: "text/css; charset=utf-8", EmbeddedFiles.style)
-    static let script = Asset("dashboard", "js", type: "text/javascript; charset=utf-8", EmbeddedFiles.script)
-    static let icon = Asset("icon", "svg", type: "image/svg+xml", EmbeddedFiles.icon)
+    static let style = unsafe Asset("dashboard", "css", type: "text/css; charset=utf-8", embedded_dashboard_css)
+    static let script = unsafe Asset("dashboard", "js", type: "text/javascript; charset=utf-8", embedded_dashboard_js)
+    static let icon = unsafe Asset("icon", "svg", type: "image/svg+xml", embedded_dashboard_icon)
 
     static func named(_ name: String) -> Asset? { [style, script, icon].first { $0.name == name } }
 

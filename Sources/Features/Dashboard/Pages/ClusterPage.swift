@@ -35,7 +35,7 @@ struct ClusterPage {
             html.property("node") { $0.text(status.text("node")) }
             html.property("version") { $0.text(status.text("version")) }
             html.property("uptime") {
-                $0.text(HTMLWriter.duration(Int64((status.number("uptime_seconds") ?? 0) * 1_000)))
+                $0.text(HTMLWriter.duration(Int64((status.double("uptime_seconds") ?? 0) * 1_000)))
             }
             if case .object(let properties)? = status.member("facts") {
                 for (name, value) in properties {
@@ -61,7 +61,7 @@ struct ClusterPage {
             html.cell(Self.state) { $0.status(member.text("state")) }
             let isReady = member.member("ready")?.boolValue
             html.cell(Self.ready, isReady.map { $0 ? "yes" : "no" } ?? "–")
-            html.cell(Self.roundTrip, member.number("rtt_ms").map(HTMLWriter.time(milliseconds:)) ?? "–")
+            html.cell(Self.roundTrip, member.double("rtt_ms").map(HTMLWriter.time(milliseconds:)) ?? "–")
             html.cell(Self.address, member.text("address"))
             html.cell(Self.version, member.text("version"))
             html.cell(Self.since) { html in

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import RegistryStore
 
@@ -86,9 +87,11 @@ extension HTMLWriter {
 }
 
 extension HealthCheck {
-    /// What the check probes and how often. It omits headers, which may hold credentials.
+    /// What the check probes and how often. It omits headers, which may hold credentials, and for a scoped token
+    /// also the query.
     fileprivate var summary: String {
         guard isActive else { return "ttl \(DurationText.format(ttl))" }
+        let path: String = ScopedAccess.current == nil ? path : String(path.prefix { $0 != "?" })
         let target = (host ?? "") + (port.map { ":\($0)" } ?? "") + (kind == .http || kind == .https ? path : "")
         return "\(kind.rawValue)\(target.isEmpty ? "" : " " + target), every \(DurationText.format(interval))"
     }

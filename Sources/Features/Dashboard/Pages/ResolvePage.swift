@@ -71,7 +71,7 @@ struct ResolvePage {
             for (number, record) in records.enumerated() {
                 html.row("\(title)/\(number)") { html in
                     html.cell(Self.owner, record.text("name"))
-                    html.cell(Self.ttl, HTMLWriter.decimal(record.number("ttl") ?? 0))
+                    html.cell(Self.ttl, HTMLWriter.decimal(record.double("ttl") ?? 0))
                     html.cell(Self.type, record.text("type"))
                     html.cell(Self.data, record.text("data"))
                 }

@@ -1,4 +1,5 @@
 import APISupport
+import FeatureAPI
 import HTTPServer
 import JSON
 import RegistryStore
@@ -12,7 +13,7 @@ struct ServicesPage {
     /// The namespaces suggested to an operator.
     let namespaces: [String]
     let changes: [ChangeViewModel]
-    let traffic: [TrafficSample]
+    let traffic: [QueryRate.Traffic]
     /// The cluster members from the API; nil if the user may not see them. The same applies to `sources`.
     let members: [JSONValue]?
     let sources: [JSONValue]?

@@ -44,8 +44,8 @@ struct SourcesPage {
                 let time = CivilTime.unixMilliseconds(rfc3339: source.text("last_list"))
                 if let time { html.time(time) } else { html.text("never") }
             }
-            html.cell(Self.objects, HTMLWriter.decimal(source.number("things") ?? 0))
-            html.cell(Self.entries, HTMLWriter.decimal(source.number("entries") ?? 0))
+            html.cell(Self.objects, HTMLWriter.decimal(source.double("things") ?? 0))
+            html.cell(Self.entries, HTMLWriter.decimal(source.double("entries") ?? 0))
             html.cell(Self.writer, source.member("writer")?.boolValue == true ? "this node" : "another node")
             html.cell(Self.problem) { html in
                 let problems = [source.text("problem")].filter { !$0.isEmpty } + source.strings("complaints")

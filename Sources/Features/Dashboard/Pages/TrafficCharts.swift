@@ -1,24 +1,8 @@
-/// One sample of DNS traffic.
-package struct TrafficSample: Sendable {
-    /// The number of samples that a chart shows.
-    package static let maxCount = 150
-
-    /// Queries per second.
-    package var queriesPerSecond: Double
-    /// The median latency in milliseconds; nil if there were no queries. `p99Latency` is the 99th percentile.
-    package var medianLatency: Double?
-    package var p99Latency: Double?
-
-    package init(queriesPerSecond: Double, medianLatency: Double?, p99Latency: Double?) {
-        self.queriesPerSecond = queriesPerSecond
-        self.medianLatency = medianLatency
-        self.p99Latency = p99Latency
-    }
-}
+import FeatureAPI
 
 /// Charts of the DNS query rate and latency over the last few minutes.
 struct TrafficCharts {
-    let samples: [TrafficSample]
+    let samples: [QueryRate.Traffic]
 
     func write(into html: inout HTMLWriter) {
         let last = samples.last
@@ -57,7 +41,7 @@ struct TrafficCharts {
             .init(.role, "img"), .init(.ariaLabel, label)
         ) { html in
             for (kind, values) in lines {
-                html.add(.path, .class(kind), .init(.d, Self.path(values, top: top, capacity: TrafficSample.maxCount)))
+                html.add(.path, .class(kind), .init(.d, Self.path(values, top: top, capacity: QueryRate.historyPoints)))
             }
         }
     }

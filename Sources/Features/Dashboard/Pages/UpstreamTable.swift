@@ -27,8 +27,8 @@ struct UpstreamTable {
             html.cell(Self.state) { $0.status(upstream.text("state")) }
             let zones = upstream.strings("zones").map { $0 == "." ? "default" : $0 }
             html.cell(Self.zones, zones.joined(separator: ", "))
-            html.cell(Self.latency, upstream.number("latency_ms").map(HTMLWriter.time(milliseconds:)) ?? "–")
-            html.cell(Self.queries, HTMLWriter.decimal(upstream.number("queries") ?? 0))
+            html.cell(Self.latency, upstream.double("latency_ms").map(HTMLWriter.time(milliseconds:)) ?? "–")
+            html.cell(Self.queries, HTMLWriter.decimal(upstream.double("queries") ?? 0))
             html.cell(Self.errors) { html in
                 html.text(Self.errorCounts(upstream))
                 html.reason(upstream.text("last_error"))

@@ -15,4 +15,11 @@ struct FilterChoices: Sendable {
         if sources.count < Self.limit { sources.insert(source) }
         for tag in identity.tags where tags.count < Self.limit && filter.suggests(tag: tag) { tags.insert(tag) }
     }
+
+    /// Adds the values of a whole service to a list without a filter.
+    mutating func add(_ labels: ServiceSummary.Labels) {
+        for status in labels.statuses where statuses.count < Self.limit { statuses.insert(status) }
+        for source in labels.sources where sources.count < Self.limit { sources.insert(source) }
+        for tag in labels.tags where tags.count < Self.limit { tags.insert(tag) }
+    }
 }

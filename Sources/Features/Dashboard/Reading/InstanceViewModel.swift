@@ -48,48 +48,46 @@ struct InstanceViewModel: Sendable {
         guard let entry = registry.entry(namespace: namespace, id: id) else { return nil }
         self.entry = entry
         statusEditor = dashboard.statusEditors.first { $0.instanceOrigin == entry.sourceName }
-        let info = entry.isFromCatalog ? nil : registry.leaseInfo(of: entry)
+        let info = entry.isFromSource ? nil : registry.leaseInfo(of: entry)
         lease = Lease(info)
-        nodes = entry.catalogOrigin?.witnesses.joined(separator: ", ") ?? info?.ownerNode ?? ""
+        nodes = entry.sourceOrigin?.witnesses.joined(separator: ", ") ?? info?.ownerNode ?? ""
     }
 
-    private func text(_ field: String) -> String { document.member(field)?.stringValue ?? "" }
-
-    var id: String { text("id") }
-    var service: String { text("service_name") }
+    var id: String { document.text("id") }
+    var service: String { document.text("service_name") }
     var status: String { document.member("status")?.stringValue ?? "UP" }
     /// The status that applies when the instance is neither critical nor drained.
-    var ownerStatus: String { text("owner_status") }
+    var ownerStatus: String { document.text("owner_status") }
     var endpoint: String { document.member("endpoint")?.member("value")?.stringValue ?? "" }
     var endpointType: String { document.member("endpoint")?.member("type")?.stringValue ?? "" }
     var tags: [String] { document.strings("tags") }
     /// The DNS names that resolve to this instance.
     var names: [String] { document.strings("dns_names") }
     /// Why the instance does not resolve.
-    var unresolvedReason: String { text("dns_reason") }
+    var unresolvedReason: String { document.text("dns_reason") }
     var metadata: JSONValue? { document.member("metadata") }
     /// The optional DNS fields that are set, by their API names.
     var optionalDNSFields: [(name: String, value: JSONValue)] {
         ["priority", "weight", "text", "ttl_answer"].compactMap { name in document.member(name).map { (name, $0) } }
     }
-    var key: String { text("key") }
+    var key: String { document.text("key") }
     /// The time of the last heartbeat in RFC 3339; empty without a lease.
     var lastHeartbeat: String {
-        if case .none = lease { "" } else { text("last_heartbeat") }
+        if case .none = lease { "" } else { document.text("last_heartbeat") }
     }
 
     // MARK: Actions
 
     /// The statuses that the dashboard can set; empty if something else controls the status.
     var statuses: [String] {
-        if entry.isFromCatalog { return [] }
+        if entry.isFromSource { return [] }
         return entry.sourceName == "api"
             ? ["UP", "STARTING", "OUT_OF_SERVICE"] : statusEditor?.selectableStatuses ?? []
     }
 
     /// A hint that says where to make changes that the dashboard cannot make; nil if there are none.
     var editHint: String? {
-        if let catalog = entry.catalogOrigin {
+        if let catalog = entry.sourceOrigin {
             return "This instance was discovered from \(catalog.source) and can only be changed there. "
                 + "You can drain it here."
         }
@@ -100,7 +98,7 @@ struct InstanceViewModel: Sendable {
         }
     }
 
-    var canBeDeregistered: Bool { !entry.isFromCatalog }
+    var canBeDeregistered: Bool { !entry.isFromSource }
 
     /// Sets the status through the API that registered the instance.
     func change(to status: String, _ api: InternalDispatcher) async throws(APIError) {
@@ -148,19 +146,5 @@ extension InternalDispatcher {
         } catch {
             throw APIError(.internalServerError, "Cannot parse the API response", detail: "\(target): \(error)")
         }
-    }
-}
-
-extension JSONValue {
-    /// Returns the strings in an array field; empty if it is missing or not an array.
-    func strings(_ name: String) -> [String] { member(name)?.arrayValue?.compactMap(\.stringValue) ?? [] }
-
-    /// Returns the elements of an array field.
-    func elements(_ name: String) -> [JSONValue] { member(name)?.arrayValue ?? [] }
-
-    func text(_ name: String) -> String { member(name)?.stringValue ?? "" }
-
-    func number(_ name: String) -> Double? {
-        if case .number(let text)? = member(name) { Double(text) } else { nil }
     }
 }

@@ -77,7 +77,7 @@ extension Entry {
 
     /// The name of the API or source that the entry came from.
     var sourceName: String {
-        if let catalog = catalogOrigin { return catalog.source }
+        if let catalog = sourceOrigin { return catalog.source }
         guard storedValue == nil, let instance else { return "etcd" }
         return instance.origin == "amalgam8" ? "api" : instance.origin
     }

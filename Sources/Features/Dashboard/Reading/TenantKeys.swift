@@ -1,3 +1,4 @@
+import APISupport
 import RegistryStore
 
 /// The keys of one namespace that its clients can read through the etcd and Consul KV APIs, in byte order.
@@ -10,9 +11,12 @@ struct TenantKeys: Sendable {
         let entry: Entry
         let registry: Registry
 
-        var value: [UInt8] { registry.value(of: entry) }
+        var value: [UInt8] {
+            let value: [UInt8] = registry.value(of: entry)
+            return ScopedAccess.current?.visible(value, of: entry.key) ?? value
+        }
         var lease: InstanceViewModel.Lease {
-            InstanceViewModel.Lease(entry.isFromCatalog ? nil : registry.leaseInfo(of: entry))
+            InstanceViewModel.Lease(entry.isFromSource ? nil : registry.leaseInfo(of: entry))
         }
     }
 
@@ -38,12 +42,13 @@ struct TenantKeys: Sendable {
     ///   keys outside the SkyDNS prefix.
     init(_ registry: Registry, _ namespace: Namespace, external: Registry?) {
         var segments = [Segment(registry: registry, namespace: namespace, range: .all)]
-        func overlay(_ segment: Segment) {
+        func remove(_ range: KeyRange) {
             segments = segments.flatMap { old in
-                old.range.without(segment.range).map {
-                    Segment(registry: old.registry, namespace: old.namespace, range: $0)
-                }
+                old.range.without(range).map { Segment(registry: old.registry, namespace: old.namespace, range: $0) }
             }
+        }
+        func overlay(_ segment: Segment) {
+            remove(segment.range)
             segments.append(segment)
         }
         if let external {
@@ -55,6 +60,13 @@ struct TenantKeys: Sendable {
         // With an external store, Consul KV values are stored next to Consul's internal records.
         if registry.isMirror {
             overlay(Segment(registry: registry, namespace: namespace.with(.consul), range: Self.consulKeys))
+        }
+        if let access = ScopedAccess.current {
+            var hidden: [KeyRange] = KeyRange.all.without(access.serviceKeys)
+            for prefix in access.scope.keyPrefixes {
+                hidden = hidden.flatMap { $0.without(KeyRange(prefix: Array(prefix.utf8))) }
+            }
+            for range in hidden { remove(range) }
         }
         self.segments = segments.sorted { $0.range.lower.lexicographicallyPrecedes($1.range.lower) }
     }

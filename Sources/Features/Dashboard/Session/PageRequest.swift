@@ -50,7 +50,7 @@ struct PageRequest: Sendable {
     func namespaceParameter(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
 
     /// Whether the user may change instances. The operator token can read all namespaces but write none.
-    var mayWrite: Bool { visibility != .all }
+    var mayWrite: Bool { visibility != .all && ScopedAccess.current?.scope.isReadOnly != true }
 
     /// Whether the user may see server-wide information.
     var canSeeServerData: Bool { visibility != .tenant }

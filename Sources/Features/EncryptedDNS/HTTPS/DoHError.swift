@@ -64,10 +64,11 @@ enum DoHError: Error {
         case .crossOrigin(let origin): (.forbidden, APIError.crossOrigin(origin).detail)
         case .foreignHost(let host): (.forbidden, APIError.foreignHost(host).detail)
         case .headTooLong(let limit): (.requestHeaderFieldsTooLarge, "the headers exceed \(limit) bytes")
-        case .bodyTooLong: DoHError.tooLarge.details
+        case .bodyTooLong, .tooManyValues: DoHError.tooLarge.details
         case .bodyTooSlow: (.requestTimeout, "the request body did not arrive in time")
-        case .tooManyConnections: (.serviceUnavailable, "too many connections; try again later")
-        case .noMemory: (.serviceUnavailable, "too many requests are in progress; try again later")
+        case .tooManyConnections: (.serviceUnavailable, "too many connections; try again later or raise --memory-limit")
+        case .noMemory:
+            (.serviceUnavailable, "too many requests are in progress; try again later or raise --memory-limit")
         // The other rejections come from the routing and authentication of the APIs.
         default: (.badRequest, "invalid request")
         }

@@ -90,7 +90,7 @@ final class DoHResponder: HTTPResponder {
     private var currentResolver: MessageResolver? {
         guard let loop = MultiThreadedEventLoopGroup.currentEventLoop, let box = resolvers[ObjectIdentifier(loop)]
         else { return nil }
-        if box.value == nil { box.value = streams.makeResolver() }
+        if box.value == nil { box.value = MessageResolver(streams) }
         return box.value
     }
 

@@ -10,8 +10,8 @@ enum ForwardedClient {
     /// Each proxy appends the address of its own peer, so the list is read from the end up to the first address that is
     /// not a trusted proxy. The client may have made up anything before that. An entry that is not an IP address gives
     /// the empty address, which no access rule allows.
-    static func address(peer: ClientAddress, headers: HTTPFields, proxies: [IPNetwork]) -> ClientAddress? {
-        func isProxy(_ address: ClientAddress) -> Bool { proxies.contains { $0.contains(address) } }
+    static func address(peer: IPAddress, headers: HTTPFields, proxies: [IPNetwork]) -> IPAddress? {
+        func isProxy(_ address: IPAddress) -> Bool { proxies.contains { $0.contains(address) } }
         guard isProxy(peer), let hops = hops(in: headers) else { return nil }
         var client = peer
         for hop in hops.reversed() where isProxy(client) { client = address(hop) }
@@ -19,7 +19,7 @@ enum ForwardedClient {
     }
 
     /// Parses an IP address, which may have quotes, brackets and a port.
-    static func address(_ text: Substring) -> ClientAddress {
+    static func address(_ text: Substring) -> IPAddress {
         var host = text.filter { $0 != "\"" && $0 != " " && $0 != "\t" }[...]
         if host.hasPrefix("[") {
             host = host.dropFirst().prefix { $0 != "]" }
@@ -27,7 +27,7 @@ enum ForwardedClient {
             host = host.prefix { $0 != ":" }
         }
         let network = host.contains("/") ? nil : IPNetwork.parse(String(host.prefix { $0 != "%" }))
-        return ClientAddress(octets: network?.octets ?? [])
+        return IPAddress(octets: network?.octets ?? [])
     }
 
     private static func hops(in headers: HTTPFields) -> [Substring]? {

@@ -1,10 +1,11 @@
-package import NIOCore
+import DNSServer
+import NIOCore
 import RegistryStore
 
 /// Answers single messages with an event loop's engine, for a transport that has its own framing. Confined to that
 /// event loop.
-package final class MessageResolver {
-    package enum Outcome {
+final class MessageResolver {
+    enum Outcome {
         case answered
         /// The message gets no response, for example because it is not a query.
         case dropped
@@ -13,24 +14,17 @@ package final class MessageResolver {
     }
 
     /// Takes the response to a deferred query, on any thread. The array is empty if there is no response.
-    package typealias Callback = @Sendable ([UInt8]) -> Void
+    typealias Callback = @Sendable ([UInt8]) -> Void
 
     private let engine: EngineBox
-    private let deferred: DeferredAnswers
-    private let totals: EngineTotals
-    private let clock: RegistryClock
-    private let counters: TCPCounters
+    private let server: TCPServer
     /// The current query with its length prefix. The memory is reused.
     private var framed = ByteBuffer()
 
-    init(
-        engine: EngineBox, deferred: DeferredAnswers, totals: EngineTotals, clock: RegistryClock, counters: TCPCounters
-    ) {
-        self.engine = engine
-        self.deferred = deferred
-        self.totals = totals
-        self.clock = clock
-        self.counters = counters
+    /// Returns nil if the caller is not on an event loop of `server`.
+    init?(_ server: TCPServer) {
+        guard let engine = server.currentEngine else { return nil }
+        (self.engine, self.server) = (engine, server)
     }
 
     /// Answers a query. A `MessageHandler` can send only one response to it, which rules out zone transfers of several
@@ -39,7 +33,7 @@ package final class MessageResolver {
     /// - Parameters:
     ///   - response: The buffer that an immediate response is appended to.
     ///   - makeCallback: Called only if the query is deferred.
-    package func answer(
+    func answer(
         _ query: ByteBuffer, endpoints: MessageEndpoints, into response: inout ByteBuffer, makeCallback: () -> Callback
     ) -> Outcome {
         guard let length = UInt16(exactly: query.readableBytes) else { return .dropped }
@@ -47,16 +41,16 @@ package final class MessageResolver {
         framed.writeInteger(length)
         framed.writeImmutableBuffer(query)
         var isDeferred = false
-        let done = engine.answer(stream: &framed, endpoints: endpoints, clock: clock) { bytes, deferral in
+        let done = engine.answer(stream: &framed, endpoints: endpoints, clock: server.clock) { bytes, deferral in
             isDeferred = true
-            deferred.submit(
+            server.deferred.submit(
                 DeferredQuery(
                     bytes: bytes, deferral: deferral, transport: endpoints.streamTransport,
                     path: .tcp(endpoints, makeCallback())))
             return false
         }
-        engine.flush(to: totals)
-        counters.countQueries(done.queryCount, over: endpoints)
+        engine.flush(to: server.totals)
+        server.counters.countQueries(done.queryCount, over: endpoints)
         guard done.byteCount > 0 else { return isDeferred ? .deferred : .dropped }
         engine.copyResponses(done, skipping: 2, to: &response)
         engine.recordLatency(done)
@@ -66,7 +60,7 @@ package final class MessageResolver {
 
 extension MessageEndpoints {
     /// Returns the endpoints of a DNS over HTTPS connection.
-    package static func https(client: SocketAddress?, server: SocketAddress?) -> MessageEndpoints {
+    static func https(client: SocketAddress?, server: SocketAddress?) -> MessageEndpoints {
         var endpoints = MessageEndpoints(client: client, server: server)
         endpoints.encryption = .https
         return endpoints

@@ -31,7 +31,7 @@ struct DoHListener: Sendable {
         let streams = responder.streams
         var limits = HTTPLimits()
         limits.bodyBytes = DoHRequest.maxMessageBytes
-        limits.fit(.dohBuffers, of: context.memory)
+        limits.fit(.dohBuffers, of: context.memory, connections: context.connectionMemory)
         limits.connectionBodyBytes = 256 << 10
         let budget = MemoryBudget(limit: limits.heldBytes)
         var configuration = GRPCServerConfiguration()
@@ -74,10 +74,10 @@ struct DoHListener: Sendable {
                 "regdns_dns_https_events_total", .counter,
                 help: "Connections, TLS handshakes, timeouts and exceeded limits on the --dns-https port, by event.",
                 samples: events.map { MetricSample(snapshot.events[$0] ?? 0, labels: [("event", $0.rawValue)]) }),
-            MetricFamily(
-                "regdns_dns_https_http2_connections_closed_total", .counter,
-                help: "HTTP/2 connections to the --dns-https port that the server closed, by reason.",
-                samples: http2.forcedCloses.map { MetricSample($0.count, labels: [("reason", $0.reason)]) }),
+            .counter(
+                "regdns_dns_https_http2_connections_closed_total",
+                "HTTP/2 connections to the --dns-https port that the server closed, by reason.", by: "reason",
+                http2.forcedCloses),
             .counter(
                 "regdns_dns_https_http2_streams_reset_total",
                 "HTTP/2 streams on the --dns-https port that the server refused or reset with an error.",

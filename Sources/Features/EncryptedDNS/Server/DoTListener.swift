@@ -74,13 +74,12 @@ private final class Handshakes: Sendable {
     }
 
     var metric: MetricFamily {
-        MetricFamily(
-            "regdns_dns_tls_handshakes_total", .counter,
-            help: "TLS handshakes on the --dns-tls port, by result: full, resumed or failed.",
-            samples: [
-                MetricSample(full.load(ordering: .relaxed), labels: [("result", "full")]),
-                MetricSample(resumed.load(ordering: .relaxed), labels: [("result", "resumed")]),
-                MetricSample(failed.load(ordering: .relaxed), labels: [("result", "failed")]),
+        .counter(
+            "regdns_dns_tls_handshakes_total",
+            "TLS handshakes on the --dns-tls port, by result: full, resumed or failed.", by: "result",
+            [
+                ("full", full.load(ordering: .relaxed)), ("resumed", resumed.load(ordering: .relaxed)),
+                ("failed", failed.load(ordering: .relaxed)),
             ])
     }
 }

@@ -12,6 +12,9 @@ package struct EncryptedDNSConfiguration: Sendable {
     let certificates: ReloadableTLS<DNSServerTLS>?
     let clients: DNSClientPolicy.Rules
 
+    /// Whether `--dns-https` is on.
+    package var hasHTTPSPort: Bool { !httpsEndpoints.isEmpty }
+
     /// Loads the certificate, if a listener needs one.
     package init(_ values: SettingValues) throws(UserError) {
         tlsEndpoints = values.endpoints(EncryptedDNSSettings.tls)

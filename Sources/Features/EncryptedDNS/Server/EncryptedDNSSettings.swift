@@ -19,7 +19,8 @@ package enum EncryptedDNSSettings {
         help: "Private key for --dns-tls-cert (PEM, unencrypted).")
     static let queriesOnHTTPPort = Setting(
         "http-dns-query", "BOOL", .boolean, default: "true", reloadable: true,
-        help: "Also serve /dns-query on the --http port, where it needs no token.")
+        help: "Also serve /dns-query on the --http port, where it needs no token. With --dns off, the default is false."
+    )
     static let clientConnections = Setting(
         "dns-client-connections", "N", .integer(0...1_000_000),
         note: "\(DNSClientPolicy.defaultConnectionLimit), and no limit for loopback", reloadable: true,
@@ -31,4 +32,11 @@ package enum EncryptedDNSSettings {
         tls.spec, https.spec, plainHTTPS.spec, certificate.spec, key.spec, queriesOnHTTPPort.spec,
         clientConnections.spec,
     ]
+
+    /// Sets the defaults that depend on other settings. With `--dns off`, names resolve only where that is requested.
+    package static func applyDefaults(to values: inout SettingValues) {
+        let name = queriesOnHTTPPort.spec.name
+        guard values.endpoints("dns").isEmpty, values.entry(name)?.origin == .byDefault else { return }
+        values.replace(name, by: .init(text: "false", origin: .byDefault))
+    }
 }

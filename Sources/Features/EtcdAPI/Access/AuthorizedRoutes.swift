@@ -7,6 +7,7 @@ import RegistryStore
 /// Wraps the v3 methods so that each one authorizes the caller before it runs.
 struct AuthorizedRoutes: Sendable {
     let authenticator: any EtcdAuthenticator
+    let registry: Registry
     /// The context of the default tenant's keys, or nil if an external etcd cluster serves v3.
     let context: V3Context?
     let tenantHandlers: TenantHandlers
@@ -34,15 +35,16 @@ struct AuthorizedRoutes: Sendable {
         case .immediate, .immediateOrLater:
             return .immediateOrLater { request, call throws(GRPCStatus) in
                 let caller = try caller(of: call, requiredLevel)
-                try caller.permissions?.check(name, request)
-                return try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
+                let request = try caller.admitted(request, of: name)
+                let response = try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
+                return try revocable(caller.filtered(response, of: name), call, requiredLevel)
             }
         case .unary:
             return .unary { request, call async throws(GRPCStatus) in
                 let caller = try caller(of: call, requiredLevel)
-                try caller.permissions?.check(name, request)
-                return try await Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
-                    .bytes()
+                let request = try caller.admitted(request, of: name)
+                let response = try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
+                return try await revocable(caller.filtered(response, of: name), call, requiredLevel).bytes()
             }
         case .streaming:
             return .streaming { stream, call throws(GRPCStatus) in
@@ -51,10 +53,14 @@ struct AuthorizedRoutes: Sendable {
                 guard caller.permissions == nil || KeyPermissions.streamingMethods.contains(name) else {
                     throw .permissionDenied
                 }
-                var handler = try Self.open(caller.method(path, method), stream, forwardedCall(call))
+                let output = caller.scope.map { ScopedStream(stream, method: name, $0) } ?? stream
+                var handler = try Self.open(caller.method(path, method), output, forwardedCall(call))
+                handler = revocable(handler, on: stream, call, requiredLevel)
                 if let tenant = caller.tenant { handler = TenantStream(handler, tenant) }
-                guard let permissions = caller.permissions else { return handler }
-                return AuthorizedStream(handler, on: stream, method: name, permissions)
+                guard caller.permissions != nil || caller.scope != nil else { return handler }
+                return AuthorizedStream(handler, on: stream) { request throws(GRPCStatus) in
+                    try caller.check(name, request)
+                }
             }
         }
     }
@@ -103,6 +109,25 @@ struct AuthorizedRoutes: Sendable {
         var tenant: EtcdTenants.HandlerReference?
         /// The caller's key restrictions, or nil if it may access all keys.
         var permissions: KeyPermissions?
+        /// Nil unless the caller has a scoped token.
+        var scope: ScopedCalls?
+
+        func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
+            try scope?.check(method, request)
+            try permissions?.check(method, request)
+        }
+
+        /// Checks a unary request, and returns the request to run.
+        func admitted(_ request: ByteBuffer, of method: Substring) throws(GRPCStatus) -> ByteBuffer {
+            try check(method, request)
+            return try scope?.forwarded(request, of: method) ?? request
+        }
+
+        func filtered(_ response: GRPCResponse, of method: Substring) throws(GRPCStatus) -> GRPCResponse {
+            guard let scope else { return response }
+            if case .now(let message) = response { return .now(try scope.filtered(message, of: method)) }
+            return .later { () async throws(GRPCStatus) in try scope.filtered(await response.bytes(), of: method) }
+        }
 
         /// Returns the method that operates on the caller's keys. Throws if the tenant's handler does not have the
         /// method.
@@ -118,29 +143,42 @@ struct AuthorizedRoutes: Sendable {
     /// Authenticates the caller. Throws if it does not have the required access level.
     private func caller(of call: GRPCCall, _ requiredLevel: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
         guard call.metadata("x-regdns-namespace") == nil else { throw .namespaceUnsupported }
-        if case .operators = requiredLevel,
-            authenticator.isOperator(peer: call.peerAddress, field: { call.metadata($0) })
-        {
-            return Caller()
-        }
+        if isLocalOperator(call, requiredLevel) { return Caller() }
         let token = try Self.token(of: call)
         switch authenticator.admit(token: token) {
         case .admitted(.operators): return Caller()
         case .admitted(.keys(let namespace, let prefixes)):
-            guard case .tenant = requiredLevel else { throw .permissionDenied }
-            let tenant = try tenantHandlers.handlerReference(for: namespace)
-            let otherTenantsKeys = tenant == nil ? otherTenantsKeys : nil
-            guard !prefixes.isEmpty || otherTenantsKeys != nil else { return Caller(tenant: tenant) }
-            let context = tenant.map { $0.handler.v3?.context } ?? context
-            let permissions = KeyPermissions(
-                prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
-            return Caller(tenant: tenant, permissions: permissions)
+            return try caller(in: namespace, prefixes: prefixes, scope: nil, requiredLevel)
+        case .admitted(.scoped(let namespace, let scope)):
+            return try caller(in: namespace, prefixes: [], scope: scope, requiredLevel)
         case .refused: throw token == nil ? .userEmpty : .invalidToken
         case .busy: throw .tooManyRequests
         }
     }
 
-    private static func token(of call: GRPCCall) throws(GRPCStatus) -> String? {
+    private func caller(
+        in namespace: Namespace, prefixes: [[UInt8]], scope: TokenScope?, _ requiredLevel: EtcdAccessLevel
+    ) throws(GRPCStatus) -> Caller {
+        guard case .tenant = requiredLevel else { throw .permissionDenied }
+        var caller = Caller(tenant: try tenantHandlers.handlerReference(for: namespace))
+        let otherTenantsKeys = caller.tenant == nil ? otherTenantsKeys : nil
+        let context = caller.tenant.map { $0.handler.v3?.context } ?? context
+        if !prefixes.isEmpty || otherTenantsKeys != nil {
+            caller.permissions = KeyPermissions(
+                prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
+        }
+        caller.scope = scope.map {
+            ScopedCalls(access: ScopedAccess($0, in: namespace, of: registry), context: context)
+        }
+        return caller
+    }
+
+    /// Whether a call is for operators, and its origin makes the caller one.
+    func isLocalOperator(_ call: GRPCCall, _ requiredLevel: EtcdAccessLevel) -> Bool {
+        requiredLevel == .operators && authenticator.isOperator(peer: call.peerAddress, field: { call.metadata($0) })
+    }
+
+    static func token(of call: GRPCCall) throws(GRPCStatus) -> String? {
         guard let field = call.metadata("token") ?? call.metadata("authorization") else { return nil }
         let start = field.lowercased()
         // In trusted mode a token is a namespace name, so a password would become a name that others can see.
@@ -202,7 +240,7 @@ extension GRPCStatus {
     fileprivate static let namespaceUnsupported = GRPCStatus(
         .permissionDenied, "regdns: x-regdns-namespace is not supported here; use a token for that namespace")
     fileprivate static let userEmpty = GRPCStatus(.invalidArgument, "etcdserver: user name is empty")
-    fileprivate static let invalidToken = GRPCStatus(.unauthenticated, "etcdserver: invalid auth token")
+    static let invalidToken = GRPCStatus(.unauthenticated, "etcdserver: invalid auth token")
     fileprivate static let authenticationFailed = GRPCStatus(
         .invalidArgument, "etcdserver: authentication failed, invalid user ID or password")
     fileprivate static let tooManyRequests = GRPCStatus(.resourceExhausted, "etcdserver: too many requests")

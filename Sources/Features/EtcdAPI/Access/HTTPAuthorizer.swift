@@ -8,7 +8,7 @@ struct HTTPAuthorizer: Sendable {
 
     enum Decision: Sendable {
         /// The request may proceed, and sees this tenant's keys.
-        case admitted(Namespace)
+        case admitted(Namespace, TokenScope? = nil)
         case refused(EtcdResponse)
     }
 
@@ -47,12 +47,41 @@ struct HTTPAuthorizer: Sendable {
             guard !prefixes.isEmpty, path.starts(with: keys) else { return .admitted(namespace) }
             let isAllowed = KeyPermissions.allows(prefixes, path: path[keys.count...])
             return isAllowed ? .admitted(namespace) : .refused(Self.unauthorized)
+        case .admitted(.scoped(let namespace, let scope)):
+            return requiredLevel == .tenant ? .admitted(namespace, scope) : .refused(Self.unauthorized)
         case .refused: return .refused(Self.unauthorized)
         case .busy:
             var response = Self.errorResponse(429, "Too many requests")
             response.fields.append((.retryAfter, "1"))
             return .refused(response)
         }
+    }
+
+    /// Returns the validity of a request's credentials, or nil if its access does not depend on them.
+    func validity(of head: HTTPCall) -> CredentialValidity? {
+        guard let path = RequestTarget(head.target)?.cleanPath, head.method.text != "OPTIONS" else { return nil }
+        switch EtcdAccessLevel(path: path) {
+        case .open: return nil
+        case .operators:
+            if authenticator.isOperator(peer: head.origin.peer ?? "", field: { head.headers[HeaderName($0)] }) {
+                return nil
+            }
+        case .tenant: break
+        }
+        return authenticator.openRequests?.validity(.authorization(in: head.headers))
+    }
+
+    /// Makes a request that waits or streams end when its credentials expire or are revoked.
+    func revocable(
+        _ result: Deferred<HTTPResponse>, _ call: HTTPCall, validity: @escaping @Sendable () -> CredentialValidity?
+    ) -> Deferred<HTTPResponse> {
+        if case .now(let response) = result, case .bytes = response.body { return result }
+        guard let requests = authenticator.openRequests else { return result }
+        let rejection: @Sendable () -> APIError = { APIError(.unauthorized, "", detail: "") }
+        return requests.guarding(
+            result.map { .success($0) }, method: call.method, rejection: rejection, validity: validity
+        )
+        .map { (try? $0.get()) ?? Self.unauthorized.reply.httpResponse }
     }
 
     /// The 401 response, with etcd 2's message.

@@ -39,6 +39,9 @@ struct KeyPermissions: Sendable {
 
     // MARK: Calls
 
+    /// The KV service rejects transactions that are nested more deeply too.
+    static let maxDepth: Int = 16
+
     /// The streaming methods that `check` can authorize, one request at a time.
     static let streamingMethods: Set<Substring> = ["RangeStream", "Watch", "LeaseKeepAlive"]
 
@@ -72,8 +75,7 @@ struct KeyPermissions: Sendable {
     private func allows(_ request: EtcdWatchCreateRequest) -> Bool { allows(request.key, request.rangeEnd) }
 
     private func allows(_ request: EtcdTxnRequest, depth: Int) -> Bool {
-        // The KV service rejects deeper nesting too.
-        guard depth < 16 else { return false }
+        guard depth < Self.maxDepth else { return false }
         return request.compare.allSatisfy { allows($0.key, $0.rangeEnd) }
             && (request.success + request.failure).allSatisfy { operation in
                 switch operation.request {
@@ -87,26 +89,24 @@ struct KeyPermissions: Sendable {
     }
 }
 
-/// A streaming call that fails if one of its requests refers to keys outside the allowed prefixes.
+/// A streaming call that fails if one of its requests is not allowed.
 final class AuthorizedStream: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
     private let stream: any GRPCServerStream
-    private let method: Substring
-    private let permissions: KeyPermissions
+    private let check: (ByteBuffer) throws(GRPCStatus) -> Void
 
     init(
-        _ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, method: Substring,
-        _ permissions: KeyPermissions
+        _ inner: any GRPCStreamHandler, on stream: any GRPCServerStream,
+        check: @escaping (ByteBuffer) throws(GRPCStatus) -> Void
     ) {
         self.inner = inner
         self.stream = stream
-        self.method = method
-        self.permissions = permissions
+        self.check = check
     }
 
     func received(_ message: ByteBuffer) {
         do throws(GRPCStatus) {
-            try permissions.check(method, message)
+            try check(message)
         } catch {
             return stream.finish(error)
         }

@@ -15,22 +15,22 @@ extension EtcdPart {
         let externalWriter: (any RegistryWriter)?
         let durability: (any RegistryDurability)?
         let externalEtcd: EtcdClientAccess?
-        let revisionMark: UInt8?
+        let revisionMarker: UInt8?
 
         /// - Parameters:
         ///   - externalWriter: The external store, or nil if the registry is not a mirror of one.
         ///   - durability: The data directory, or nil if there is none.
         ///   - externalEtcd: Nil unless the external store is etcd.
-        ///   - revisionMark: The tag that makes this node's revisions unique in its cluster. Nil without gossip.
+        ///   - revisionMarker: The marker that makes this node's revisions unique in its cluster. Nil without gossip.
         package init(
             registry: Registry, externalWriter: (any RegistryWriter)?, durability: (any RegistryDurability)?,
-            externalEtcd: EtcdClientAccess?, revisionMark: UInt8?
+            externalEtcd: EtcdClientAccess?, revisionMarker: UInt8?
         ) {
             self.registry = registry
             self.externalWriter = externalWriter
             self.durability = durability
             self.externalEtcd = externalEtcd
-            self.revisionMark = revisionMark
+            self.revisionMarker = revisionMarker
         }
     }
 
@@ -43,13 +43,15 @@ extension EtcdPart {
     ) async throws(UserError) -> EtcdPart {
         let (parts, access) = (context.parts, storage.externalEtcd)
         let localNumbers = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
+        var shared = SharedLimits(storage.registry.limits, memory: context.memory)
+        shared.rejections = RejectionLog(logger: context.logs.loggerForEventLoops("etcd"), clock: clock)
         let keyspace = Keyspace(
             registry: storage.registry, writer: storage.externalWriter, durability: storage.durability,
-            numbers: storage.externalWriter == nil ? localNumbers.tagged(storage.revisionMark ?? 0) : .clusters,
-            shared: SharedLimits(storage.registry.limits, memory: context.memory), clock: clock)
+            numbers: storage.externalWriter == nil ? localNumbers.tagged(storage.revisionMarker ?? 0) : .clusters,
+            shared: shared, clock: clock)
         let listening = ListeningAddresses()
         var v3Configuration = EtcdV3Configuration()
-        v3Configuration.isGossipEnabled = storage.revisionMark != nil
+        v3Configuration.isGossipEnabled = storage.revisionMarker != nil
         v3Configuration.maxWatchers = context.memory.scaled(v3Configuration.maxWatchers, like: .connections)
         v3Configuration.comparesLocally = configuration.comparesLocally
         // With an external etcd cluster, v3 calls are proxied to it instead of being served here.
@@ -62,14 +64,14 @@ extension EtcdPart {
             keyspace: keyspace, v3: v3, proxy: access?.v3, otherTenantsKeys: access?.otherTenantsKeys,
             fullKeyspace: access?.fullKeyspace,
             advertised: configuration.advertisedURLs, etcdAddresses: { listening.addresses },
-            initialLoad: guards.initialLoad, isServing: { parts.readiness.isReady },
+            isServing: { parts.readiness.isReady },
             metricsPage: { MetricText.render(parts.metrics()) }, authenticator: authenticator)
         let tenants = EtcdTenants(handler)
         guard !configuration.endpoints.isEmpty else { return EtcdPart(tenants: tenants, server: nil, tls: nil) }
         do {
             var listener = EtcdServerConfiguration(addresses: context.sockets.addresses(configuration.endpoints, .etcd))
             listener.tls = tls?.hooks(flag: "--etcd", logger: context.logs.loggerForEventLoops("etcd"))
-            listener.limits.fit(.etcdBuffers, of: context.memory)
+            listener.limits.fit(.etcdBuffers, of: context.memory, connections: context.connectionMemory)
             listener.browserGuard = guards.browserGuard
             let server = try await EtcdServer.bind(
                 configuration: listener, handler: handler, routes: handler.routes,

@@ -24,7 +24,7 @@ package struct EtcdPart: ServerPart {
     package func metrics() -> [MetricFamily] {
         var counters = server?.counters ?? tenants.defaultHandler.counters
         tenants.add(to: &counters)
-        return EtcdMetricFamilies.make(counters) + EtcdMetricFamilies.make(tenants.counts)
+        return counters.metrics + tenants.counts.families()
     }
 
     package func add(to line: inout StartupLine) { line.etcd = addresses }

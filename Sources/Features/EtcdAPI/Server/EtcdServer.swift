@@ -33,7 +33,6 @@ package final class EtcdServer: Service {
     ) async throws(ListenError) -> EtcdServer {
         // HTTP/1.1 and gRPC connections share one budget for buffered bytes.
         let memoryBudget = MemoryBudget(limit: configuration.limits.heldBytes)
-        let routes = StartupGate.gating(routes, until: handler.initialLoad)
         let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, memoryBudget: memoryBudget)
         let listener = try await HTTPListener.bind(
             configuration.addresses, responder: handler, limits: configuration.limits, counters: HTTPCounters(),

@@ -14,7 +14,7 @@ extension EtcdTenants {
             // store.
             .longPoll { .success(await self.respond(to: invocation.call, of: invocation.namespace)) }
         }
-        // The handler checks the initial load itself, because it knows which paths are keys.
+        // The handler checks the node's completeness itself, because it knows which paths are keys.
         let route = operation.operational.forOperators { EtcdHTTPHandler.needsOperator($0) }
         for path in ["/v2", "/v2/{path...}", "/version", "/health"] { routes.add(nil, path, route) }
     }

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import RegistryStore
 
@@ -14,18 +15,26 @@ struct KeysRequest {
     /// The `Content-Type` header, or an empty string if there is none.
     let contentType: String
     let body: [UInt8]
+    /// Nil unless the request has a scoped token.
+    let access: ScopedAccess?
 
     private static let methods = ["HEAD", "GET", "PUT", "POST", "DELETE"]
 
     /// Handles the request. The response is deferred for large results and for writes that wait for the disk or an
     /// external cluster.
     func respond() -> PendingEtcdResponse {
+        guard let access, method == "GET" else { return unfilteredResponse() }
+        return unfilteredResponse().map { $0.filtered(by: access) }
+    }
+
+    private func unfilteredResponse() -> PendingEtcdResponse {
         guard Self.methods.contains(method) else { return .now(.methodNotAllowed(Self.methods.joined(separator: ","))) }
         do throws(V2Error) {
             guard body.count <= EtcdHTTPHandler.maxBodyBytes else {
                 throw V2Error(.tooLarge, cause: "body: more than \(EtcdHTTPHandler.maxBodyBytes) bytes")
             }
             let parameters = try KeysParameters(method: method, form: form())
+            if let access { try check(parameters, access) }
             if parameters.wait { return .now(try wait(parameters)) }
             let action = action(parameters)
             let withNodes = !(parameters.noValueOnSuccess && action.writesValue)

@@ -29,6 +29,8 @@ struct V2Error: Error, Equatable {
         case storeFull = 604
         /// regdns: the write could not be persisted to disk.
         case notPersisted = 605
+        /// regdns: the token's scope does not allow the request.
+        case denied = 606
     }
 
     let code: Code
@@ -52,7 +54,7 @@ struct V2Error: Error, Equatable {
         V2Error(
             .tooLarge,
             cause: "response: more than \(limit) bytes; request less: list a subdirectory, omit recursive, "
-                + "or page through the keys with the v3 API", index: index)
+                + "or page through the keys with the v3 API; --memory-limit lowers this limit", index: index)
     }
 
     var message: String {
@@ -78,6 +80,7 @@ struct V2Error: Error, Equatable {
         case .overloaded: "Server is busy"
         case .storeFull: "Registry is full"
         case .notPersisted: "Write cannot be persisted"
+        case .denied: "Permission denied"
         }
     }
 
@@ -87,7 +90,7 @@ struct V2Error: Error, Equatable {
         case .keyNotFound: 404
         case .unauthorized: 401
         case .compareFailed, .keyExists: 412
-        case .notAFile, .directoryNotEmpty: 403
+        case .notAFile, .directoryNotEmpty, .denied: 403
         case .notADirectory, .rootReadOnly, .previousValueRequired, .ttlNotANumber, .indexNotANumber, .invalidField,
             .invalidForm, .refreshWithValue, .refreshWithoutTTL, .historyCleared:
             400

@@ -176,6 +176,7 @@ extension GRPCMethod {
 enum Messages {
     /// Decodes a message. Throws the same status as grpc-go for malformed bytes.
     static func read<Content: Message>(_ buffer: ByteBuffer) throws(GRPCStatus) -> Content {
+        if Content.self == EtcdTxnRequest.self { try TxnCheck.checkSize(ofEncoded: buffer) }
         do {
             return try Content(serializedBytes: Array(buffer.readableBytesView))
         } catch {

@@ -48,6 +48,7 @@ extension GRPCStatus {
             self.init(.resourceExhausted, "regdns: \(limit): \(value) would exceed the limit of \(maximum)")
         case .invalid(let field, let value, let expected):
             self.init(.invalidArgument, "regdns: \(field): \(value): expected \(expected)")
+        case .denied(let reason): self.init(.permissionDenied, "etcdserver: permission denied: \(reason)")
         case .unavailable(let reason, _): self.init(.unavailable, "regdns: \(reason)")
         }
     }

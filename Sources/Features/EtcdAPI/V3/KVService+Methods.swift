@@ -125,7 +125,8 @@ struct ResponseSizeBudget {
         left -= bytes
         if left < 0 {
             throw GRPCStatus(
-                .resourceExhausted, "regdns: the response exceeds \(maxBytes) bytes; request fewer keys")
+                .resourceExhausted,
+                "regdns: the response exceeds \(maxBytes) bytes; request fewer keys or raise --memory-limit")
         }
     }
 }

@@ -16,7 +16,12 @@ extension KVService {
         do throws(RegistryError) {
             (results, receipt) = try context.registry.transact(steps)
         } catch {
-            throw GRPCStatus(error)
+            let status = GRPCStatus(error)
+            for operation in request.success + request.failure {
+                guard case .requestPut(let put) = operation.request else { continue }
+                context.keyspace.logRejection(of: Array(put.key), operation: "EtcdPut", reason: status.message)
+            }
+            throw status
         }
         guard case .branch(let succeeded, let inner)? = results.first else {
             throw GRPCStatus(.internalError, "regdns: the transaction produced no result")

@@ -75,7 +75,9 @@ struct KVService: Sendable {
         do throws(RegistryError) {
             return try registry.apply([intent(request)])
         } catch {
-            throw GRPCStatus(error)
+            let status = GRPCStatus(error)
+            context.keyspace.logRejection(of: request.key, operation: "EtcdPut", reason: status.message)
+            throw status
         }
     }
 

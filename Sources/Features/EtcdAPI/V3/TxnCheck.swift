@@ -1,6 +1,7 @@
 import EtcdMessages
 import FoundationEssentials
 import GRPC
+import NIOCore
 import RegistryStore
 
 /// The validation that etcd performs on a transaction before reading any key (etcdserver/api/v3rpc/key.go).
@@ -31,6 +32,32 @@ enum TxnCheck {
         case .requestDeleteRange(let request): if request.key.isEmpty { throw .emptyKey }
         case .requestTxn(let request): try checkForm(request, remaining: remaining)
         case nil: throw .keyNotFound
+        }
+    }
+
+    /// The most compares and operations at all levels of a transaction. Each can take 100 times its encoded size.
+    private static let maxDecodedItems = 32_768
+
+    /// Rejects a transaction that would take too much memory to decode. Malformed bytes are left to the decoder.
+    static func checkSize(ofEncoded request: ByteBuffer) throws(GRPCStatus) {
+        // An item takes at least two bytes.
+        guard request.readableBytes > 2 * maxDecodedItems else { return }
+        var pending = [(message: request, isOperation: false)]
+        var count = 0
+        while let (encoded, isOperation) = pending.popLast() {
+            var message = encoded
+            while let tag = message.readVarint() {
+                // Wire types 1 and 5 have a fixed size, 3 and 4 have no content, and 2 has a length.
+                let type = tag & 7
+                let number = type == 0 || type == 2 ? message.readVarint() ?? 0 : type == 1 ? 8 : type == 5 ? 4 : 0
+                guard type != 0, let field = message.readSlice(length: Int(clamping: number)), type == 2 else {
+                    continue
+                }
+                guard !isOperation || tag >> 3 == 4 else { continue }
+                count += 1
+                guard count <= maxDecodedItems else { throw .tooManyOperations }
+                if isOperation || tag >> 3 == 2 || tag >> 3 == 3 { pending.append((field, !isOperation)) }
+            }
         }
     }
 

@@ -155,10 +155,12 @@ struct V3Gateway: Sendable {
         }
     }
 
-    /// The 503 for a path whose method needs the node's initial state, or nil for any other path.
-    func responseWhileLoading(_ path: String) -> EtcdResponse? {
-        guard let route = route(at: path), StartupGate.needsState(route.path) else { return nil }
-        var response = Self.failed(StartupGate.status)
+    /// The 503 for a path whose method cannot run because the node lacks data. A stream would report it too late.
+    func refusal(of path: String, by gate: CompletenessGate) -> EtcdResponse? {
+        guard gate.isLoading || gate.lacksEntries, let route = route(at: path),
+            let status = gate.refusal(of: route.path)
+        else { return nil }
+        var response = Self.failed(status)
         response.fields.append((.retryAfter, "1"))
         return response
     }

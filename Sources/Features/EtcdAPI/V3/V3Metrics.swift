@@ -1,23 +1,26 @@
+import Metrics
 import Synchronization
 
 /// A snapshot of the v3 services' counters since startup, for `/metrics`.
-package struct EtcdV3Counters: Sendable, Equatable {
-    /// The number of open watch streams. `watchers` counts the watches in them.
-    package var watchStreams = 0
-    package var watchers = 0
-    /// Events and responses that were sent to watches.
-    package var watchEvents = 0
+package struct EtcdV3Counters: Sendable, Equatable, MetricSet {
+    package static let metricPrefix: String = "regdns_etcd_v3_"
+
+    @Metric(.gauge("watch_streams", "Open etcd v3 watch streams.")) package var watchStreams = 0
+    @Metric(.gauge("watches", "Open etcd v3 watches.")) package var watchers = 0
+    @Metric(.counter("watch_events", "Events sent to etcd v3 watches.")) package var watchEvents = 0
+    @Metric(.counter("watch_responses", "Responses with events sent to etcd v3 watches."))
     package var watchResponses = 0
-    /// Watches rejected because of a limit.
+    @Metric(.counter("watches_over_limit", "etcd v3 watches rejected because of the watch limit."))
     package var watchersOverLimit = 0
     /// How often a watch had to catch up, because its stream was not writable or it did not start at the current
     /// revision.
+    @Metric(.counter("watches_behind", "Times an etcd v3 watch fell behind and caught up from the change history."))
     package var watchersBehind = 0
-    /// Watches cancelled because their position in the history was compacted.
+    @Metric(.counter("watches_compacted", "etcd v3 watches canceled because the requested revision was compacted."))
     package var watchersCompacted = 0
-    /// Streams ended because the client did not read the responses to its requests.
+    @Metric(.counter("streams_unread", "etcd v3 streams closed because the client stopped reading."))
     package var streamsUnread = 0
-    /// Transactions rejected because each gossip node would evaluate the comparisons independently.
+    @Metric(.counter("locks_refused", "etcd v3 transactions rejected because a gossip cluster cannot provide locks."))
     package var locksRefused = 0
 
     package init() {}

@@ -1,6 +1,7 @@
 import EtcdMessages
 import GRPC
 import Logging
+import Metrics
 import RegistryStore
 import Synchronization
 

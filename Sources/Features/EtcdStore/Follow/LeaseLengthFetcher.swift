@@ -1,6 +1,7 @@
 import DequeModule
 import EtcdMessages
 import GRPC
+import Metrics
 import RegistryStore
 import Synchronization
 

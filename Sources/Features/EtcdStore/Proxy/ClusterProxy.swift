@@ -1,5 +1,6 @@
 import EtcdMessages
 import GRPC
+import Metrics
 import NIOCore
 import RegistryStore
 

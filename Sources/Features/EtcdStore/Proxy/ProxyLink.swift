@@ -1,4 +1,5 @@
 import GRPC
+import Metrics
 import RegistryStore
 import Synchronization
 

@@ -1,5 +1,6 @@
 import EtcdMessages
 import GRPC
+import Metrics
 import RegistryStore
 
 /// Applies intents (requested writes) to the etcd cluster.
@@ -12,7 +13,7 @@ final class ClusterWriter: Sendable {
     private let keys: ClusterKeyMapping
     private let connection: ClusterConnection
     private let applied: AppliedRevision
-    private let keepAlives: KeepAliveLanes
+    private let keepAlives: KeepAlivePool
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let deadline: Duration
@@ -31,7 +32,7 @@ final class ClusterWriter: Sendable {
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        applied: AppliedRevision, keepAlives: KeepAliveLanes, counters: StoreCounters, clock: RegistryClock,
+        applied: AppliedRevision, keepAlives: KeepAlivePool, counters: StoreCounters, clock: RegistryClock,
         hasContent: @escaping @Sendable () -> Bool
     ) {
         self.registry = registry
@@ -321,7 +322,7 @@ final class ClusterWriter: Sendable {
     /// Handles a heartbeat. An instance that is not in the mirror is not found, even though etcd before 3.4.38 and
     /// 3.5.23 briefly renews a revoked lease.
     func renew(namespace: Namespace, id: String) async throws(RegistryError) {
-        guard let entry = registry.entry(namespace: namespace, id: id), !entry.isFromCatalog else {
+        guard let entry = registry.entry(namespace: namespace, id: id), !entry.isFromSource else {
             throw .notFound(key: Array(id.utf8.prefix(registry.limits.maxKeyBytes)))
         }
         try await renew(entry)

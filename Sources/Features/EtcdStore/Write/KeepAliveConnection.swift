@@ -5,13 +5,13 @@ import Synchronization
 
 /// Renews leases over a few shared streams. One stream would be slow under write load, because a member handles a
 /// stream's requests one at a time and each waits for earlier writes to be applied.
-struct KeepAliveLanes: Sendable {
-    private let lanes: [KeepAliveConnection]
+struct KeepAlivePool: Sendable {
+    private let streams: [KeepAliveConnection]
 
     static let count = 8
 
     init(connection: ClusterConnection, clock: RegistryClock) {
-        lanes = (0..<Self.count).map { _ in KeepAliveConnection(connection: connection, clock: clock) }
+        streams = (0..<Self.count).map { _ in KeepAliveConnection(connection: connection, clock: clock) }
     }
 
     /// Renews a lease: see `KeepAliveConnection.renew`.
@@ -19,14 +19,14 @@ struct KeepAliveLanes: Sendable {
         // Mix in the high half, because the low half of a regdns lease ID is its length and is the same for most
         // leases.
         let number = UInt64(bitPattern: lease.rawValue)
-        let lane = Int((number ^ number >> 32) % UInt64(lanes.count))
-        return try await lanes[lane].renew(lease, until: deadline)
+        let index = Int((number ^ number >> 32) % UInt64(streams.count))
+        return try await streams[index].renew(lease, until: deadline)
     }
 
     /// Reads responses until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
-            for lane in lanes { group.addTask { await lane.run() } }
+            for stream in streams { group.addTask { await stream.run() } }
         }
     }
 }

@@ -1,7 +1,6 @@
 import EtcdMessages
 import FoundationEssentials
 import RegistryStore
-import SourceAttributes
 
 /// Translates a batch of intents into one etcd transaction and the leases that it needs. It performs no I/O.
 struct WritePlan {
@@ -51,6 +50,10 @@ struct WritePlan {
 
     /// etcd's default limit on operations per transaction.
     static let maxOperations = 128
+    /// How many of an instance's tags get an alias key.
+    private static let maxAliasedTags = 64
+    /// The operations that the aliases of an instance with many tags leave for the other writes of its batch.
+    private static let reservedOperations = 16
 
     /// - Parameter distrusted: Leases that the cluster has reported as gone but that are still in the mirror.
     init(
@@ -253,7 +256,8 @@ struct WritePlan {
     /// tenants get none, because those servers do not read their keys.
     private static func aliasKeys(of entry: Entry, in registry: Registry) -> [[UInt8]] {
         guard entry.namespace == .default, entry.storedValue == nil, let instance = entry.instance else { return [] }
-        return registry.layout.aliasKeys(service: instance.service, id: instance.id, tags: instance.qualifiers)
+        let tags = Array(instance.tags.prefix(maxAliasedTags) + instance.qualifiers.dropFirst(instance.tags.count))
+        return registry.layout.aliasKeys(service: instance.service, id: instance.id, tags: tags)
             .filter { $0.count <= registry.limits.maxKeyBytes }
     }
 
@@ -265,10 +269,16 @@ struct WritePlan {
     private mutating func writeAliases(of planned: Entry, over previous: Entry?, _ life: Life, in registry: Registry) {
         // CoreDNS and SkyDNS ignore the status, so an instance that must not resolve gets no aliases.
         let wanted = planned.registration?.isAnswered == true ? Self.aliasKeys(of: planned, in: registry) : []
+        if let previous { deleteAliases(of: previous, besides: wanted, in: registry) }
         if let registration = planned.registration, !wanted.isEmpty {
             let value = SkyDNSMessage.encodeAlias(of: planned.key, registration)
+            let existingCount = wanted.count { registry.entry(namespace: .default, key: $0) != nil }
+            let reserved = Self.reservedOperations + existingCount
             for key in wanted {
                 guard let existing = registry.entry(namespace: .default, key: key) else {
+                    // Replacing many tags takes more than one transaction. The next write adds the remaining aliases.
+                    let isFull = order.count + reserved >= Self.maxOperations
+                    if isFull, wanted.count > Self.reservedOperations { continue }
                     // A new alias has no lease to keep, so it takes its registration's lease.
                     let previousLife = previous?.lease.map { Life.shared($0) } ?? .permanent
                     write(key, .put(value: value, life == .keep ? previousLife : life))
@@ -279,7 +289,6 @@ struct WritePlan {
                 }
             }
         }
-        if let previous { deleteAliases(of: previous, besides: wanted, in: registry) }
     }
 
     private mutating func deleteAliases(of entry: Entry, besides retained: [[UInt8]] = [], in registry: Registry) {

@@ -5,6 +5,7 @@ import XML
 /// `$` becomes `_-`, and any other invalid character becomes `_.` and four hex digits per UTF-16 code unit.
 enum FriendlyName {
     static func encode(_ name: String) -> String {
+        if !name.isEmpty, name.utf8.allSatisfy({ ($0 | 0x20) &- UInt8(ascii: "a") < 26 }) { return name }
         var text = ""
         for scalar in name.unicodeScalars {
             switch scalar {

@@ -27,11 +27,7 @@ enum InstanceXML {
         return .object(fields)
     }
 
-    static func write(_ fields: [(String, JSONValue)], into xml: inout XMLWriter) {
-        for (name, value) in fields { write(name, value, into: &xml) }
-    }
-
-    private static func write(_ name: String, _ value: JSONValue, into xml: inout XMLWriter) {
+    static func write(_ name: String, _ value: JSONValue, into xml: inout XMLWriter) {
         let element = FriendlyName.encode(name)
         guard case .object(let fields) = value else { return xml.element(element, text(of: value)) }
         var attributes: [XMLAttribute] = []
@@ -48,7 +44,7 @@ enum InstanceXML {
         }
         if content.isEmpty { return xml.element(element, inner, attributes: attributes) }
         xml.begin(element, attributes: attributes)
-        write(content, into: &xml)
+        for (name, value) in content { write(name, value, into: &xml) }
         xml.end()
     }
 

@@ -25,7 +25,7 @@ enum BodyReader {
             return nil
         }
         do throws(JSONError) {
-            return FieldReader.single(try JSONValue.parse(text))
+            return JSONMembers.single(try JSONValue.parse(text))
         } catch {
             throw EurekaInstance.failed.with(detail: "instance \(error)")
         }

@@ -6,7 +6,7 @@ import RegistryStore
 /// A validated registration body, and its mapping to the store's `Registration` for both dialects.
 struct EurekaInstance: Sendable {
     /// The `InstanceAttributes.origin` of instances registered through the Eureka API.
-    static let origin = "eureka"
+    static let origin: String = StoredAPI.eureka.origin
     /// Netflix's default for registrations without a lease duration.
     static let defaultLeaseSeconds: UInt32 = 90
     static let statuses = ["UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN"]
@@ -30,7 +30,7 @@ struct EurekaInstance: Sendable {
     }
 
     init(_ value: JSONValue, app path: String, in dialect: Dialect) throws(APIError) {
-        let reader = FieldReader(value, failure: Self.failed)
+        let reader = JSONMembers(value.objectValue ?? [], failure: Self.failed)
         let bodyApp = try reader.text("app")
         app = bodyApp.isEmpty ? path : bodyApp
         let status = try reader.text("status")
@@ -38,7 +38,7 @@ struct EurekaInstance: Sendable {
         metadata = try reader.map("metadata")
         port = try reader.port("port", isEnabledByDefault: dialect == .netflix)
         securePort = try reader.port("securePort", isEnabledByDefault: false)
-        let lease = try reader.object("leaseInfo")
+        let lease = try reader.unwrappedObject("leaseInfo")
         let requestedSeconds = try lease?.number("durationInSecs", in: Int64(Int32.min)...Int64(UInt32.max)) ?? 0
         leaseSeconds = requestedSeconds > 0 ? UInt32(requestedSeconds) : Self.defaultLeaseSeconds
         let center = try DataCenter(reader)
@@ -77,6 +77,7 @@ struct EurekaInstance: Sendable {
 
     /// Normalizes a status for Netflix clients. An unknown status is UNKNOWN, and an empty one is UP.
     static func normalized(status: String) -> String {
+        if status == "UP" { return status }
         let upper = status.uppercased()
         if upper.isEmpty { return "UP" }
         return statuses.contains(upper) ? upper : "UNKNOWN"

@@ -33,10 +33,17 @@ struct InstanceFields: Sendable {
         case leaseDuration = "durationInSecs"
         /// The type of the last change, if it was not a registration.
         case actionType
+
+        /// Whether the Eureka API may also set the field on instances from other APIs.
+        var isReserved: Bool {
+            switch self {
+            case .overriddenStatus, .lastDirty, .actionType: true
+            default: false
+            }
+        }
     }
 
-    /// The fields that the Eureka API may also set on instances from other APIs.
-    private static let reservedNames = [Name.overriddenStatus, .lastDirty, .actionType].map(\.rawValue)
+    private static let reservedNames: [String] = Name.allCases.filter(\.isReserved).map(\.rawValue)
 
     private(set) var pairs: [(String, JSONValue)] = []
 
@@ -92,7 +99,9 @@ struct InstanceFields: Sendable {
 
 extension InstanceAttributes {
     /// Whether a Eureka client registered the instance, here or at a mirrored server.
-    var isFromEurekaClient: Bool { origin == EurekaInstance.origin || origin.hasPrefix("\(EurekaInstance.origin)@") }
+    var isFromEurekaClient: Bool { origin == EurekaInstance.origin || origin.hasPrefix(Self.mirrorPrefix) }
+
+    private static let mirrorPrefix: String = "\(EurekaInstance.origin)@"
 
     /// Returns a copy with the non-nil arguments replaced, and with the same health. `status` is the owner's status.
     func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes {

@@ -135,13 +135,11 @@ final class DeltaLog: RegistryObserver {
             return (state.logs.values.reduce(0) { $0 + $1.records.count }, state.dropped)
         }
         return [
-            MetricFamily(
-                "regdns_eureka_delta_changes", .gauge, help: "Instance changes retained for Eureka's apps/delta.",
-                value: retained),
-            MetricFamily(
-                "regdns_eureka_delta_dropped_total", .counter,
-                help: "Instance changes dropped from Eureka's apps/delta because their namespace exceeded its limit.",
-                value: dropped),
+            .gauge("regdns_eureka_delta_changes", "Instance changes retained for Eureka's apps/delta.", retained),
+            .counter(
+                "regdns_eureka_delta_dropped_total",
+                "Instance changes dropped from Eureka's apps/delta because their namespace exceeded its limit.", dropped
+            ),
         ]
     }
 }

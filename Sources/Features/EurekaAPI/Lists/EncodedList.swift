@@ -12,18 +12,19 @@ final class EncodedList: Sendable {
     }
 
     let response: HTTPResponse
+    let pieces: ListPieces
     private let memory: Memory
+    /// Whether the body is compressed although its clients do not accept that, so that the router must decode it.
+    private let needsDecoding: Bool
 
     private static let minStreamedBytes = 4 << 20
     private static let chunkBytes = 256 << 10
 
-    init(_ plain: HTTPResponse, compressed: Bool, in memory: Memory) {
-        var response = plain
-        if compressed {
-            response.body = .bytes(Gzip.compress(plain.bytes))
-            response.headers[.contentEncoding] = "gzip"
-        }
+    /// - Parameter compressed: Whether the list's clients accept gzip.
+    init(_ response: HTTPResponse, pieces: ListPieces = ListPieces(), compressed: Bool, in memory: Memory) {
+        needsDecoding = response.headers[.contentEncoding] != nil && !compressed
         self.response = response
+        self.pieces = pieces
         self.memory = memory
         memory.bytes.add(response.bytes.count, ordering: .relaxed)
     }
@@ -34,7 +35,8 @@ final class EncodedList: Sendable {
     /// budget for each client. While the lists exceed their own limit, that budget applies instead.
     var responseToSend: HTTPResponse {
         let count = response.bytes.count
-        guard count >= Self.minStreamedBytes, memory.bytes.load(ordering: .relaxed) <= memory.limit else {
+        guard count >= Self.minStreamedBytes, !needsDecoding, memory.bytes.load(ordering: .relaxed) <= memory.limit
+        else {
             return response
         }
         var streamed = response

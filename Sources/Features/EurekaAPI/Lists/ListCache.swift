@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import Metrics
@@ -7,7 +8,7 @@ import Synchronization
 /// Caches the encoded list of all applications until an instance in its namespace changes.
 ///
 /// Requests for the same list take turns, so one builds it and the others find it. A request never gets a list that
-/// lacks a change made before it arrived.
+/// lacks a change made before it arrived. An outdated list is retained while the next build can reuse its pieces.
 final class ListCache: RegistryObserver {
     /// One representation of a namespace's list.
     struct Key: Hashable {
@@ -15,6 +16,8 @@ final class ListCache: RegistryObserver {
         let dialect: Dialect
         let isXML: Bool
         let isCompressed: Bool
+        /// Scoped tokens get other values of `healthCheckUrl`.
+        let isScoped: Bool = ScopedAccess.current != nil
     }
 
     /// The estimated bytes per list in addition to its body.
@@ -22,7 +25,7 @@ final class ListCache: RegistryObserver {
 
     /// Heartbeats are not changes, but they move `lastRenewalTimestamp`. A list therefore expires after 1 ms per
     /// instance, which keeps rebuilding cheap at any size, and at the latest after 3 minutes, as in Netflix's server.
-    private static func lifetimeMilliseconds(instances: Int) -> Int64 { Int64(min(instances, 180_000)) }
+    static func lifetimeMilliseconds(instances: Int) -> Int64 { Int64(min(instances, 180_000)) }
 
     private struct Slot {
         let turn = AsyncSemaphore(1)
@@ -32,27 +35,41 @@ final class ListCache: RegistryObserver {
         var list: EncodedList?
         /// The namespace's generation before `list` was built.
         var generation = 0
+        /// When the oldest piece of `list` expires, and with it the list.
         var expiry: Int64 = 0
+        /// When its newest piece expires.
+        var lastExpiry: Int64 = 0
 
-        var bytes: Int { list.map { ListCache.overhead + $0.response.bytes.count } ?? 0 }
+        var bytes: Int { list.map { ListCache.overhead + $0.response.bytes.count + $0.pieces.bytes } ?? 0 }
     }
 
-    private struct State {
+    private struct State: MetricSet {
+        static let metricPrefix: String = "regdns_eureka_list_"
+
         var slots: [Key: Slot] = [:]
         /// Counts the changes in each namespace that has a slot.
         var generations: [Namespace: Int] = [:]
+        @Metric(.counter("cache_hits", "Requests for the Eureka application list that were served from the cache."))
         var hits = 0
-        var builds = 0
+        @Metric(.counter("builds", "Times the Eureka application list was built.")) var builds = 0
+        @Metric(
+            .counter("cache_evictions", "Eureka application lists dropped from the cache because of its size limit."))
         var evictions = 0
     }
 
     private let clock: RegistryClock
     /// Beyond this size in bytes, the lists that were used least recently are evicted.
     private let maxBytes: Int
+    /// The part of `maxBytes` that is in use for something else.
+    private let otherBytes: @Sendable () -> Int
     private let memory: EncodedList.Memory
     private let state = Mutex(State())
 
-    init(observing registry: Registry, clock: RegistryClock, maxBytes: Int) {
+    init(
+        observing registry: Registry, clock: RegistryClock, maxBytes: Int,
+        otherBytes: @escaping @Sendable () -> Int = { 0 }
+    ) {
+        self.otherBytes = otherBytes
         self.clock = clock
         self.maxBytes = maxBytes
         memory = EncodedList.Memory(limit: 2 * maxBytes)
@@ -61,9 +78,11 @@ final class ListCache: RegistryObserver {
 
     /// Returns the cached list, or else builds it.
     ///
-    /// - Parameter build: Reads the registry, and returns the uncompressed list and the number of its instances.
+    /// - Parameter build: Reads the registry, and returns the list, its pieces and the number of its instances. Its
+    ///   argument is the previous list.
     func response(
-        for key: Key, build: () async throws(APIError) -> (response: HTTPResponse, instances: Int)
+        for key: Key,
+        build: (EncodedList?) async throws(APIError) -> (response: HTTPResponse, pieces: ListPieces, instances: Int)
     ) async throws(APIError) -> HTTPResponse {
         let arrival = clock.monotonicMilliseconds()
         let (turn, wanted) = state.withLock { state in
@@ -75,11 +94,12 @@ final class ListCache: RegistryObserver {
         defer { release(key) }
         let list = try await turn.takeUnlessCancelled { () async throws(APIError) -> EncodedList in
             if let list = cached(key, generation: wanted, at: arrival) { return list }
-            let generation = state.withLock { $0.generations[key.namespace] ?? 0 }
-            let built = try await build()
-            let list = EncodedList(built.response, compressed: key.isCompressed, in: memory)
-            let expiry = clock.monotonicMilliseconds() + Self.lifetimeMilliseconds(instances: built.instances)
-            store(list, for: key, generation: generation, expiry: expiry)
+            let (generation, previous) = state.withLock { ($0.generations[key.namespace] ?? 0, $0.slots[key]?.list) }
+            let built = try await build(previous)
+            let list = EncodedList(built.response, pieces: built.pieces, compressed: key.isCompressed, in: memory)
+            // A list that is encoded while it is sent has nothing to share.
+            guard case .bytes = built.response.body else { return list }
+            store(list, for: key, generation: generation, instances: built.instances)
             return list
         }
         guard let list else {
@@ -99,12 +119,14 @@ final class ListCache: RegistryObserver {
         }
     }
 
-    private func store(_ list: EncodedList, for key: Key, generation: Int, expiry: Int64) {
+    private func store(_ list: EncodedList, for key: Key, generation: Int, instances: Int) {
+        let (now, lifetime) = (clock.monotonicMilliseconds(), Self.lifetimeMilliseconds(instances: instances))
+        let expiry: Int64 = (list.pieces.oldestTime ?? now) + lifetime
         // Returning the old slot frees its list after the lock is released, which the store's writer may be waiting
         // for.
         _ = state.withLock { state -> Slot? in
             guard var slot = state.slots[key] else { return nil }
-            (slot.list, slot.generation, slot.expiry) = (list, generation, expiry)
+            (slot.list, slot.generation, slot.expiry, slot.lastExpiry) = (list, generation, expiry, now + lifetime)
             state.builds += 1
             return state.slots.updateValue(slot, forKey: key)
         }
@@ -119,20 +141,23 @@ final class ListCache: RegistryObserver {
         trim(now: now)
     }
 
-    /// Removes the unused lists that are outdated or exceed the size limit. O(cached lists).
+    /// Removes the unused lists that cannot be reused or exceed the size limit. O(cached lists).
     private func trim(now: Int64) {
+        let maxBytes: Int = maxBytes - otherBytes()
         _ = state.withLock { state -> [Slot] in
             var unwanted: [Key] = []
             var current: [(key: Key, slot: Slot)] = []
             var bytes = 0
             for (key, slot) in state.slots {
-                let isCurrent = now < slot.expiry && slot.generation == state.generations[key.namespace]
-                if slot.users > 0 || isCurrent && slot.bytes <= maxBytes {
+                let hasPieces: Bool = slot.list?.pieces.byFirstEntry.isEmpty == false
+                let isUseful: Bool =
+                    now < slot.lastExpiry && (hasPieces || slot.generation == state.generations[key.namespace])
+                if slot.users > 0 || isUseful && slot.bytes <= maxBytes {
                     bytes += slot.bytes
                     if slot.users == 0 { current.append((key, slot)) }
                 } else {
                     unwanted.append(key)
-                    if isCurrent { state.evictions += 1 }
+                    if isUseful { state.evictions += 1 }
                 }
             }
             if bytes > maxBytes { current.sort { $0.slot.lastUse > $1.slot.lastUse } }
@@ -169,22 +194,10 @@ final class ListCache: RegistryObserver {
 
     func metrics() -> [MetricFamily] {
         trim(now: clock.monotonicMilliseconds())
-        let (bytes, hits, builds, evictions) = state.withLock { state in
-            (state.slots.values.reduce(0) { $0 + $1.bytes }, state.hits, state.builds, state.evictions)
-        }
-        return [
-            MetricFamily(
-                "regdns_eureka_list_cache_bytes", .gauge, help: "Size of the cached Eureka application lists.",
-                value: bytes),
-            MetricFamily(
-                "regdns_eureka_list_cache_hits_total", .counter,
-                help: "Requests for the Eureka application list that were served from the cache.", value: hits),
-            MetricFamily(
-                "regdns_eureka_list_builds_total", .counter, help: "Times the Eureka application list was built.",
-                value: builds),
-            MetricFamily(
-                "regdns_eureka_list_cache_evictions_total", .counter,
-                help: "Eureka application lists dropped from the cache because of its size limit.", value: evictions),
+        let state: State = state.withLock { $0 }
+        let bytes: Int = state.slots.values.reduce(0) { $0 + $1.bytes }
+        return state.families() + [
+            .gauge("regdns_eureka_list_cache_bytes", "Size of the cached Eureka application lists.", bytes)
         ]
     }
 }

@@ -1,27 +1,27 @@
 import HTTPServer
 import JSON
-package import RegistryStore
+import RegistryStore
 import XML
 
 /// A remote Eureka server's response to `apps` or `apps/delta`, in JSON or XML. A single object is accepted in place of
 /// a list.
-package struct ApplicationList: Sendable {
+struct ApplicationList: Sendable {
     /// The response is not a valid application list.
-    package struct ParseError: Error, Hashable, Sendable {
+    struct ParseError: Error, Hashable, Sendable {
         /// The message, which is logged after the server's name.
-        package let reason: String
+        let reason: String
     }
 
-    package let instances: [RemoteEurekaInstance]
+    let instances: [RemoteEurekaInstance]
     /// The hash code of the server's full list; nil if it sends none, like Amalgam8's registry.
-    package let hash: String?
+    let hash: String?
     /// Whether the server supports deltas.
-    package let hasChanges: Bool
+    let hasChanges: Bool
 
-    package static let accept = "application/json, application/xml;q=0.5"
+    static let accept = "application/json, application/xml;q=0.5"
 
     /// The maximum response size. It holds several hundred thousand instances, more than Eureka's own clients read.
-    package static let maxBytes = 256 << 20
+    static let maxBytes = 256 << 20
     private static let limits: XMLLimits = {
         var limits = XMLLimits()
         limits.bytes = maxBytes
@@ -29,7 +29,7 @@ package struct ApplicationList: Sendable {
         return limits
     }()
 
-    package init(parsing body: [UInt8]) throws(ParseError) {
+    init(parsing body: [UInt8]) throws(ParseError) {
         // Skip whitespace and the bytes of a UTF-8 byte order mark.
         let first = body.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) }
         let document = first == UInt8(ascii: "<") ? try Self.xml(body) : try Self.json(body)
@@ -40,16 +40,16 @@ package struct ApplicationList: Sendable {
         hash = text(["apps__hashcode", "apps_hashcode"])
         hasChanges = hash != nil && text(["versions__delta", "versions_delta"]) != "-1"
         instances = Self.list(document.member("application")).flatMap { application in
-            let name = application.member("name")?.stringValue ?? ""
+            let name = application.text("name")
             return Self.list(application.member("instance")).map { RemoteEurekaInstance($0, app: name) }
         }
     }
 
     /// Returns Eureka's hash code of the instances, which shows whether a change was missed.
-    package static func hash(of instances: some Sequence<RemoteEurekaInstance>) -> String {
+    static func hash(of instances: some Sequence<RemoteEurekaInstance>) -> String {
         var counts: [String: Int] = [:]
         for instance in instances { counts[instance.status, default: 0] += 1 }
-        return EurekaLists.hash(counts)
+        return StatusCounts.hash(counts)
     }
 
     private static func list(_ value: JSONValue?) -> [JSONValue] {
@@ -94,18 +94,18 @@ package struct ApplicationList: Sendable {
 }
 
 /// An instance listed by a remote Eureka server.
-package struct RemoteEurekaInstance: Hashable, Sendable {
+struct RemoteEurekaInstance: Hashable, Sendable {
     /// The application and instance ID, which identify it in deltas.
-    package let name: String
+    let name: String
     /// The normalized Eureka status, as hash codes count it.
-    package let status: String
+    let status: String
     /// Whether a delta reports it as deleted.
-    package let isGone: Bool
+    let isGone: Bool
     /// The registration that mirrors it; nil if it is skipped.
-    package let registration: Registration?
+    let registration: Registration?
     /// Why it is skipped. Nil for an instance that the remote server itself mirrors, which is skipped silently:
     /// importing it could create a loop in which it could never be removed.
-    package let problem: String?
+    let problem: String?
 
     init(_ value: JSONValue, app: String) {
         func text(_ field: String) -> String { value.member(field).map { InstanceXML.text(of: $0) } ?? "" }
@@ -126,13 +126,13 @@ package struct RemoteEurekaInstance: Hashable, Sendable {
 
 extension EurekaInstance {
     /// Whether the remote server mirrors this instance from another registry.
-    fileprivate var isMirrored: Bool { metadata?.contains { $0.0 == CatalogOrigin.mirrorMark } ?? false }
+    fileprivate var isMirrored: Bool { metadata?.contains { $0.0 == SourceOrigin.mirrorMark } ?? false }
 
     /// The registration for a mirrored instance. It also records the remote lease duration and the mirror marker.
     fileprivate var mirror: Registration {
         var copy = self
         copy.fields[.leaseDuration] = .number("\(leaseSeconds)")
-        copy.metadata = (metadata ?? []) + [(CatalogOrigin.mirrorMark, .string(Self.origin))]
+        copy.metadata = (metadata ?? []) + [(SourceOrigin.mirrorMark, .string(Self.origin))]
         return copy.registration
     }
 }

@@ -1,4 +1,4 @@
-package import Catalogs
+package import Discovery
 package import Settings
 
 /// Mirrors the instances of the Eureka servers in `--catalog-eureka`.
@@ -30,7 +30,7 @@ package struct EurekaDiscovery: DiscoverySource {
 
     package func makeSource(_ context: SourceContext) -> RunningSource {
         let servers = RegistryServers(addresses, maxConcurrentRequests: 1, logger: context.logger)
-        let catalog = EurekaCatalog(servers, interval: interval, clock: context.clock)
+        let catalog = EurekaFeed(servers, interval: interval, clock: context.clock)
         return context.makeMirror(catalog, name: "eureka", addresses: addresses)
     }
 }

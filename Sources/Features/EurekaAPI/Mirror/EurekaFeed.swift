@@ -1,5 +1,4 @@
-import Catalogs
-import EurekaAPI
+import Discovery
 import HTTPClient
 import NIOHTTP1
 import RegistryStore
@@ -7,7 +6,7 @@ import Synchronization
 
 /// A discovery source (a *catalog*) that mirrors the instances of an external Eureka server. Like a Eureka client, it
 /// fetches the full list and then polls for deltas.
-final class EurekaCatalog: SharedCatalogSource {
+final class EurekaFeed: SharedSourceFeed {
     typealias SourceObject = RetainingList<RemoteEurekaInstance>.Element
 
     private struct State: Sendable {
@@ -28,9 +27,9 @@ final class EurekaCatalog: SharedCatalogSource {
         self.clock = clock
     }
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
-        try await servers.follow { server throws(CatalogError) in
-            do throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (SourceEvent<SourceObject>) -> Void) async throws(SourceError) {
+        try await servers.follow { server throws(SourceError) in
+            do throws(SourceError) {
                 // `hasChanges` means that the server supports deltas.
                 var hasChanges = try await readAll(server, emit, isFirst: true)
                 while true {
@@ -47,8 +46,8 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Fetches the full list and returns whether the server also supports deltas.
     private func readAll(
-        _ server: RegistryServers.Server, _ emit: (CatalogEvent<SourceObject>) -> Void, isFirst: Bool
-    ) async throws(CatalogError) -> Bool {
+        _ server: RegistryServers.Server, _ emit: (SourceEvent<SourceObject>) -> Void, isFirst: Bool
+    ) async throws(SourceError) -> Bool {
         let reply = try await server.get("/apps", ["Accept": ApplicationList.accept])
         guard reply.status == 200 else { throw server.listError(reply, "applications") }
         let all = try Self.parse(reply, server)
@@ -68,7 +67,7 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Drops the missing instances that the delta reports as deleted, so that a node that takes over does not retain
     /// them until its next poll. The rest of the delta is ignored, because it may be older than the full list.
-    private func dropDeleted(_ server: RegistryServers.Server) async throws(CatalogError) {
+    private func dropDeleted(_ server: RegistryServers.Server) async throws(SourceError) {
         let missing = state.withLock { $0.list.missing }
         guard !missing.isEmpty, let delta = try await readDelta(server) else { return }
         state.withLock { state in
@@ -79,7 +78,7 @@ final class EurekaCatalog: SharedCatalogSource {
     }
 
     /// The recent changes; nil if the server does not provide them.
-    private func readDelta(_ server: RegistryServers.Server) async throws(CatalogError) -> ApplicationList? {
+    private func readDelta(_ server: RegistryServers.Server) async throws(SourceError) -> ApplicationList? {
         let reply = try await server.get("/apps/delta", ["Accept": ApplicationList.accept])
         guard reply.status == 200 else { return nil }
         let delta = try Self.parse(reply, server)
@@ -88,8 +87,8 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Fetches and applies a delta. Returns whether the local list now matches the server's hash.
     private func readChanges(
-        _ server: RegistryServers.Server, _ emit: (CatalogEvent<SourceObject>) -> Void
-    ) async throws(CatalogError) -> Bool {
+        _ server: RegistryServers.Server, _ emit: (SourceEvent<SourceObject>) -> Void
+    ) async throws(SourceError) -> Bool {
         guard let changes = try await readDelta(server) else { return false }
         let now = clock.monotonicMilliseconds()
         let (isChanged, matchesHash, sourceObjects) = state.withLock { state in
@@ -106,7 +105,7 @@ final class EurekaCatalog: SharedCatalogSource {
 
     private static func parse(
         _ reply: HTTPReply, _ server: RegistryServers.Server
-    ) throws(CatalogError) -> ApplicationList {
+    ) throws(SourceError) -> ApplicationList {
         do throws(ApplicationList.ParseError) {
             return try ApplicationList(parsing: reply.body)
         } catch {
@@ -119,10 +118,10 @@ final class EurekaCatalog: SharedCatalogSource {
         await servers.responds(to: "/apps/REGDNS-PROBE", within: timeout)
     }
 
-    func read(_ sourceObject: SourceObject) -> CatalogReading {
+    func read(_ sourceObject: SourceObject) -> SourceReading {
         sourceObject.reading { instance in
-            CatalogReading(
-                items: instance.registration.map { [CatalogItem(registration: $0)] } ?? [],
+            SourceReading(
+                items: instance.registration.map { [SourceItem(registration: $0)] } ?? [],
                 warnings: instance.problem.map { [$0] } ?? [])
         }
     }

@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import Files
 import FoundationEssentials
 import HTTPClient
@@ -84,10 +84,10 @@ package struct KubernetesAccess: Sendable {
             isInCluster
             || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: podCA.path)
         caBundle =
-            CatalogSettings.text(KubernetesSettings.caBundle, values).map {
+            SourceSettings.text(KubernetesSettings.caBundle, values).map {
                 CertificateFiles.File(location: values.location(of: KubernetesSettings.caBundle.spec.name), path: $0)
             } ?? (usesPodCA ? podCA : nil)
-        if CatalogSettings.text(KubernetesSettings.token, values) != nil {
+        if SourceSettings.text(KubernetesSettings.token, values) != nil {
             tokenFile = SecretFile(KubernetesSettings.token, values, remedy: "use a file that contains only the token")
         } else {
             tokenFile = isInCluster ? SecretFile(location: name, path: account.tokenFile) : nil

@@ -1,4 +1,4 @@
-import Catalogs
+import Discovery
 import RegistryStore
 
 /// A step in listing and watching a resource.
@@ -49,10 +49,10 @@ extension KubernetesClient {
             case .expired:
                 version = nil
                 if isFresh && isShort {
-                    throw CatalogError("\(access.description) expired a new list of \(resource.plural) immediately")
+                    throw SourceError("\(access.description) expired a new list of \(resource.plural) immediately")
                 }
             case .closed where isShort && !Task.isCancelled:
-                throw CatalogError("\(access.description) closed the watch of \(resource.plural) immediately")
+                throw SourceError("\(access.description) closed the watch of \(resource.plural) immediately")
             case .closed: continue
             }
         }

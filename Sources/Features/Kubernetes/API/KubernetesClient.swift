@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 import HTTPClient
 import JSON
 import NIOCore
@@ -42,12 +42,12 @@ struct KubernetesClient: Sendable {
     private static let maxRetryAfterSeconds: Int64 = 600
 
     /// Loads the current server address and TLS configuration from `access`.
-    init(_ access: KubernetesAccess) throws(CatalogError) {
+    init(_ access: KubernetesAccess) throws(SourceError) {
         self.access = access
         do throws(UserError) {
             server = try access.server()
         } catch {
-            throw CatalogError(error.summary)
+            throw SourceError(error.summary)
         }
         agent = HTTPAgent(server.origin, tls: server.tls, serverName: server.serverName)
     }
@@ -104,7 +104,7 @@ struct KubernetesClient: Sendable {
             // All pages belong to the resource version of the first one.
             if version.isEmpty { version = pageVersion }
             guard list.objects.count <= Self.maxObjects, nextToken.isEmpty || nextToken != next else {
-                throw CatalogError("\(server.origin) returned too many \(resource.plural) or repeated a page")
+                throw SourceError("\(server.origin) returned too many \(resource.plural) or repeated a page")
             }
             next = nextToken
         } while !next.isEmpty
@@ -159,12 +159,12 @@ struct KubernetesClient: Sendable {
     /// Returns an `Accept` value that requests only metadata. Servers that do not support it send full objects.
     private static func metadata(_ kind: String) -> String { "\(json);as=\(kind);g=meta.k8s.io;v=v1,\(json)" }
 
-    private func makeRequest(_ target: String, accepting: String) throws(CatalogError) -> HTTPRequest {
+    private func makeRequest(_ target: String, accepting: String) throws(SourceError) -> HTTPRequest {
         var request = HTTPRequest(.GET, server.prefix + target, headers: ["Accept": accepting])
         do throws(UserError) {
             request.credentials = try access.credentials()
         } catch {
-            throw CatalogError(error.summary)
+            throw SourceError(error.summary)
         }
         return request
     }
@@ -188,9 +188,9 @@ struct KubernetesClient: Sendable {
                 return try await take(&body)
             }
         } catch let failure as HTTPRequestError {
-            throw CatalogError("\(failure.server) \(failure.why)")
+            throw SourceError("\(failure.server) \(failure.why)")
         } catch let error as JSONError {
-            throw CatalogError("\(server.origin) sent an invalid Kubernetes API response (\(error))")
+            throw SourceError("\(server.origin) sent an invalid Kubernetes API response (\(error))")
         }
     }
 
@@ -201,9 +201,9 @@ struct KubernetesClient: Sendable {
     }
 
     /// Converts a request's error into a source error, with a hint on how to fix it.
-    func sourceError(_ error: any Error, _ resource: KubernetesResource?) -> CatalogError {
+    func sourceError(_ error: any Error, _ resource: KubernetesResource?) -> SourceError {
         guard let statusError = error as? StatusError else {
-            return error as? CatalogError ?? CatalogError("request to \(access.description) failed: \(error)")
+            return error as? SourceError ?? SourceError("request to \(access.description) failed: \(error)")
         }
         let what =
             resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"
@@ -211,11 +211,11 @@ struct KubernetesClient: Sendable {
             statusError.message.isEmpty ? "" : ": " + PlainText.oneLine(String(statusError.message.prefix(300)))
         let start = "\(server.origin) failed to list \(what) (status \(statusError.status))\(detail)"
         switch statusError.status {
-        case 401: return CatalogError("\(start); the credentials were rejected, so check that they are valid")
+        case 401: return SourceError("\(start); the credentials were rejected, so check that they are valid")
         case 403:
             let hint = resource?.namespace == nil ? ", or set --catalog-kubernetes-namespace" : ""
-            return CatalogError("\(start); bind a role that allows list and watch\(hint)")
-        default: return CatalogError(start, pause: statusError.retryAfter)
+            return SourceError("\(start); bind a role that allows list and watch\(hint)")
+        default: return SourceError(start, pause: statusError.retryAfter)
         }
     }
 }

@@ -1,5 +1,5 @@
 import Basics
-import Catalogs
+import Discovery
 package import RegistryStore
 
 /// A failed attempt to list or watch a resource.
@@ -11,7 +11,7 @@ package struct KubernetesWatchError: Error, Hashable, Sendable {
     /// The minimum retry delay that the server requested, in milliseconds.
     fileprivate let pause: Int64
 
-    fileprivate init(_ error: CatalogError, status: Int?) {
+    fileprivate init(_ error: SourceError, status: Int?) {
         reason = error.reason
         pause = error.pause
         self.status = status
@@ -60,7 +60,7 @@ package struct KubernetesWatcher<Object: Sendable>: Sendable {
         from version: inout String?, _ take: (KubernetesUpdate<Object>) -> Void
     ) async throws(KubernetesWatchError) {
         let client: KubernetesClient
-        do throws(CatalogError) {
+        do throws(SourceError) {
             client = try KubernetesClient(access)
         } catch {
             throw KubernetesWatchError(error, status: nil)

@@ -120,11 +120,11 @@ extension ByteReader {
     }
 }
 
-/// Encodes revision ranges as comma-separated `first-last-mark` triples. `last` is empty for a range that is still
-/// open, and `mark` identifies the cluster node that issued the revisions.
+/// Encodes revision ranges as comma-separated `first-last-marker` triples. `last` is empty for a range that is still
+/// open, and `marker` identifies the cluster node that issued the revisions.
 enum RevisionRangeText {
     static func text(of ranges: [RevisionRange]) -> String {
-        ranges.map { "\($0.first)-\($0.last.map(String.init) ?? "")-\($0.mark)" }.joined(separator: ",")
+        ranges.map { "\($0.first)-\($0.last.map(String.init) ?? "")-\($0.marker)" }.joined(separator: ",")
     }
 
     /// Parses the ranges, or returns nil if the text is malformed.
@@ -132,10 +132,10 @@ enum RevisionRangeText {
         var ranges: [RevisionRange] = []
         for part in text.split(separator: ",") {
             let numbers = part.split(separator: "-", omittingEmptySubsequences: false)
-            guard numbers.count == 3, let first = Int64(numbers[0]), let mark = UInt8(numbers[2]) else { return nil }
+            guard numbers.count == 3, let first = Int64(numbers[0]), let marker = UInt8(numbers[2]) else { return nil }
             let last = Int64(numbers[1])
             guard last != nil || numbers[1].isEmpty else { return nil }
-            ranges.append(RevisionRange(first: first, last: last, mark: mark))
+            ranges.append(RevisionRange(first: first, last: last, marker: marker))
         }
         return ranges
     }

@@ -70,7 +70,7 @@ struct HistoryTable: Sendable {
         changes.after == through ? [] : try deleteRows(through: .max)
     }
 
-    /// Deletes the rows up to revision `last`, and returns the entries of their unchanged-value puts.
+    /// Deletes the rows up to revision `last`, and returns the entries of their same-value puts.
     private func deleteRows(through last: Int64) throws(SQLiteError) -> [PrunedEntry] {
         var entries: [PrunedEntry] = []
         try read.bind(1, last)

@@ -158,7 +158,7 @@ struct RegistryFile: Sendable {
     /// Switches the database to WAL mode for group commits.
     ///
     /// - Parameter syncsAlways: Whether each commit is synced to disk, or only written to the page cache.
-    func prepareForGroups(syncsAlways: Bool) throws(SQLiteError) {
+    func prepareForGroupCommits(syncsAlways: Bool) throws(SQLiteError) {
         // Automatic checkpoints are off: `RegistryPersister` checkpoints after it has notified the waiting clients.
         try database.execute(
             """
@@ -179,7 +179,7 @@ struct RegistryFile: Sendable {
     ///   - notes: Per-key metadata from the APIs. A nil value deletes the note.
     ///   - entries: Looks up the current state of entries, omitting those modified after the given revision.
     mutating func write(
-        _ group: DurableGroup, metadata: DatabaseMetadata, changes: [HistoryPage], notes: [[UInt8]: [UInt8]?],
+        _ group: CommitGroup, metadata: DatabaseMetadata, changes: [HistoryPage], notes: [[UInt8]: [UInt8]?],
         entries: ([HistoryTable.PrunedEntry]) -> [JournalRecord]
     ) throws(SQLiteError) {
         let before = (self.metadata, contextOrigins, floors, clock, history)
@@ -209,7 +209,7 @@ struct RegistryFile: Sendable {
     }
 
     /// Returns whether the group or the metadata contains anything that is not yet in the file.
-    func needs(_ group: DurableGroup, _ metadata: DatabaseMetadata) -> Bool {
+    func needs(_ group: CommitGroup, _ metadata: DatabaseMetadata) -> Bool {
         group.isFullSnapshot || group.changeCount > 0 || metadata != self.metadata
             || group.context.origins != contextOrigins
             || group.floors != floors || isSyncTimeOutdated(group)
@@ -217,7 +217,7 @@ struct RegistryFile: Sendable {
 
     /// Returns whether the persisted time of the last cluster sync is so old that a restart would overestimate how long
     /// the node was isolated.
-    private func isSyncTimeOutdated(_ group: DurableGroup) -> Bool {
+    private func isSyncTimeOutdated(_ group: CommitGroup) -> Bool {
         guard let synced = group.clock.syncedAt else { return false }
         return synced &- (clock?.syncedAt ?? 0) >= Self.maxSyncTimeLag
     }
@@ -232,7 +232,7 @@ struct RegistryFile: Sendable {
         logGrowth = 0
     }
 
-    private mutating func fill(_ group: DurableGroup) throws(SQLiteError) {
+    private mutating func fill(_ group: CommitGroup) throws(SQLiteError) {
         if group.isFullSnapshot {
             try database.execute(
                 "DELETE FROM entries; DELETE FROM leases; DELETE FROM lease_tenants; DELETE FROM origins;")
@@ -270,12 +270,12 @@ struct RegistryFile: Sendable {
 
     /// The final state of a key within a group.
     private struct FinalState {
-        /// The key's last journal record. `DurableGroup.notes` holds these records, not rows of the `notes` table.
+        /// The key's last journal record. `CommitGroup.notes` holds these records, not rows of the `notes` table.
         var record: JournalRecord?
         var tombstone: Tombstone?
     }
 
-    private mutating func putFinalStates(_ group: DurableGroup) throws(SQLiteError) {
+    private mutating func putFinalStates(_ group: CommitGroup) throws(SQLiteError) {
         if group.notes.count + group.tombstones.count == 1 {
             // A single change needs no deduplication.
             return try put(FinalState(record: group.notes.first, tombstone: group.tombstones.first), group.now)
@@ -408,7 +408,7 @@ struct RegistryFile: Sendable {
 
     // MARK: Origins and metadata
 
-    private mutating func putOrigins(_ group: DurableGroup) throws(SQLiteError) {
+    private mutating func putOrigins(_ group: CommitGroup) throws(SQLiteError) {
         let origins = group.context.origins
         // Dictionaries that share storage compare in O(1), so this is free while nothing is replicated from other
         // nodes.

@@ -24,6 +24,8 @@ import Files
     /// Opens a database. If `creating` is true, a missing file is created. If `isShared` is false, SQLite does not lock
     /// the connection, so only one thread may use it.
     convenience init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
+        // SQLite would create the file with mode 0644. It gives the WAL and the journal the mode of the database.
+        if creating, path != ":memory:", FileStatus(path) == nil { _ = OpenFile(path, creating: true) }
         let mode = SQLITE_OPEN_READWRITE | (isShared ? SQLITE_OPEN_FULLMUTEX : SQLITE_OPEN_NOMUTEX)
         try self.init(path: path, name: path, flags: creating ? mode | SQLITE_OPEN_CREATE : mode, isExclusive: false)
     }

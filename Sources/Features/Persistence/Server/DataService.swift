@@ -25,8 +25,10 @@ package struct DataService: Service, ServerPart {
         limits.maxPendingEntries = min(limits.maxPendingEntries, limits.maxJournalEntries / 2)
         do throws(DataDirectoryError) {
             let startedAt = clock.monotonicMilliseconds()
+            let directory = try DataDirectory(path: settings.directory)
+            for problem in directory.restrictToOwner() { logger.warning("\(problem)") }
             (persister, start) = try RegistryPersister.open(
-                try DataDirectory(path: settings.directory), registry: registry, layout: Self.layout(of: registry),
+                directory, registry: registry, layout: Self.layout(of: registry),
                 settings: limits, logger: logger)
             try persister.reserve()
             self.settings = settings
@@ -110,34 +112,7 @@ package struct DataService: Service, ServerPart {
     }
 
     package func metrics() -> [MetricFamily] {
-        let counts = persister.counts
-        func counter(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
-            MetricFamily("regdns_data_\(name)_total", .counter, help: help, value: value)
-        }
-        func gauge(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
-            MetricFamily("regdns_data_\(name)", .gauge, help: help, value: value)
-        }
-        return [
-            counter(
-                "groups", "Transactions committed to the data directory. Each contains a batch of writes.",
-                counts.groups),
-            counter("rows", "Rows written to the data directory.", counts.rows),
-            counter("syncs", "Syncs of the write-ahead log to disk.", counts.syncs),
-            counter(
-                "checkpoints", "Checkpoints of the write-ahead log into the database file.",
-                counts.checkpoints),
-            counter("failures", "Transactions that could not be written to the data directory.", counts.failures),
-            counter(
-                "waits_for_room", "Writes that were delayed because the queue for the disk was full.",
-                counts.backpressureWaits),
-            gauge("waiting", "Changed entries waiting to be written to the data directory.", counts.waiting),
-            gauge(
-                "log_bytes", "Size of the write-ahead log at the last checkpoint, in bytes.",
-                counts.logBytes),
-            gauge("waiters", "Write requests waiting for their data to be persisted.", counts.waiters),
-            gauge(
-                "failing", "1 while writes are refused because the data directory cannot be written, otherwise 0.",
-                persister.failure == nil ? 0 : 1),
-        ]
+        let help = "1 while writes are refused because the data directory cannot be written, otherwise 0."
+        return persister.counts.families() + [.gauge("regdns_data_failing", help, persister.failure == nil ? 0 : 1)]
     }
 }

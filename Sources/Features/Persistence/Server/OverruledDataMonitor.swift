@@ -30,7 +30,7 @@ final class OverruledDataMonitor: RegistryObserver {
 
     private func isOverruled(_ change: Change) -> Bool {
         guard let time = change.unixMilliseconds, time < startTime, let previous = change.previous else { return false }
-        return previous.modRevision <= loadedRevision && previous.lease == nil && !previous.isFromCatalog
+        return previous.modRevision <= loadedRevision && previous.lease == nil && !previous.isFromSource
             && change.contentChanged && change.hasNewVersion
     }
 

@@ -32,16 +32,16 @@ extension StoredInstance {
     /// - Parameter id: The ID from the Redis key, which is the one that heartbeats use.
     init(_ bytes: [UInt8], id: String, address: Address) throws(UnusableValueError) {
         let value = try Self.parse(bytes)
-        let service = try value.text("ServiceName")
+        let service = try value.checkedText("ServiceName")
         guard !service.isEmpty, !service.utf8.contains(0) else {
             throw UnusableValueError(description: "ServiceName is missing or invalid")
         }
         let endpoint = value.member("Endpoint") ?? .null
         let further = try Extension(value.member("Extension") ?? .null)
-        let endpointText = try endpoint.text("Value")
+        let endpointText = try endpoint.checkedText("Value")
         let instance = InstanceAttributes(
-            service: service, id: id, tags: try value.texts("Tags"), status: try value.text("Status"),
-            endpointType: try endpoint.text("Type"), endpoint: endpointText, metadata: try Self.metadata(value),
+            service: service, id: id, tags: try value.checkedTexts("Tags"), status: try value.checkedText("Status"),
+            endpointType: try endpoint.checkedText("Type"), endpoint: endpointText, metadata: try Self.metadata(value),
             storedExtra: further.extra, origin: further.origin)
         registration = further.plain
         if registration.host == .none {
@@ -50,7 +50,7 @@ extension StoredInstance {
         registration.instance = instance
         let nanoseconds = value.member("TTL")?.int64Value ?? 0
         leaseMilliseconds = max(0, nanoseconds / 1_000_000)
-        lastRenewal = CivilTime.unixMilliseconds(rfc3339: try value.text("LastRenewal")) ?? 0
+        lastRenewal = CivilTime.unixMilliseconds(rfc3339: try value.checkedText("LastRenewal")) ?? 0
     }
 
     private static func parse(_ bytes: [UInt8]) throws(UnusableValueError) -> JSONValue {
@@ -64,7 +64,7 @@ extension StoredInstance {
     }
 
     private static func metadata(_ value: JSONValue) throws(UnusableValueError) -> [UInt8]? {
-        let text = try value.text("Metadata")
+        let text = try value.checkedText("Metadata")
         if text.isEmpty { return nil }
         guard let bytes = Base64Text.decode(text.utf8), let json = try? JSONText.compact(bytes) else {
             throw UnusableValueError(description: "Metadata is not Base64-encoded JSON")
@@ -75,13 +75,13 @@ extension StoredInstance {
 
 extension JSONValue {
     /// Returns a string field, or an empty string if it is absent.
-    fileprivate func text(_ name: String) throws(UnusableValueError) -> String {
+    fileprivate func checkedText(_ name: String) throws(UnusableValueError) -> String {
         guard let value = member(name) else { return "" }
         guard let text = value.stringValue else { throw UnusableValueError(description: "\(name) is not a string") }
         return text
     }
 
-    fileprivate func texts(_ name: String) throws(UnusableValueError) -> [String] {
+    fileprivate func checkedTexts(_ name: String) throws(UnusableValueError) -> [String] {
         guard let value = member(name) else { return [] }
         let texts = value.arrayValue?.compactMap(\.stringValue)
         guard let texts, texts.count == value.arrayValue?.count else {

@@ -1,3 +1,4 @@
+import Metrics
 import RESP
 import RegistryStore
 

@@ -1,5 +1,6 @@
 import Basics
 import Logging
+import Metrics
 import RESP
 import RegistryStore
 import Synchronization

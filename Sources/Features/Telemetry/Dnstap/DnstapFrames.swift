@@ -1,10 +1,13 @@
+import DNSServer
+import DNSWire
+
 /// Encodes queries and responses as dnstap messages (dnstap.proto) in Frame Streams.
-package struct DnstapFrames: Sendable {
+struct DnstapFrames: Sendable {
     /// The content type negotiated in the handshake.
     static let contentType = Array("protobuf:dnstap.Dnstap".utf8)
 
     /// The control frame types.
-    package enum Control: UInt32, Sendable {
+    enum Control: UInt32, Sendable {
         case accept = 1
         case start, stop, ready, finish
     }
@@ -15,18 +18,18 @@ package struct DnstapFrames: Sendable {
     /// - Parameters:
     ///   - identity: The server's name.
     ///   - version: The server's software version.
-    package init(identity: String, version: String) {
+    init(identity: String, version: String) {
         self.identity = Array(identity.utf8)
         self.version = Array(version.utf8)
     }
 
     /// Encodes a control frame: a zero-length escape, the frame length, the type and, where required, the content type.
-    package static func control(_ type: Control) -> [UInt8] {
+    static func control(_ type: Control) -> [UInt8] {
         var body: [UInt8] = []
         body.append(bigEndian: type.rawValue)
         if type == .ready || type == .accept || type == .start {
             // Field type 1 is the content type.
-            body.append(bigEndian: 1)
+            body.append(bigEndian: UInt32(1))
             body.append(bigEndian: UInt32(contentType.count))
             body += contentType
         }
@@ -38,7 +41,7 @@ package struct DnstapFrames: Sendable {
     // MARK: Messages
 
     /// Appends a frame for the query and, if it got a response, one for the response.
-    package func append(_ tapped: TappedQuery, to frames: inout [UInt8]) {
+    func append(_ tapped: TappedQuery, to frames: inout [UInt8]) {
         let isForwarded = tapped.metadata.isForwarded
         // CLIENT_QUERY is 5, CLIENT_RESPONSE 6, FORWARDER_QUERY 7 and FORWARDER_RESPONSE 8.
         append(tapped, type: isForwarded ? 7 : 5, to: &frames)
@@ -125,18 +128,18 @@ private struct ProtobufMessage {
 }
 
 /// Parses the control frames that a Frame Streams receiver sends.
-package struct FrameStreamReplies: Sendable {
+struct FrameStreamReplies: Sendable {
     /// Longer control frames are treated as malformed.
     private static let maxLength = 512
 
-    package struct Malformed: Error { package init() {} }
+    struct Malformed: Error {}
 
     private var pending: [UInt8] = []
 
-    package init() {}
+    init() {}
 
     /// Buffers received bytes and returns the control frames that they complete.
-    package mutating func take(_ bytes: some Sequence<UInt8>) throws(Malformed) -> [DnstapFrames.Control] {
+    mutating func take(_ bytes: some Sequence<UInt8>) throws(Malformed) -> [DnstapFrames.Control] {
         pending += bytes
         var controls: [DnstapFrames.Control] = []
         while pending.count >= 8 {
@@ -164,10 +167,4 @@ package struct FrameStreamReplies: Sendable {
     }
 
     private static func number(_ bytes: ArraySlice<UInt8>) -> UInt32 { bytes.reduce(0) { $0 << 8 | UInt32($1) } }
-}
-
-extension [UInt8] {
-    fileprivate mutating func append(bigEndian number: UInt32) {
-        for shift in stride(from: 24, through: 0, by: -8) { append(UInt8(truncatingIfNeeded: number >> shift)) }
-    }
 }

@@ -1,5 +1,5 @@
 import Basics
-package import DNSServer
+import DNSServer
 import Logging
 package import Metrics
 package import ServerRuntime
@@ -15,7 +15,7 @@ package final class DnstapPart: Service, ServerPart {
     /// The interval between batches, which is short enough that a flood does not fill the ring buffers.
     private static let batchInterval: Duration = .milliseconds(20)
 
-    package let tap = QueryTap(.all, of: .messages)
+    let tap = QueryTap(.all, of: .messages)
     private let destination: DnstapDestination
     /// Nil if the destination is a collector.
     private let file: DnstapFile?
@@ -150,18 +150,16 @@ package final class DnstapPart: Service, ServerPart {
 
     package func metrics() -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_dnstap_connected", .gauge,
-                help: "1 if the --dnstap collector or file is accepting messages, otherwise 0.",
-                value: problem.withLock { $0 } == nil ? 1 : 0),
-            MetricFamily(
-                "regdns_dnstap_written_total", .counter,
-                help: "DNS queries written to dnstap, including queries sent upstream.",
-                value: written.load(ordering: .relaxed)),
-            MetricFamily(
-                "regdns_dnstap_left_out_total", .counter,
-                help: "DNS queries not written to dnstap because the buffer was full or the connection failed.",
-                value: tap.droppedCount + lost.load(ordering: .relaxed)),
+            .gauge(
+                "regdns_dnstap_connected", "1 if the --dnstap collector or file is accepting messages, otherwise 0.",
+                problem.withLock { $0 } == nil ? 1 : 0),
+            .counter(
+                "regdns_dnstap_written_total", "DNS queries written to dnstap, including queries sent upstream.",
+                written.load(ordering: .relaxed)),
+            .counter(
+                "regdns_dnstap_left_out_total",
+                "DNS queries not written to dnstap because the buffer was full or the connection failed.",
+                tap.droppedCount + lost.load(ordering: .relaxed)),
         ]
     }
 }

@@ -1,4 +1,4 @@
-package import DNSServer
+import DNSServer
 import DNSWire
 import Dispatch
 import FoundationEssentials
@@ -17,7 +17,7 @@ package final class QueryLogWriter: Service, ServerPart {
     /// How many times shutdown polls for a pending write, at intervals of 25 ms.
     private static let shutdownPolls = 20
 
-    package let tap: QueryTap
+    let tap: QueryTap
     private let logs: LogFactory
     /// The log file, or nil to write to standard error.
     private let file: Mutex<RotatingFile?>

@@ -173,17 +173,15 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
 
     package func metrics() -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_traces_exported_total", .counter,
-                help: "Traced HTTP requests exported to the --traces collector.",
-                value: exported.load(ordering: .relaxed)),
-            MetricFamily(
-                "regdns_traces_left_out_total", .counter,
-                help: "Traced HTTP requests dropped because the queue was full or the collector rejected them.",
-                value: dropped.load(ordering: .relaxed)),
-            MetricFamily(
-                "regdns_traces_waiting", .gauge, help: "Traced HTTP requests waiting to be exported.",
-                value: queue.withLock { $0.count }),
+            .counter(
+                "regdns_traces_exported_total", "Traced HTTP requests exported to the --traces collector.",
+                exported.load(ordering: .relaxed)),
+            .counter(
+                "regdns_traces_left_out_total",
+                "Traced HTTP requests dropped because the queue was full or the collector rejected them.",
+                dropped.load(ordering: .relaxed)),
+            .gauge(
+                "regdns_traces_waiting", "Traced HTTP requests waiting to be exported.", queue.withLock { $0.count }),
         ]
     }
 }

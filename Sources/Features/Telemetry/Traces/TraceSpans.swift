@@ -134,9 +134,9 @@ package struct TracedWriter: RegistryWriter {
     package var hasContent: Bool { writer.hasContent }
     package var takesSingleWrites: Bool { writer.takesSingleWrites }
 
-    package func seek(namespace: Namespace, id: String) async throws(RegistryError) {
+    package func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError) {
         try await traced("store read") { () async throws(RegistryError) in
-            try await writer.seek(namespace: namespace, id: id)
+            try await writer.fetchMissing(namespace: namespace, id: id)
         }
     }
 

@@ -49,7 +49,8 @@ extension ServerConnection {
 
     private static let deadlineExceeded = GRPCStatus(.deadlineExceeded, "context deadline exceeded")
     private static let outOfMemory = GRPCStatus(
-        .resourceExhausted, "etcdserver: the memory limit for in-flight requests and responses was reached")
+        .resourceExhausted,
+        "etcdserver: the memory limit for in-flight requests and responses was reached (--memory-limit)")
 
     private func begin(_ stream: ServerStream, _ fields: RequestHeaders, _ headers: HPACKHeaders) {
         guard let method = server.routes.method(fields.path) else {

@@ -60,6 +60,8 @@ final class ConnectionGuard: ChannelInboundHandler {
         }
     }
     private var isQuiescing = false
+    /// Nil without a memory limit.
+    var charge: ConnectionCharge?
     private let tls: TLSHooks?
     private var isHandshaking = false
     /// Whether the client has sent any handshake bytes.
@@ -94,6 +96,8 @@ final class ConnectionGuard: ChannelInboundHandler {
 
     func handlerRemoved(context: ChannelHandlerContext) {
         endHandshake()
+        charge?.releaseAll()
+        charge = nil
         timer?.task.cancel()
         timer = nil
         deadline = nil
@@ -174,6 +178,7 @@ final class ConnectionGuard: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        charge?.didRead(unwrapInboundIn(data).readableBytes, on: context.channel)
         switch phase {
         case .lingering:
             lingerBytesLeft -= unwrapInboundIn(data).readableBytes

@@ -19,11 +19,18 @@ struct ConnectionSetup: Sendable {
 
     /// Adds the handlers of a new connection. Must be called on its event loop.
     func configure(_ channel: any Channel) throws {
+        let admission = connections.admit(channel)
+        guard admission != .closing else { return channel.close(promise: nil) }
+        let connectionGuard = ConnectionGuard(limits: limits, counters: counters, tls: tls)
+        try channel.pipeline.syncOperations.addHandler(connectionGuard)
+        connectionGuard.charge = limits.memory.map {
+            ConnectionCharge(channel, connections: $0.connections, buffers: budget)
+        }
+        let bytes = ConnectionCharge.plainBytes + (tls == nil ? 0 : ConnectionCharge.tlsBytes)
         var rejectionResponse: HTTPResponse?
-        switch connections.admit(channel) {
-        case .admitted: counters.count(.accepted)
-        case .closing: return channel.close(promise: nil)
-        case .full:
+        if admission == .admitted, connectionGuard.charge?.reserve(bytes) ?? true {
+            counters.count(.accepted)
+        } else {
             counters.count(.refused)
             // With TLS, just close: an error response would need a costly handshake.
             rejectionResponse = tls == nil ? responder.errorResponse(to: .tooManyConnections, of: nil) : nil
@@ -31,8 +38,6 @@ struct ConnectionSetup: Sendable {
         }
         counters.openConnection()
         channel.closeFuture.whenComplete { [counters] _ in counters.closeConnection() }
-        let connectionGuard = ConnectionGuard(limits: limits, counters: counters, tls: tls)
-        try channel.pipeline.syncOperations.addHandler(connectionGuard)
         guard rejectionResponse == nil, tls != nil || http2 != nil else {
             return try addHTTP1(channel, connectionGuard, rejectionResponse: rejectionResponse)
         }
@@ -53,6 +58,10 @@ struct ConnectionSetup: Sendable {
             try addHTTP1(channel, connectionGuard, rejectionResponse: .needsTLS)
         case .http2:
             guard let http2 else { return try addHTTP1(channel, connectionGuard) }
+            guard connectionGuard.charge?.reserve(ConnectionCharge.http2Bytes) ?? true else {
+                counters.count(.refused)
+                return channel.close(promise: nil)
+            }
             counters.count(.http2)
             // HTTP/2 enforces its own timeouts, so the guard only handles the lingering close.
             connectionGuard.enter(.handling)

@@ -10,18 +10,6 @@ final class HTTPConnection: ChannelDuplexHandler {
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// The number of response bytes that one write timeout covers.
-    static let writeChunkBytes = 262_144
-    /// The maximum size of a batch of responses. Batching matters because a system call costs more than the rest of a
-    /// small response. A response that does not fit is sent on its own, and the next request waits for it.
-    static let maxBatchBytes = 65_536
-    /// How many bytes of bodiless responses may be written without a promise, which costs as much as such a response.
-    private static let maxUnconfirmedBytes = 32_768
-    /// The assumed size of a response head, for the two limits above.
-    private static let estimatedHeadBytes = 512
-    /// How much input is buffered while a request is being handled, before reading pauses.
-    private static let maxUnreadBytes = 65_536
-
     private let connectionGuard: ConnectionGuard
     private let setup: ConnectionSetup
     /// If set, the response to the first request, after which the connection closes.
@@ -40,6 +28,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var output = ByteBuffer()
     /// The batched responses that the socket has not accepted yet: their size, and their share of `reservedBytes`.
     private var batch = (bytes: 0, reserved: 0)
+    /// The part of `batch` that has been flushed.
+    private var flushed = (bytes: 0, reserved: 0)
     /// The bytes written without a promise since the last confirmed write.
     private var unconfirmedBytes = 0
     /// Whether request processing is paused until the flushed batch has been written.
@@ -114,8 +104,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     func read(context: ChannelHandlerContext) {
-        hasPendingRead =
-            requests.unread > Self.maxUnreadBytes && (isWaitingForWrite || state != .idle && state != .receiving)
+        let maxUnread = connectionGuard.charge?.maxUnreadBytes ?? Self.maxUnreadBytes
+        hasPendingRead = requests.unread > maxUnread && (isWaitingForWrite || state != .idle && state != .receiving)
         if !hasPendingRead { context.read() }
     }
 
@@ -178,6 +168,10 @@ final class HTTPConnection: ChannelDuplexHandler {
         requests.releaseBufferIfEmpty()
         guard !isWaitingForWrite, !isClosed, state == .idle || state == .receiving else { return }
         if inputClosed { return endOfInput(context) }
+        guard connectionGuard.charge?.holdHead(capacity: requests.capacity) ?? true else {
+            reject(.noMemory(bytes: requests.capacity), context: context)
+            return
+        }
         if hasResponded, state == .idle { connectionGuard.enter(requests.hasBegun ? .head : .idle) }
         if hasPendingRead { read(context: context) }
     }
@@ -331,7 +325,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Flushes the batched responses. If the socket does not accept them immediately, pauses request processing.
     private func flushBatch(_ context: ChannelHandlerContext) {
         guard output.readableBytes > 0 else { return }
-        let (bytes, reserved) = batch
+        let (bytes, reserved) = (batch.bytes - flushed.bytes, batch.reserved - flushed.reserved)
         if reserved == 0, !isWaitingForWrite, unconfirmedBytes + bytes <= Self.maxUnconfirmedBytes {
             unconfirmedBytes += bytes
             batch.bytes = 0
@@ -339,6 +333,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             if inputClosed, state == .idle { endOfInput(context) }
             return
         }
+        flushed = batch
         let sent = context.eventLoop.makePromise(of: Void.self)
         sent.futureResult.assumeIsolated().whenSuccess { self.batchWritten(bytes, reserved: reserved, context) }
         context.writeAndFlush(wrapOutboundOut(takeOutput()), promise: sent)
@@ -356,6 +351,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Handles the completed write of a batch.
     private func batchWritten(_ bytes: Int, reserved: Int, _ context: ChannelHandlerContext) {
         batch = (batch.bytes - bytes, batch.reserved - reserved)
+        flushed = (flushed.bytes - bytes, flushed.reserved - reserved)
         unconfirmedBytes = 0
         release(reserved)
         guard batch.bytes == 0 else { return }

@@ -37,7 +37,7 @@ package final class HTTPCounters: Sendable {
         case idleTimeout = "idle_timeout"
         /// Connections closed because the client stopped reading.
         case writeTimeout = "write_timeout"
-        /// Bodies and responses rejected because the memory budget was exhausted.
+        /// Requests and responses rejected because the memory budget was exhausted.
         case answerRefused = "answer_refused"
         /// Event streams rejected at the stream limit.
         case streamRefused = "stream_refused"
@@ -90,7 +90,7 @@ package final class HTTPCounters: Sendable {
     func count(_ rejection: RequestRejection) {
         switch rejection {
         case .headTooLong: count(.headTooLarge)
-        case .bodyTooLong: count(.bodyTooLarge)
+        case .bodyTooLong, .tooManyValues: count(.bodyTooLarge)
         case .noMemory: count(.answerRefused)
         case .malformed, .hosts, .expectation, .unsupportedTransferCoding: count(.malformed)
         default: break

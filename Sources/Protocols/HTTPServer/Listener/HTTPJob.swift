@@ -1,4 +1,5 @@
 import NIOCore
+import Synchronization
 
 /// The destination of a response: an HTTP/1.1 connection or an HTTP/2 stream. Use it only on its event loop.
 protocol ResponseSink: AnyObject {
@@ -50,25 +51,50 @@ struct HTTPJob: Sendable {
         switch handle(call) {
         case .now(let response): return send(response)
         case .later(let wait): return { await send(await wait())?() }
-        case .longPoll(let wait): return { await send(await longPoll(wait))?() }
-        case .cancelOnDisconnect(let wait): return { await send(await longPoll(cancelsOnShutdown: false, wait))?() }
+        case .longPoll(let wait):
+            let disconnection: Disconnection = watchConnection(cancelsOnShutdown: true)
+            return { await send(await disconnection.run(wait))?() }
+        case .cancelOnDisconnect(let wait):
+            let disconnection: Disconnection = watchConnection(cancelsOnShutdown: false)
+            return { await send(await disconnection.run(wait))?() }
         }
     }
 
-    /// Runs `wait` in a task that is cancelled when the client disconnects or, if `cancelsOnShutdown` is true, when the
-    /// server shuts down.
-    private func longPoll<Value: Sendable>(
-        cancelsOnShutdown: Bool = true, _ wait: @escaping @Sendable () async -> Value
-    ) async -> Value {
-        let task = Task { await wait() }
-        sink.eventLoop.execute {
-            sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown, cancelWork: { task.cancel() })
+    /// Cancels one task once the client has disconnected.
+    private final class Disconnection: Sendable {
+        private let state = Mutex<(hasHappened: Bool, cancel: (@Sendable () -> Void)?)>((false, nil))
+
+        func signal() {
+            state.withLock { state in
+                state.hasHappened = true
+                return state.cancel.take()
+            }?()
         }
-        return await withTaskCancellationHandler {
-            await task.value
-        } onCancel: {
-            task.cancel()
+
+        func run<Value: Sendable>(_ wait: @escaping @Sendable () async -> Value) async -> Value {
+            // An immediate task starts on this thread, which saves waking another.
+            let task = Task.immediate { await wait() }
+            let hasHappened: Bool = state.withLock { state in
+                state.cancel = { task.cancel() }
+                return state.hasHappened
+            }
+            if hasHappened { task.cancel() }
+            return await withTaskCancellationHandler {
+                await task.value
+            } onCancel: {
+                task.cancel()
+            }
         }
+    }
+
+    /// - Parameter cancelsOnShutdown: Whether a shutdown of the server counts as a disconnection.
+    private func watchConnection(cancelsOnShutdown: Bool) -> Disconnection {
+        let disconnection = Disconnection()
+        let watch: @Sendable () -> Void = {
+            sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown, cancelWork: { disconnection.signal() })
+        }
+        if sink.eventLoop.inEventLoop { watch() } else { sink.eventLoop.execute(watch) }
+        return disconnection
     }
 
     private func send(_ response: HTTPResponse) -> (@Sendable () async -> Void)? {
@@ -77,7 +103,7 @@ struct HTTPJob: Sendable {
             reply(response)
             return nil
         case .stream(let produce):
-            return { await longPoll { await stream(response, produce) } }
+            return { await watchConnection(cancelsOnShutdown: true).run { await stream(response, produce) } }
         }
     }
 

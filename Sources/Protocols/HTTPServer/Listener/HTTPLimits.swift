@@ -13,9 +13,11 @@ package struct HTTPLimits: Sendable {
     package var bodyBytesByPath: [Substring: Int] = [:]
     /// The memory budget for request bodies and unsent responses across all connections.
     package var heldBytes = 256 << 20
-    /// The share of that budget that one HTTP/2 connection may use for request bodies.
+    /// Nil without a memory limit.
+    package var memory: ListenerMemory?
+    /// The share of `heldBytes` that one HTTP/2 connection may use for request bodies.
     package var connectionBodyBytes = 64 << 20
-    /// The share of that budget that one HTTP/2 connection may use for large responses.
+    /// The share of `heldBytes` that one HTTP/2 connection may use for large responses.
     package var connectionResponseBytes = 64 << 20
     /// The maximum number of concurrent TLS handshakes. Further connections are closed.
     package var handshakes = 1024

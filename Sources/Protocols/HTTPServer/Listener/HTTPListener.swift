@@ -55,8 +55,15 @@ package final class HTTPListener: Service {
         admit: (@Sendable (any Channel) -> Bool)? = nil,
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
-        let queue = WorkQueue()
         let budget = budget ?? MemoryBudget(limit: limits.heldBytes)
+        let admission = limits.memory.map { memory in
+            RequestAdmission(memory, buffers: budget) { rejection, call in
+                counters.count(rejection)
+                let response = responder.errorResponse(to: rejection, of: call)
+                return browserGuard.applyingCORS(to: response ?? HTTPResponse(status: .serviceUnavailable), for: call)
+            }
+        }
+        let queue = WorkQueue(admission: admission)
         counters.reportUsage(budget)
         let setup = ConnectionSetup(
             responder: responder, limits: limits, counters: counters, budget: budget, hangReport: hangReport,
@@ -67,7 +74,11 @@ package final class HTTPListener: Service {
             let bootstrap = bootstrap(eventLoopGroup, onlyIPv6: address.mustExcludeIPv4(among: addresses))
                 .childChannelInitializer { channel in
                     guard admit?(channel) ?? true else { return channel.close() }
-                    return channel.eventLoop.makeCompletedFuture { try setup.configure(channel) }
+                    return channel.eventLoop.makeCompletedFuture {
+                        // A child option of the bootstrap would take several futures for each connection.
+                        try channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: true)
+                        try setup.configure(channel)
+                    }
                 }
             do {
                 sockets.append(try await listen(at: address, bootstrap))
@@ -92,8 +103,7 @@ package final class HTTPListener: Service {
             keepAliveBootstrap
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelOption(.allowRemoteHalfClosure, value: true)
+            .serverChannelOption(.tcpOption(.tcp_nodelay), value: 1)
         guard onlyIPv6 else { return bootstrap }
         return bootstrap.serverChannelOption(
             ChannelOptions.Types.SocketOption(level: .ipv6, name: .ipv6_v6only), value: 1)

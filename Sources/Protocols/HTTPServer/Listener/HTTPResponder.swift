@@ -22,13 +22,9 @@ extension HTTPResponder {
 
     /// Responds to a request whose body has already been read.
     package func respond(to call: HTTPCall) async -> HTTPResponse {
-        switch plan(call) {
-        case .respond(let response): response
-        case .read(let handle):
-            switch handle(call) {
-            case .now(let response): response
-            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): await wait()
-            }
+        switch plan(call).response(to: call) {
+        case .now(let response): response
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): await wait()
         }
     }
 }
@@ -39,6 +35,14 @@ package enum HTTPPlan: Sendable {
     case respond(HTTPResponse)
     /// Read the body, then call this handler on the event loop.
     case read(@Sendable (HTTPCall) -> Deferred<HTTPResponse>)
+
+    /// Carries out the plan for a request whose body has already been read.
+    package func response(to call: HTTPCall) -> Deferred<HTTPResponse> {
+        switch self {
+        case .respond(let response): .now(response)
+        case .read(let handle): handle(call)
+        }
+    }
 
     /// The same plan with a transformed response.
     func map(_ transform: @escaping @Sendable (HTTPResponse) -> HTTPResponse) -> HTTPPlan {

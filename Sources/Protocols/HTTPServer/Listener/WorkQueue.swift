@@ -1,3 +1,4 @@
+import Basics
 import Synchronization
 
 /// Runs request handlers synchronously on the event loop, and passes only those that must wait to the server's tasks.
@@ -13,8 +14,13 @@ final class WorkQueue: Sendable {
 
     private let submission: AsyncStream<Work>.Continuation
     private let isRunning = Atomic(false)
+    /// Nil without a memory limit.
+    private let admission: RequestAdmission?
 
-    init() { (work, submission) = AsyncStream<Work>.makeStream(bufferingPolicy: .unbounded) }
+    init(admission: RequestAdmission? = nil) {
+        self.admission = admission
+        (work, submission) = AsyncStream<Work>.makeStream(bufferingPolicy: .unbounded)
+    }
 
     /// Starts running handlers synchronously. Requests submitted earlier are queued in `work`.
     func start() { isRunning.store(true, ordering: .relaxed) }
@@ -24,10 +30,30 @@ final class WorkQueue: Sendable {
 
     /// Runs a job. Must be called on its connection's event loop.
     func submit(_ job: HTTPJob) {
+        guard let admission else { return run(job, holding: nil) }
+        switch admission.decide(job.call) {
+        case .run(let memory): run(job, holding: memory)
+        case .runAlone(let memory): enqueue(holding: memory) { await admission.turn.take { await job.run()?() } }
+        case .reject(let response): job.reply(response)
+        }
+    }
+
+    private func run(_ job: HTTPJob, holding memory: MemoryBudget.Reservation?) {
         if !isRunning.load(ordering: .relaxed) {
-            submission.yield { await job.run()?() }
+            enqueue(holding: memory) { await job.run()?() }
         } else if let rest = job.run() {
-            submission.yield(rest)
+            enqueue(holding: memory, rest)
+        }
+    }
+
+    private func enqueue(holding memory: MemoryBudget.Reservation?, _ work: @escaping Work) {
+        guard let memory else {
+            submission.yield(work)
+            return
+        }
+        submission.yield {
+            await work()
+            withExtendedLifetime(memory) {}
         }
     }
 }

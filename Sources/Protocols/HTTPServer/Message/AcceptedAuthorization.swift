@@ -5,21 +5,22 @@ import Synchronization
 package final class AcceptedAuthorization: Sendable {
     private struct Accepted {
         let header: [UInt8]
-        let subject: String
+        let subject: any AnyObject & Sendable
         let isStillValid: @Sendable () -> Bool
     }
 
     private let last = Mutex<Accepted?>(nil)
 
     /// Remembers that the request's `Authorization` header identifies `subject` for as long as `isStillValid` is true.
-    package func remember(_ headers: HTTPFields, as subject: String, while isStillValid: @escaping @Sendable () -> Bool)
-    {
+    package func remember(
+        _ headers: HTTPFields, as subject: any AnyObject & Sendable, while isStillValid: @escaping @Sendable () -> Bool
+    ) {
         guard let header = headers[.authorization] else { return }
         last.withLock { $0 = Accepted(header: Array(header.utf8), subject: subject, isStillValid: isStillValid) }
     }
 
     /// Returns the remembered subject if the request repeats the header and it is still valid.
-    package func subject(of headers: HTTPFields) -> String? {
+    package func subject(of headers: HTTPFields) -> (any AnyObject & Sendable)? {
         guard let last = last.withLock({ $0 }) else { return nil }
         let isRepeated = headers.withValue(of: .authorization) { Self.isEqual($0, last.header.span) }
         return isRepeated == true && last.isStillValid() ? last.subject : nil

@@ -16,8 +16,10 @@ extension HeaderName {
     package static let contentEncoding = HeaderName("Content-Encoding")
     package static let contentType = HeaderName("Content-Type")
     package static let cookie = HeaderName("Cookie")
+    package static let entityTag = HeaderName("ETag")
     package static let forwardedHost = HeaderName("X-Forwarded-Host")
     package static let host = HeaderName("Host")
+    package static let ifNoneMatch = HeaderName("If-None-Match")
     package static let location = HeaderName("Location")
     package static let origin = HeaderName("Origin")
     package static let retryAfter = HeaderName("Retry-After")
@@ -83,6 +85,9 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         written = []
         received = Received(buffer, fieldRanges)
     }
+
+    /// The size of the buffer that holds a request's headers, in bytes.
+    var receivedBytes: Int { received?.buffer.readableBytes ?? 0 }
 
     /// The value of a header. Repeated headers are joined with commas.
     package subscript(_ name: HeaderName) -> String? {

@@ -26,6 +26,17 @@ package struct HTTPResponse: Sendable {
         HTTPResponse(status: .seeOther, headers: [.location: location])
     }
 
+    /// Returns a 304 instead if the request's `If-None-Match` has this response's `ETag` (RFC 9110 §13.1.2).
+    package func conditional(on call: HTTPCall) -> HTTPResponse {
+        guard let known = call.headers[.ifNoneMatch], let tag = headers[.entityTag] else { return self }
+        func quoted(_ tag: Substring) -> Substring { tag.hasPrefix("W/") ? tag.dropFirst(2) : tag }
+        let tags: [Substring] = known.split(separator: ",").map { quoted(HeaderText.trimmed($0)) }
+        guard tags == ["*"] || tags.contains(quoted(tag[...])) else { return self }
+        var response = HTTPResponse(status: .notModified, headers: headers)
+        response.headers[.contentEncoding] = nil
+        return response
+    }
+
     /// The bytes of a body that is not streamed; empty for streams.
     package var bytes: [UInt8] {
         if case .bytes(let bytes) = body { return bytes }

@@ -22,7 +22,11 @@ package enum HeaderText {
 
     /// Whether an Accept-Encoding allows gzip (RFC 9110 section 12.5.3): listed with a weight above 0.
     package static func acceptsGzip(_ acceptEncoding: String?) -> Bool {
-        guard let acceptEncoding else { return false }
+        guard let acceptEncoding, acceptEncoding.utf8.contains(where: { $0 | 0x20 == UInt8(ascii: "z") }) else {
+            return false
+        }
+        // Most clients name it first, without a weight.
+        if acceptEncoding == "gzip" || acceptEncoding.utf8.starts(with: "gzip,".utf8) { return true }
         for element in acceptEncoding.split(separator: ",") {
             let parts = element.split(separator: ";").map { trimmed($0).lowercased() }
             guard let coding = parts.first else { continue }

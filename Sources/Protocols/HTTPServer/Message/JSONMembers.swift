@@ -9,6 +9,12 @@ package struct JSONMembers: Sendable {
         let value: JSONValue
         /// The value's byte range in the body. Empty for nested fields, where it is not needed.
         let text: Range<Int>
+        let hasUnderscore: Bool
+
+        init(name: String, value: JSONValue, text: Range<Int>) {
+            (self.name, self.value, self.text) = (name, value, text)
+            hasUnderscore = name.utf8.contains(UInt8(ascii: "_"))
+        }
     }
 
     private let fields: [Field]
@@ -41,12 +47,21 @@ package struct JSONMembers: Sendable {
         return "\(position): invalid UTF-8 byte 0x\(byte) at offset \(offset); encode the body as UTF-8"
     }
 
-    private init(_ fields: [(String, JSONValue)], path: String, in parent: JSONMembers) {
+    /// Reads the fields of an object that is already parsed.
+    package init(
+        _ fields: [(String, JSONValue)], failure: APIError, path: String = "", ignoresUnderscores: Bool = false
+    ) {
         self.fields = fields.map { Field(name: $0.0, value: $0.1, text: 0..<0) }
         self.path = path
-        failure = parent.failure
-        ignoresUnderscores = parent.ignoresUnderscores
+        self.failure = failure
+        self.ignoresUnderscores = ignoresUnderscores
         body = []
+    }
+
+    /// Returns the reader for a nested object, or throws if `value` is not an object.
+    package func nested(_ name: String, _ value: JSONValue) throws(APIError) -> JSONMembers {
+        guard case .object(let fields) = value else { throw mismatch(name, value, expected: "an object") }
+        return JSONMembers(fields, failure: failure, path: "\(path)\(name).", ignoresUnderscores: ignoresUnderscores)
     }
 
     private static func read(_ body: [UInt8]) throws(JSONError) -> [Field] {
@@ -115,8 +130,7 @@ package struct JSONMembers: Sendable {
 
     package func object(_ name: String) throws(APIError) -> JSONMembers? {
         guard let value = value(name) else { return nil }
-        guard case .object(let fields) = value else { throw mismatch(name, value, expected: "an object") }
-        return JSONMembers(fields, path: "\(path)\(name).", in: self)
+        return try nested(name, value)
     }
 
     package func objects(_ name: String) throws(APIError) -> [JSONMembers]? {
@@ -124,8 +138,8 @@ package struct JSONMembers: Sendable {
         guard case .array(let elements) = value else { throw mismatch(name, value, expected: "an array of objects") }
         var objects: [JSONMembers] = []
         for (index, element) in elements.enumerated() {
-            guard case .object(let fields) = element else { throw mismatch(name, element, expected: "objects only") }
-            objects.append(JSONMembers(fields, path: "\(path)\(name).\(index).", in: self))
+            guard case .object = element else { throw mismatch(name, element, expected: "objects only") }
+            objects.append(try nested("\(name).\(index)", element))
         }
         return objects
     }
@@ -136,10 +150,7 @@ package struct JSONMembers: Sendable {
         guard case .object(let entries) = value else { throw mismatch(name, value, expected: "an object") }
         var objects: [(key: String, object: JSONMembers)] = []
         for (key, entry) in entries where entry != .null {
-            guard case .object(let fields) = entry else {
-                throw mismatch("\(name).\(key)", entry, expected: "an object")
-            }
-            objects.append((key, JSONMembers(fields, path: "\(path)\(name).\(key).", in: self)))
+            objects.append((key, try nested("\(name).\(key)", entry)))
         }
         return objects
     }
@@ -192,12 +203,12 @@ package struct JSONMembers: Sendable {
     }
 
     private func value(_ name: String) -> JSONValue? {
-        fields.last { $0.value != .null && isNamed($0, name) }?.value
+        fields.last { isNamed($0, name) && $0.value != .null }?.value
     }
 
     private func isNamed(_ field: Field, _ name: String) -> Bool {
         if JSONText.matches(field.name, field: name) { return true }
-        return ignoresUnderscores && field.name.utf8.contains(UInt8(ascii: "_"))
+        return ignoresUnderscores && field.hasUnderscore
             && JSONText.matches(field.name.filter { $0 != "_" }, field: name)
     }
 

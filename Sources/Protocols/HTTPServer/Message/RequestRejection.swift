@@ -16,9 +16,11 @@ package enum RequestRejection: Error {
     case foreignHost(String)
     case headTooLong(limit: Int)
     case bodyTooLong(limit: Int)
+    /// The parsed request would take more memory than the memory limit allows for one request.
+    case tooManyValues(Int, limit: Int)
     case bodyTooSlow
     case tooManyConnections
-    /// This many more bytes would exceed the memory budget for bodies and responses.
+    /// This many more bytes would exceed a memory budget.
     case noMemory(bytes: Int)
 
     // Detected by routing.

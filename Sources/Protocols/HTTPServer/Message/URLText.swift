@@ -8,21 +8,22 @@ package enum URLText {
     /// Decodes percent escapes of a path segment; nil when an escape is truncated or not hexadecimal, or the result is
     /// not UTF-8.
     package static func decodePathSegment(_ text: Substring) -> String? {
-        text.utf8.contains(UInt8(ascii: "%")) ? decode(text.utf8, plusIsSpace: false) : String(text)
+        text.utf8.contains(UInt8(ascii: "%")) ? decode(Array(text.utf8)[...], plusIsSpace: false) : String(text)
     }
 
     /// Name and value pairs of a query in order, decoded; nil when one of them does not decode. Empty pairs are
     /// skipped.
     package static func queryItems(_ query: String) -> [(name: String, value: String)]? {
         var items: [(name: String, value: String)] = []
-        for pair in query.utf8.split(separator: UInt8(ascii: "&")) {
-            let parts = pair.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
-            guard let rawName = parts.first, let name = decode(rawName, plusIsSpace: true) else { return nil }
-            guard parts.count == 2, let rawValue = parts.last else {
-                items.append((name, ""))
-                continue
-            }
-            guard let value = decode(rawValue, plusIsSpace: true) else { return nil }
+        var rest: ArraySlice<UInt8> = Array(query.utf8)[...]
+        while !rest.isEmpty {
+            let pair: ArraySlice<UInt8> = rest.prefix { $0 != UInt8(ascii: "&") }
+            rest = rest.dropFirst(pair.count + 1)
+            guard !pair.isEmpty else { continue }
+            let rawName: ArraySlice<UInt8> = pair.prefix { $0 != UInt8(ascii: "=") }
+            guard let name = decode(rawName, plusIsSpace: true),
+                let value = decode(pair.dropFirst(rawName.count + 1), plusIsSpace: true)
+            else { return nil }
             items.append((name, value))
         }
         return items
@@ -36,8 +37,11 @@ package enum URLText {
 
     private struct Malformed: Error {}
 
-    private static func decode(_ bytes: some Collection<UInt8>, plusIsSpace: Bool) -> String? {
-        let out = try? PercentText.decode(Array(bytes)[...], plusIsSpace: plusIsSpace) { (_) throws(Malformed) in
+    private static func decode(_ bytes: ArraySlice<UInt8>, plusIsSpace: Bool) -> String? {
+        guard bytes.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
+            return String(validating: bytes, as: UTF8.self)
+        }
+        let out = try? PercentText.decode(bytes, plusIsSpace: plusIsSpace) { (_) throws(Malformed) in
             throw Malformed()
         }
         return out.flatMap { String(validating: $0, as: UTF8.self) }

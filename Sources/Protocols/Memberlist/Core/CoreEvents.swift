@@ -1,3 +1,5 @@
+package import Metrics
+
 /// An input to `MembershipCore`.
 package enum CoreEvent: Hashable, Sendable {
     /// Starts the node. Must be the first event.
@@ -106,31 +108,40 @@ package struct VersionMismatch: Hashable, Sendable {
 }
 
 /// Counters of a `MembershipCore` since it started.
-package struct CoreCounters: Hashable, Sendable {
-    package var probes = 0
-    package var failedProbes = 0
-    package var suspicions = 0
-    package var deaths = 0
-    /// Members declared dead that later refuted it.
+package struct CoreCounters: Hashable, Sendable, MetricSet {
+    package static let metricPrefix: String = "regdns_gossip_"
+    package static let dropped: MetricDescriptor = .counter(
+        "dropped", "Gossip packets, streams and messages rejected or dropped, by reason.", by: "reason")
+
+    @Metric(.counter("probes", "Failure detection probes sent to other members.")) package var probes = 0
+    @Metric(.counter("failed_probes", "Failure detection probes that got no response.")) package var failedProbes = 0
+    @Metric(.counter("suspects", "Times this node marked another member as suspect.")) package var suspicions = 0
+    @Metric(.counter("deaths", "Times another member was declared dead.")) package var deaths = 0
+    @Metric(.counter("false_deaths", "Times a member that was declared dead turned out to be alive."))
     package var falseDeaths = 0
+    @Metric(.counter("refutations", "Times this node refuted a report that it was suspect or dead."))
     package var refutations = 0
-    package var conflicts = 0
-    package var pushPulls = 0
+    @Metric(.counter("conflicts", "Node name conflicts detected.")) package var conflicts = 0
+    @Metric(.counter("push_pulls", "Member list exchanges (push/pull) with other members.")) package var pushPulls = 0
+    @Metric(.counter("failed_push_pulls", "Member list exchanges (push/pull) that got no response."))
     package var failedPushPulls = 0
     /// Push/pulls started because an ack's digest showed a different member list.
+    @Metric(.counter("view_repairs", "Member list exchanges started because a peer's list differed."))
     package var viewRepairs = 0
+    @Metric(.counter("refused_merges", "Member lists rejected because of incompatible protocol versions."))
     package var refusedMerges = 0
     package var packetsSent = 0
     /// Process stalls longer than the probe timeout.
-    package var pauses = 0
+    @Metric(.counter("pauses", "Process pauses that were long enough to delay gossip.")) package var pauses = 0
     // Dropped input, by reason.
-    package var invalidMembers = 0
-    package var membersBeyondLimit = 0
-    package var relaysBeyondLimit = 0
-    package var dialsBeyondLimit = 0
-    package var seedsBeyondLimit = 0
-    package var foreignUserMessages = 0
-    package var messagesTooLong = 0
+    @Metric(dropped["invalid_member"]) package var invalidMembers = 0
+    @Metric(dropped["members_limit"]) package var membersBeyondLimit = 0
+    @Metric(dropped["relays_limit"]) package var relaysBeyondLimit = 0
+    @Metric(dropped["dials_limit"]) package var dialsBeyondLimit = 0
+    @Metric(dropped["seeds_limit"]) package var seedsBeyondLimit = 0
+    @Metric(dropped["foreign_message"]) package var foreignUserMessages = 0
+    @Metric(dropped["message_too_long"]) package var messagesTooLong = 0
+    @Metric(.counter("relayed_messages", "Messages from Serf agents that this node relayed."))
     package var relayedUserMessages = 0
 
     package init() {}

@@ -143,9 +143,18 @@ extension MembershipCore {
     /// Marks a dead member as left. Only serf has a message to propagate this; repeating the call reaches nodes that
     /// missed it.
     mutating func forceLeave(_ name: NodeName) {
+        if isForgottenCandidate(name) {
+            candidates.forget(name)
+            return peak.leave()
+        }
         guard !isOwn(name), table[name]?.state.isDeadOrLeft == true else { return }
         markLeft(name)
         if settings.dialect == .serf { broadcastLeaveIntent(of: name) }
+    }
+
+    /// Whether a peer failed so long ago that it is no longer a member, although this node still dials it.
+    package func isForgottenCandidate(_ name: NodeName) -> Bool {
+        table[name] == nil && candidates.peers.contains { $0.name == name }
     }
 
     mutating func sendLeave() {

@@ -56,7 +56,7 @@ package enum Sealing {
             guard let opened = try? key.cipher.open(text, nonce: nonce, authenticating: data) else { continue }
             return (version == .padded ? try unpad(opened) : opened, version)
         }
-        throw .noKeyOpens
+        throw .decryptionFailed
     }
 
     private static func unpad(_ text: [UInt8]) throws(GossipWireError) -> [UInt8] {

@@ -3,7 +3,7 @@ package enum GossipWireError: Error, Hashable, Sendable {
     /// The input is incomplete. On an open stream, retry once `needed` bytes in total have arrived.
     case truncated(needed: Int)
     /// A decrypted or decompressed message is incomplete.
-    case cutShort
+    case truncatedContent
     /// A packet, wrapper or part is empty.
     case empty
     /// A byte that starts no supported msgpack value. Extension types are not supported.
@@ -35,7 +35,7 @@ package enum GossipWireError: Error, Hashable, Sendable {
     /// An encrypted message is shorter than its nonce and tag.
     case sealTooShort
     /// No key in the ring decrypts the message.
-    case noKeyOpens
+    case decryptionFailed
     /// The PKCS7 padding is invalid.
     case badPadding
     /// A plaintext message arrived although encryption is required.
@@ -50,7 +50,7 @@ package enum GossipWireError: Error, Hashable, Sendable {
     /// Whether this error is typical of two nodes that have no key in common.
     package var isKeyMismatch: Bool {
         switch self {
-        case .noKeyOpens, .plainRefused, .sealedWithoutKeys, .unknownSealVersion, .sealTooShort, .badPadding: true
+        case .decryptionFailed, .plainRefused, .sealedWithoutKeys, .unknownSealVersion, .sealTooShort, .badPadding: true
         default: false
         }
     }

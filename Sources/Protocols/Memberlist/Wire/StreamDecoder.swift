@@ -117,7 +117,7 @@ package struct StreamDecoder: Sendable {
             return try plainMessage(plain, isComplete: true)
         } catch .truncated {
             // Decrypted or decompressed data is final, so more input cannot complete it.
-            throw .cutShort
+            throw .truncatedContent
         }
     }
 

@@ -5,6 +5,8 @@ package import RegistryStore
 package enum AuthenticationVerdict: Sendable {
     /// The tenant the request acts for.
     case namespace(Namespace)
+    /// A tenant whose token has limited rights.
+    case scoped(Namespace, TokenScope)
     /// The operator token, which may act for any namespace (see `NamespaceHeader`).
     case `operator`
     /// Credentials are needed and none were given.
@@ -15,6 +17,14 @@ package enum AuthenticationVerdict: Sendable {
     case notRecognised
     /// The credentials cannot be verified right now.
     case unavailable
+
+    /// Whether the credentials are those of a tenant.
+    package var isTenant: Bool {
+        switch self {
+        case .namespace, .scoped: true
+        case .operator, .missing, .refused, .notRecognised, .unavailable: false
+        }
+    }
 }
 
 /// Maps credentials to a namespace. There is one implementation per `--auth` mode, and they can be chained.

@@ -18,6 +18,13 @@ package protocol EtcdAuthenticator: Sendable {
 
     /// Exchanges a user name and password for a session token, for the v3 `Authenticate` method.
     func openSession(user: String, password: String) async -> EtcdSession
+
+    /// Ends waiting calls whose credentials expire or are revoked. Nil if they never do.
+    var openRequests: OpenRequests? { get }
+}
+
+extension EtcdAuthenticator {
+    package var openRequests: OpenRequests? { nil }
 }
 
 /// The result of authenticating a token or a password.
@@ -35,9 +42,11 @@ package enum EtcdSession: Sendable {
 }
 
 /// What a caller may do.
-package enum EtcdAccess: Sendable, Hashable {
+package enum EtcdAccess: Sendable, Equatable {
     /// Access to operations that affect all tenants, and to the default tenant's keys.
     case operators
     /// Access to the keys of a namespace that start with one of `prefixes`, or to all its keys if `prefixes` is empty.
     case keys(Namespace, prefixes: [[UInt8]])
+    /// The access of a scoped token.
+    case scoped(Namespace, TokenScope)
 }

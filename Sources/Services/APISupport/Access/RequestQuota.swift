@@ -1,3 +1,4 @@
+import Metrics
 package import RegistryStore
 import Synchronization
 
@@ -6,11 +7,12 @@ import Synchronization
 /// A full bucket is equivalent to a new one, so full buckets are evicted when the table reaches its limit. If that
 /// frees no space, additional tenants share one overflow bucket.
 package final class RequestQuota: Sendable {
-    package struct Counts: Hashable, Sendable {
-        /// The number of tenants with their own bucket.
-        package var tenants = 0
-        package var refused = 0
-        /// The number of requests charged to the overflow bucket.
+    package struct Counts: Hashable, Sendable, MetricSet {
+        package static let metricPrefix: String = "regdns_namespace_rate_"
+
+        @Metric(.gauge("tenants", "Namespaces that the rate limiter is tracking.")) package var tenants = 0
+        @Metric(.counter("refused", "Requests rejected by --namespace-rate.")) package var refused = 0
+        @Metric(.counter("shared", "Requests counted against a shared quota because too many namespaces were active."))
         package var shared = 0
     }
 

@@ -1,4 +1,5 @@
 package import HTTPServer
+package import RegistryStore
 
 /// The router's checks besides authentication. A rule that is not set is skipped.
 package struct RequestRules: Sendable {
@@ -8,8 +9,12 @@ package struct RequestRules: Sendable {
     /// Whether authenticated requests must use HTTPS.
     package var requiresHTTPS = false
     package var quota: RequestQuota?
-    /// Operations that need the registry respond with 503 until this is complete.
-    package var initialLoad = InitialLoad.complete
+    /// Applies a token's scope to a namespace. If nil, scoped tokens are rejected.
+    package var scopedAccess: (@Sendable (TokenScope, Namespace) -> ScopedAccess)?
+    /// Ends waiting requests whose credentials expire or are revoked.
+    package var openRequests: OpenRequests?
+    /// Decides which operations get 503 because the node lacks data.
+    package var completeness = Completeness()
 
     package init(operators: Operators? = nil, proxies: TrustedProxies = TrustedProxies()) {
         self.operators = operators
@@ -23,6 +28,12 @@ package struct RequestRules: Sendable {
         else { return nil }
         let url = "https://\(call.authority)\(call.path)" + (call.query.map { "?" + $0 } ?? "")
         return HTTPResponse(status: .movedPermanently, headers: [.location: url])
+    }
+
+    /// Whether a request for this operation was admitted because of its credentials.
+    func checksCredentials(of call: HTTPCall, to operation: Operation) -> Bool {
+        guard let operators, operation.needsOperator(for: call) else { return operation.access == .tenant }
+        return operators.hasToken
     }
 
     /// Returns what the caller may see besides its own namespace.

@@ -1,15 +1,16 @@
-import HTTPServer
+package import HTTPServer
 import JSON
 import RegistryStore
 
 /// Validates a service definition: a JSON object whose known fields have the right types. Other fields are allowed.
-enum DefinitionBody {
-    static let failed = APIError(.badRequest, "Failed to define the service", detail: "body: not a valid definition")
+package enum DefinitionBody {
+    package static let failed = APIError(
+        .badRequest, "Failed to define the service", detail: "body: not a valid definition")
 
     /// The same limit as for service names in registrations.
     private static let maxNameBytes = 64
 
-    static func check(service: String) throws(APIError) {
+    package static func check(service: String) throws(APIError) {
         guard !service.isEmpty, !service.utf8.contains(0) else {
             throw failed.with(detail: "service name: expected a non-empty string without NUL bytes")
         }
@@ -19,7 +20,7 @@ enum DefinitionBody {
         }
     }
 
-    static func check(_ body: [UInt8]) throws(APIError) {
+    package static func check(_ body: [UInt8]) throws(APIError) {
         let fields = try JSONMembers(parsing: body, failure: failed)
         guard object(in: body) != nil else {
             throw failed.with(detail: "body: expected an object, got null")
@@ -35,11 +36,11 @@ enum DefinitionBody {
 
     /// Returns the JSON object without surrounding whitespace or byte order mark, so that it can be embedded in another
     /// document. Returns nil if the text is not a JSON object.
-    static func object(in text: [UInt8]) -> [UInt8]? {
+    package static func object(in text: [UInt8]) -> [UInt8]? {
         var reader = JSONReader(text, skipsByteOrderMark: true)
         guard reader.peek() == UInt8(ascii: "{") else { return nil }
         let start = reader.offset
-        guard (try? reader.readValue()) != nil else { return nil }
+        guard (try? reader.readCompact()) != nil else { return nil }
         let end = reader.offset
         return (try? reader.finish()) == nil ? nil : Array(text[start..<end])
     }

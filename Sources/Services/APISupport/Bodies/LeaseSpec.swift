@@ -1,10 +1,10 @@
-import APISupport
 import Basics
 import HTTPServer
 import JSON
+import RegistryStore
 
 /// The lease that a registration requests.
-enum LeaseSpec: Hashable, Sendable {
+package enum LeaseSpec: Hashable, Sendable {
     /// The `ttl` field or else the `lease` field; 0 selects the default.
     case seconds(UInt32)
     /// `"lease":"never"`: the instance stays until it is deleted. `ttl` and the lease limits do not apply.
@@ -32,7 +32,7 @@ enum LeaseSpec: Hashable, Sendable {
 
 extension LeasePolicy {
     /// Returns the lease to grant, or nil for a permanent instance.
-    func milliseconds(for spec: LeaseSpec) -> Int64? {
+    package func milliseconds(for spec: LeaseSpec) -> Int64? {
         switch spec {
         case .seconds(let seconds): milliseconds(requestedSeconds: seconds)
         case .never: nil

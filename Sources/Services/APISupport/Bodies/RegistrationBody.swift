@@ -1,35 +1,35 @@
-import APISupport
-import HTTPServer
+package import HTTPServer
 import JSON
-import RegistryStore
+package import RegistryStore
 
 /// A validated registration body: Amalgam8's fields and the regdns extensions.
-struct RegistrationBody: Sendable {
-    let service: String
+package struct RegistrationBody: Sendable {
+    package let service: String
     let endpointType: String
-    let endpoint: String
-    let lease: LeaseSpec
+    package let endpoint: String
+    package let lease: LeaseSpec
     /// Upper case and never empty, except under `Rules.exactImport`.
-    let status: String
+    package let status: String
     let tags: [String]
     /// Compact JSON; nil when none was given.
     let metadata: [UInt8]?
     // Extensions.
-    let instanceID: String?
+    package let instanceID: String?
     let priority: Int
     let weight: Int
     let text: String
     /// The `ttl_answer` field: the DNS TTL in seconds, or 0 if it is not set.
     let answerTTL: UInt32
     /// The health checks. `registration(id:)` omits them, because `HealthService` must admit them first.
-    let checks: [HealthCheck]
+    package let checks: [HealthCheck]
     /// The name under which the client keeps the instance registered (see `InstanceHolders`).
-    let holder: String?
+    package let holder: String?
     /// Whether the registration may replace an instance that has another service or endpoint.
-    let replaces: Bool
+    package let replaces: Bool
+    package let unknownFields: UnknownFields
 
     /// How strictly a body is validated. Imports must accept instances that were registered through other APIs.
-    enum Rules {
+    package enum Rules {
         case registration
         /// Any status and any size that the store accepts.
         case plainImport
@@ -37,11 +37,11 @@ struct RegistrationBody: Sendable {
         case exactImport
     }
 
-    static let endpointTypes: Set<String> = ["tcp", "udp", "http", "https", "user"]
+    package static let endpointTypes: Set<String> = ["tcp", "udp", "http", "https", "user"]
     private static let statuses: Set<String> = ["UP", "STARTING", "OUT_OF_SERVICE"]
 
     /// Parses and validates in the same order as Amalgam8: JSON syntax and types, required fields, then size limits.
-    init(parsing bytes: [UInt8], rules: Rules = .registration) throws(APIError) {
+    package init(parsing bytes: [UInt8], rules: Rules = .registration) throws(APIError) {
         let fields = try JSONMembers(parsing: bytes, failure: Self.failed)
         let service = try fields.string("service_name") ?? ""
         let endpoint = try fields.object("endpoint")
@@ -55,8 +55,9 @@ struct RegistrationBody: Sendable {
         weight = try fields.integer("weight", in: 0...65_535).map(Int.init) ?? 0
         text = try fields.string("text") ?? ""
         answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
-        holder = try InstanceHolders.name(fields.string("holder"), failing: Self.failed.message)
+        holder = try Self.holder(fields.string("holder"), failing: Self.failed.message)
         replaces = try fields.bool("replace") ?? true
+        unknownFields = UnknownFields(fields, endpoint: endpoint)
         let rawMetadata = fields.raw("metadata")
 
         guard !service.isEmpty else {
@@ -105,12 +106,12 @@ struct RegistrationBody: Sendable {
     }
 
     /// The id: `instance_id`, or the first 16 hexadecimal digits of SHA-256 over service, type and value.
-    var id: String {
+    package var id: String {
         instanceID ?? SHA256.hex(Array("\(service)/\(endpointType)/\(endpoint)".utf8), digits: 16)
     }
 
     /// Returns the registration to store under an ID.
-    func registration(id: String) -> Registration {
+    package func registration(id: String) -> Registration {
         var host = ServiceHost.none
         var port = 0
         if case .parsed(let parsedHost, let parsedPort) = EndpointAddress(endpoint) {
@@ -126,14 +127,23 @@ struct RegistrationBody: Sendable {
     }
 
     /// Returns the store's request for a granted lease, which is nil for a permanent instance.
-    func leaseRequest(milliseconds: Int64?) -> LeaseRequest {
+    package func leaseRequest(milliseconds: Int64?) -> LeaseRequest {
         guard let milliseconds else { return .permanent }
         // An instance that was deliberately taken out of service does not expire.
         return status == "OUT_OF_SERVICE" ? .suspended(milliseconds: milliseconds) : .own(milliseconds: milliseconds)
     }
 
-    static let failed = APIError(
+    package static let failed = APIError(
         .badRequest, "Failed to register instance", detail: "body: not a valid registration")
+
+    /// Returns the holder's name from a request, or nil if it is absent or empty.
+    package static func holder(_ text: String?, failing message: String) throws(APIError) -> String? {
+        guard let text, !text.isEmpty else { return nil }
+        guard text.utf8.count <= 64, text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }) else {
+            throw APIError(.badRequest, message, detail: "holder: expected at most 64 letters, digits and hyphens")
+        }
+        return text
+    }
 
     /// Returns the metadata as stored: compacted and with Go's escapes, so that responses can copy it verbatim.
     private static func stored(_ text: [UInt8]) -> [UInt8] {

@@ -2,12 +2,15 @@ package import HTTPServer
 package import RegistryStore
 
 extension APIError {
+    /// The message for a request that a token's scope does not allow.
+    package static let permissionDenied = "Permission denied"
+
     /// The error detail for an unknown instance ID.
     package static let unknownInstanceDetail =
         "id: no such instance; it has expired, was deregistered, or never existed"
 
     /// Returns the error detail for an attempt to change an instance that a discovery source manages.
-    package static func managedInstanceDetail(origin: CatalogOrigin) -> String {
+    package static func managedInstanceDetail(origin: SourceOrigin) -> String {
         "this instance is managed by the source \(origin.source); change it there"
     }
 
@@ -44,6 +47,8 @@ extension APIError {
                 .badRequest, message, detail: "that revision is in the future; the current revision is \(current)")
         case .unavailable(let reason, let seconds):
             self.init(.serviceUnavailable, message, detail: reason, retryAfterSeconds: seconds)
+        case .denied(let reason):
+            self.init(.forbidden, Self.permissionDenied, detail: reason)
         }
     }
 
@@ -53,5 +58,16 @@ extension APIError {
         throw APIError(
             .badRequest, "Failed to register the instance because \(what) exceeded \(maximum) bytes",
             detail: "\(what): \(byteCount) bytes, expected at most \(maximum)")
+    }
+}
+
+extension RegistryWriter {
+    /// Applies writes for a request, and converts a failure to an error with `message`.
+    package func apply(_ intents: [Intent], failing message: String) async throws(APIError) {
+        do throws(RegistryError) {
+            try await apply(intents)
+        } catch {
+            throw APIError(error, failing: message)
+        }
     }
 }

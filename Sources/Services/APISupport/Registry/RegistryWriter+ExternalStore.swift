@@ -12,10 +12,11 @@ extension RegistryWriter {
     }
 
     /// Fetches instances that another node may have just registered into the local registry.
-    package func seek(_ ids: [String], in namespace: Namespace, failing message: String) async throws(APIError) {
+    package func fetchMissing(_ ids: [String], in namespace: Namespace, failing message: String) async throws(APIError)
+    {
         try checkContent(failing: message)
         do throws(RegistryError) {
-            for id in ids { try await seek(namespace: namespace, id: id) }
+            for id in ids { try await fetchMissing(namespace: namespace, id: id) }
         } catch {
             throw APIError(error, failing: message)
         }

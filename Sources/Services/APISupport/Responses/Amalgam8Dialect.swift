@@ -1,4 +1,3 @@
-package import APISupport
 package import HTTPServer
 import JSON
 package import RegistryStore
@@ -35,12 +34,7 @@ package struct Amalgam8Dialect: APIDialect {
         response.headers.append(.vary, "Accept-Encoding")
         response.headers.append(.requestID, id)
         response.headers.append(.legacyRequestID, id)
-        if case .bytes(let bytes) = response.body, !bytes.isEmpty, response.headers[.contentEncoding] == nil,
-            HeaderText.acceptsGzip(call.headers[.acceptEncoding])
-        {
-            response.body = .bytes(Gzip.compress(bytes))
-            response.headers.append(.contentEncoding, "gzip")
-        }
+        if !response.bytes.isEmpty, HeaderText.acceptsGzip(call.headers[.acceptEncoding]) { response.compress() }
     }
 
     // Errors never echo the path or the token, because either may contain a secret.
@@ -63,6 +57,10 @@ package struct Amalgam8Dialect: APIDialect {
         case .bodyTooLong(let limit):
             APIError(
                 .contentTooLarge, "Request body exceeds \(limit) bytes", detail: "body: the request body is too large")
+        case .tooManyValues(let count, let limit):
+            APIError(
+                .contentTooLarge, "Request body has too many values",
+                detail: "body: about \(count) values, expected at most \(limit); send less or raise --memory-limit")
         case .bodyTooSlow:
             APIError(
                 .requestTimeout, "Request body did not arrive in time",
@@ -70,11 +68,12 @@ package struct Amalgam8Dialect: APIDialect {
         case .tooManyConnections:
             APIError(
                 .serviceUnavailable, "Too many connections",
-                detail: "the connection limit is reached; close idle connections and retry")
+                detail: "the connection limit is reached; close idle connections, or raise --memory-limit if it is set")
         case .noMemory(let byteCount):
             APIError(
                 .serviceUnavailable, "Too much request and response data in flight",
-                detail: "no memory is free for another \(byteCount) bytes; request less data or retry later")
+                detail: "no memory is free for another \(byteCount) bytes; request less data, retry later, or raise "
+                    + "--memory-limit")
         case .noRoute:
             APIError(.notFound, "Resource not found", detail: "path: no such route; /openapi.json lists the HTTP API")
         case .wrongMethod(let allowed): APIError(methods: allowed.map(\.text).joined(separator: ", "))

@@ -2,8 +2,8 @@ import Basics
 package import HTTPServer
 package import ServerRuntime
 
-/// The size limit of one response body. Code that writes a list checks it after each item, so a response that could
-/// never be sent is not built to the end.
+/// The size limit of a response body that is held in memory. Code that writes a list checks it after each item, so a
+/// response that could never be sent is not built to the end.
 package enum ResponseLimit {
     /// The largest body. It never exceeds the memory budget for all unsent responses.
     @TaskLocal package static var bytes: Int = HTTPLimits().heldBytes
@@ -24,6 +24,7 @@ package enum ResponseLimit {
         guard size > bytes else { return }
         throw APIError(
             .badRequest, "The response is too large",
-            detail: "the limit is \(bytes) bytes; request less, such as one service or a longer key prefix")
+            detail: "the limit is \(bytes) bytes; request less, such as one service or a longer key prefix"
+                + (encodingBudget == nil ? "" : ", or raise --memory-limit"))
     }
 }

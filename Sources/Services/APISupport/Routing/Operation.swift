@@ -41,6 +41,9 @@ package final class Operation: Sendable {
 
     package typealias Outcome = Result<HTTPResponse, APIError>
 
+    /// Handles a request with a scoped token that may write. Returns nil to let the handler decide.
+    package typealias ScopedFastPath = @Sendable (Invocation, TokenScope) -> HTTPResponse?
+
     /// The name used in metrics and logs, such as `Register` or `ListInstances`.
     package let name: String
     package let access: Access
@@ -51,11 +54,15 @@ package final class Operation: Sendable {
     var admitsOperators: Bool { traits.admitsOperators }
     /// Whether it is rejected with 503 until the node has loaded its initial state.
     package var needsState: Bool { access == .tenant && !traits.isOperational }
+    /// What it reads, which decides whether it runs on an incomplete node.
+    var reads: Reads { traits.reads }
     /// The API's dialect, or nil to use the router's.
     let dialect: (any APIDialect)?
     let handler: @Sendable (Invocation) -> Deferred<Outcome>
     /// Whether the handler is cancelled when the client disconnects.
     var cancelsOnDisconnect: Bool { traits.cancelsOnDisconnect }
+    let admitsScopedTokens: Bool
+    var scopedFastPath: ScopedFastPath? { traits.scopedFastPath }
     private let traits: Traits
 
     /// The properties that the modifiers below change.
@@ -65,6 +72,8 @@ package final class Operation: Sendable {
         var admitsOperators = false
         var cancelsOnDisconnect = false
         var isOperational = false
+        var reads = Reads.byMethod
+        var scopedFastPath: ScopedFastPath?
     }
 
     /// - Parameter handler: The handler. It is called on the connection's event loop and must not block.
@@ -81,6 +90,7 @@ package final class Operation: Sendable {
     ) {
         self.name = name
         self.access = access
+        admitsScopedTokens = ScopedOperations.names.contains(name)
         self.traits = traits
         self.dialect = dialect
         self.handler = handler
@@ -111,6 +121,12 @@ package final class Operation: Sendable {
 
     /// Marks an operation that reports on or controls the node, so that it also runs while the initial state loads.
     package var operational: Operation { with { $0.isOperational = true } }
+
+    /// A copy of this operation with a fast path that checks the scope itself, without `ScopedAccess`.
+    package func withScopedFastPath(_ path: @escaping ScopedFastPath) -> Operation { with { $0.scopedFastPath = path } }
+
+    /// A copy of this operation that declares what it reads.
+    package func reading(_ reads: Reads) -> Operation { with { $0.reads = reads } }
 
     /// A copy of this operation that is cancelled when the client disconnects. Use it for slow, read-only operations.
     package var cancelOnDisconnect: Operation {

@@ -5,6 +5,17 @@ import NIOCore
 struct RequestStart: Sendable {
     let time = NIODeadline.now()
     let trace: RequestTrace?
+    /// `OpenRequests.generation` before the request was authenticated.
+    var generation: Int?
+    /// Set once the request has been authenticated with a scoped token.
+    var scope: TokenScope?
+
+    func scoped(by verdict: AuthenticationVerdict) -> RequestStart {
+        guard case .scoped(_, let scope) = verdict else { return self }
+        var start = self
+        start.scope = scope
+        return start
+    }
 
     /// Runs `body` with the trace as a task-local value, so that its log lines and waits are attributed to the trace.
     func withTrace<Result>(_ body: () -> Result) -> Result {

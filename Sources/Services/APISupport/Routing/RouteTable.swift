@@ -54,6 +54,13 @@ package struct RouteTable<Target: Sendable>: Sendable {
         routes.append((method, pattern, target))
     }
 
+    /// Replaces the target of every route.
+    mutating func updateTargets(_ transform: (Target) -> Target) {
+        let old = routes
+        self = RouteTable()
+        for route in old { add(route.method, route.pattern, transform(route.target)) }
+    }
+
     /// Returns the index of a node's child for a pattern segment, and creates the child if necessary.
     private mutating func child(of node: Int, _ segment: Substring) -> Int {
         let next = nodes.count

@@ -14,6 +14,7 @@ package final class Router: HTTPResponder {
     private let rules: RequestRules
     private let counters: HTTPCounters
     private let warnings: WarningLimiter
+    private let rejections: RejectionLog
     private let tracer: (any RequestTracer)?
     private let logger: Logger
 
@@ -31,6 +32,7 @@ package final class Router: HTTPResponder {
         self.rules = rules
         self.counters = counters
         self.warnings = warnings
+        rejections = RejectionLog(logger: logger)
         self.tracer = tracer
         self.logger = logger
     }
@@ -45,7 +47,7 @@ package final class Router: HTTPResponder {
 
     /// Decides from the request head whether to respond immediately or to read the body and run the operation.
     package func plan(_ head: HTTPCall) -> HTTPPlan {
-        let start = RequestStart(trace: tracer?.begin(head))
+        let start = RequestStart(trace: tracer?.begin(head), generation: rules.openRequests?.generation)
         switch routes.match(head) {
         case .found(let operation, let parameters):
             return plan(operation, parameters, head, start)
@@ -75,8 +77,8 @@ package final class Router: HTTPResponder {
             return .respond(reject(.contentType, of: head, operation, start))
         }
         let reusesAuthorization = operators == nil && !operation.admitsOperators && dialect.usesOnlyBearerTokens
-        if reusesAuthorization, let subject = head.origin.acceptedAuthorization.subject(of: head.headers) {
-            return plan(operation, after: .namespace(Namespace(text: subject)), parameters, head, start, .tenant)
+        if reusesAuthorization, let subject = head.origin.acceptedAuthorization.subject(of: head.headers) as? Subject {
+            return plan(operation, after: subject.verdict, parameters, head, start, .tenant)
         }
         let credentials = dialect.credentials(of: head, parameters)
         if credentials == .malformed { return .respond(reject(.malformedCredentials, of: head, operation, start)) }
@@ -96,21 +98,22 @@ package final class Router: HTTPResponder {
         }
         switch authenticator.authenticate(credentials) {
         case .now(let verdict):
-            if reusesAuthorization, case .namespace(let namespace) = verdict,
-                let revalidator = authenticator.revalidator(for: credentials)
-            {
-                head.origin.acceptedAuthorization.remember(head.headers, as: namespace.text, while: revalidator)
+            if reusesAuthorization, verdict.isTenant, let revalidator = authenticator.revalidator(for: credentials) {
+                head.origin.acceptedAuthorization.remember(head.headers, as: Subject(verdict), while: revalidator)
             }
             return plan(operation, after: verdict, parameters, head, start, visibility)
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Read the body in the meantime: it is small, and verification may be slow.
             return .read { [self] call in
+                let validity = rules.openRequests?.validity(credentials)
                 let response: @Sendable () async -> HTTPResponse = { [self] in
-                    switch namespace(await wait(), call) {
+                    let verdict = await wait()
+                    let start = start.scoped(by: verdict)
+                    switch namespace(verdict, call) {
                     case .success(let namespace):
                         let invocation = Invocation(
                             call: call, namespace: namespace, parameters: parameters, visibility: visibility)
-                        switch run(operation, invocation, start) {
+                        switch run(operation, invocation, start, validity) {
                         case .now(let response): return response
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
@@ -127,7 +130,7 @@ package final class Router: HTTPResponder {
         _ start: RequestStart, _ visibility: Invocation.Visibility
     ) -> HTTPPlan {
         switch namespace(verdict, head) {
-        case .success(let namespace): plan(operation, for: namespace, parameters, start, visibility)
+        case .success(let namespace): plan(operation, for: namespace, parameters, start.scoped(by: verdict), visibility)
         case .failure(let error): .respond(reject(error.rejection, of: head, operation, start))
         }
     }
@@ -143,6 +146,12 @@ package final class Router: HTTPResponder {
         }
     }
 
+    /// What a connection remembers about its last accepted token.
+    private final class Subject: Sendable {
+        let verdict: AuthenticationVerdict
+        init(_ verdict: AuthenticationVerdict) { self.verdict = verdict }
+    }
+
     /// Wraps a rejection, so that it can be the failure of a `Result`.
     private struct RejectionError: Error { let rejection: RequestRejection }
 
@@ -156,7 +165,7 @@ package final class Router: HTTPResponder {
             } catch {
                 return .failure(RejectionError(rejection: .namespaceRejected(error)))
             }
-        case .namespace(let namespace):
+        case .namespace(let namespace), .scoped(let namespace, _):
             do throws(APIError) {
                 try NamespaceHeader.check(call.headers, matches: namespace)
             } catch {
@@ -170,14 +179,23 @@ package final class Router: HTTPResponder {
         }
     }
 
+    /// - Parameter validity: For a password, its validity from before the check, during which the user may change.
     private func run(
-        _ operation: Operation, _ invocation: Invocation, _ start: RequestStart
+        _ operation: Operation, _ invocation: Invocation, _ start: RequestStart, _ validity: CredentialValidity? = nil
     ) -> Deferred<HTTPResponse> {
-        if operation.needsState, !rules.initialLoad.isComplete {
-            return .now(reject(.notReady, of: invocation.call, operation, start))
+        guard start.generation == rules.openRequests?.generation else {
+            // The secrets were reloaded while the body arrived.
+            return plan(invocation.call).response(to: invocation.call)
+        }
+        if let gap = operation.gap(blocking: invocation.call, in: rules.completeness) {
+            guard gap != .loading else { return .now(reject(.notReady, of: invocation.call, operation, start)) }
+            return .now(finish(.failure(APIError(gap)), invocation.call, operation, start))
         }
         let namespace = invocation.namespace
-        return switch start.withTrace({ operation.handler(invocation) }) {
+        return
+            switch revocable(
+                start.withTrace({ begin(operation, invocation, start.scope) }), operation, invocation, validity)
+        {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
         case .later(let wait):
             .later { [self] in
@@ -194,6 +212,43 @@ package final class Router: HTTPResponder {
         }
     }
 
+    /// Calls the handler, within the token's scope if it has one.
+    private func begin(
+        _ operation: Operation, _ invocation: Invocation, _ scope: TokenScope?
+    ) -> Deferred<Operation.Outcome> {
+        guard let scope else { return operation.handler(invocation) }
+        if !scope.isReadOnly, let response = operation.scopedFastPath?(invocation, scope) {
+            return .now(.success(response))
+        }
+        let denial: RegistryError
+        if operation.admitsScopedTokens, let access = rules.scopedAccess?(scope, invocation.namespace) {
+            guard scope.isReadOnly, invocation.call.method != .get,
+                !ScopedOperations.withOwnWriteCheck.contains(operation.name)
+            else { return access.run { operation.handler(invocation) } }
+            denial = .readOnlyToken
+        } else {
+            denial = .needsUnscopedToken("this route")
+        }
+        return .now(.failure(APIError(denial, failing: APIError.permissionDenied)))
+    }
+
+    /// Makes a request that waits or streams end when its credentials expire or are revoked.
+    private func revocable(
+        _ result: Deferred<Operation.Outcome>, _ operation: Operation, _ invocation: Invocation,
+        _ validity: CredentialValidity?
+    ) -> Deferred<Operation.Outcome> {
+        if case .now(.success(let response)) = result, case .bytes = response.body { return result }
+        guard let requests = rules.openRequests, rules.checksCredentials(of: invocation.call, to: operation) else {
+            return result
+        }
+        let dialect = operation.dialect ?? dialect
+        return requests.guarding(result, method: invocation.call.method) {
+            dialect.error(for: .refusedCredentials)
+        } validity: {
+            validity ?? requests.validity(dialect.credentials(of: invocation.call, invocation.parameters))
+        }
+    }
+
     // MARK: Finishing responses
 
     /// Converts an outcome to a response in the operation's dialect, and records it in the metrics, log and trace.
@@ -203,9 +258,12 @@ package final class Router: HTTPResponder {
     ) -> HTTPResponse {
         let dialect = operation.dialect ?? dialect
         var response: HTTPResponse
-        switch outcome {
-        case .success(let success): response = success
-        case .failure(let error): response = dialect.response(for: error)
+        do throws(APIError) {
+            let success = try operation.withholding(outcome, of: call, in: rules.completeness).get()
+            response = try ResponseMeter.decoded(success, for: call)
+        } catch {
+            response = dialect.response(for: error)
+            rejections.record(error, of: call, operation: operation.name, in: namespace)
         }
         dialect.complete(&response, to: call)
         // Lets a client distinguish this server from an older one that ignores the header.
@@ -237,11 +295,12 @@ package final class Router: HTTPResponder {
     package func errorResponse(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
         switch rejection {
         case .tooManyConnections:
-            warnings.warn(logger, "connections", "HTTP connection rejected: connection limit reached")
+            warnings.warn(logger, "connections", "HTTP connection rejected: connection limit or --memory-limit reached")
         case .bodyTooLong(let limit):
             warnings.warn(logger, "body", "HTTP request rejected: body exceeds \(limit) bytes")
         case .noMemory(let byteCount):
-            warnings.warn(logger, "answers", "HTTP request rejected: no memory for a body of \(byteCount) bytes")
+            warnings.warn(
+                logger, "answers", "HTTP request rejected: --memory-limit has no room for \(byteCount) more bytes")
         case .foreignHost:
             // The redirect to HTTPS reveals nothing, and the client may send its token only once it is encrypted.
             if let call, case .found(let operation, _) = routes.match(call),

@@ -3,12 +3,10 @@ import Logging
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
-import ServiceLifecycle
 import Synchronization
 
-/// The checks that all HTTP listeners share: Origin, Host, and whether the node has loaded its initial state.
-package struct ListenerGuards: Service, ServerPart {
-    package let initialLoad: InitialLoad
+/// The Origin and Host checks that all HTTP listeners share.
+package struct ListenerGuards: ServerPart {
     package let browserGuard: BrowserGuard
     private let rejections: Rejections
 
@@ -20,15 +18,12 @@ package struct ListenerGuards: Service, ServerPart {
     /// - Parameters:
     ///   - advertisedHosts: Host names that this node advertises to clients. They pass the Host check.
     ///   - domains: The served DNS domains, without the final dot. All names in them pass the Host check.
-    ///   - hasInitialState: Whether the node has loaded its state from its store or cluster, which must already have
-    ///     been started. It is called on event loops.
     ///   - verifiesSecret: Whether credentials prove knowledge of a secret, which a web page cannot make up.
     package init(
         _ configuration: HTTPConfiguration, context: ServerContext, advertisedHosts: [String], domains: [String],
-        clock: RegistryClock, hasInitialState: @escaping @Sendable () -> Bool,
+        clock: RegistryClock,
         verifiesSecret: @escaping @Sendable (Credentials) -> Deferred<Bool>
     ) {
-        initialLoad = InitialLoad(hasState: hasInitialState)
         let logger = context.logs.loggerForEventLoops("http")
         let ownHosts = OwnHostNames.patterns(hosts: advertisedHosts + [context.node], domains: domains)
         let rejections = Rejections()
@@ -51,22 +46,14 @@ package struct ListenerGuards: Service, ServerPart {
             })
     }
 
-    /// Polls the initial load, so that it latches even if no request arrives before the node leaves and rejoins.
-    package func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while !initialLoad.isComplete, (try? await Task.sleep(for: .milliseconds(50))) != nil {}
-        }
-        try? await gracefulShutdown()
-    }
-
     package func metrics() -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_http_rejected_requests_total", .counter,
-                help: "Requests to the HTTP, etcd and metrics ports that the Origin or Host check rejected.",
-                samples: [
-                    MetricSample(rejections.crossOrigin.load(ordering: .relaxed), labels: [("reason", "origin")]),
-                    MetricSample(rejections.foreignHost.load(ordering: .relaxed), labels: [("reason", "host")]),
+            .counter(
+                "regdns_http_rejected_requests_total",
+                "Requests to the HTTP, etcd and metrics ports that the Origin or Host check rejected.", by: "reason",
+                [
+                    ("origin", rejections.crossOrigin.load(ordering: .relaxed)),
+                    ("host", rejections.foreignHost.load(ordering: .relaxed)),
                 ])
         ]
     }

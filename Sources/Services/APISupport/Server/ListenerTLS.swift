@@ -44,10 +44,10 @@ package struct ListenerTLS: Sendable {
 
     func metrics() -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_tls_certificate_end_timestamp_seconds", .gauge,
-                help: "Expiry time of the --tls-cert certificate, in seconds since the Unix epoch.",
-                value: Int(clamping: source.certificateExpiry ?? 0))
+            .gauge(
+                "regdns_tls_certificate_end_timestamp_seconds",
+                "Expiry time of the --tls-cert certificate, in seconds since the Unix epoch.",
+                Int(clamping: source.certificateExpiry ?? 0))
         ]
     }
 }

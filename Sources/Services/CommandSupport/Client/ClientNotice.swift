@@ -1,12 +1,12 @@
 import Basics
-import RegistryClient
+package import RegistryClient
 import ServerRuntime
-import Settings
+package import Settings
 import TLS
 
 extension UserError {
     /// Converts a client library error and adds advice on how to fix it.
-    init(_ error: RegdnsError) {
+    package init(_ error: RegdnsError) {
         let hasResponse = error.status != nil
         let remedy =
             error.needsServerUpgrade
@@ -48,6 +48,17 @@ extension UserError {
     }
 }
 
+/// Runs a request of the client library and converts its error.
+package func withUserError<Result>(
+    _ request: () async throws(RegdnsError) -> Result
+) async throws(UserError) -> Result {
+    do throws(RegdnsError) {
+        return try await request()
+    } catch {
+        throw UserError(error)
+    }
+}
+
 /// Reports the client library's automatic actions, such as failover and re-registration, on standard error.
 enum ClientNotice {
     static func report(_ notice: RegdnsNotice) {
@@ -56,9 +67,7 @@ enum ClientNotice {
 
     private static func line(_ notice: RegdnsNotice) -> String? {
         let failure = notice.failure.map { UserError($0) }
-        func withRemedy(_ remedy: String) -> String? {
-            failure.map { UserError($0.status, what: $0.what, why: $0.why, remedy: remedy).description }
-        }
+        func withRemedy(_ remedy: String) -> String? { failure?.with(remedy: remedy).description }
         switch notice.kind {
         case .failedOver: return withRemedy("failing over to \(notice.server)")
         case .missedChanges:

@@ -16,46 +16,46 @@ package struct ClientOptions: ParsableArguments {
     package var servers: [String] = []
 
     @Option(help: ArgumentHelp("Bearer token (environment: \(ClientVariables.token)).", valueName: "TOKEN"))
-    var token: String?
+    package var token: String?
 
     @Option(help: ArgumentHelp("Read the bearer token from a file.", valueName: "FILE"), completion: .file())
-    var tokenFile: String?
+    package var tokenFile: String?
 
     @Option(
         help: ArgumentHelp(
             "Namespace to use with the operator token. Without a token, the name is sent as the token, for a server "
                 + "with --auth trusted.", valueName: "NS"))
-    var namespace: String?
+    package var namespace: String?
 
     @Option(
         help: ArgumentHelp(
             "PEM CA bundle that verifies the server's certificate (default: the system's CAs; environment: "
                 + "\(ClientVariables.authorities)).", valueName: "FILE"), completion: .file())
-    var cacert: String?
+    package var cacert: String?
 
     @Option(
         help: ArgumentHelp(
             "PEM client certificate (environment: \(ClientVariables.certificate)).", valueName: "FILE"),
         completion: .file())
-    var cert: String?
+    package var cert: String?
 
     @Option(
         help: ArgumentHelp(
             "PEM private key of the client certificate (default: the --cert file; environment: "
                 + "\(ClientVariables.key)).",
             valueName: "FILE"), completion: .file())
-    var key: String?
+    package var key: String?
 
     @Option(
         help: ArgumentHelp("Output format (default: table on a terminal, otherwise json).", valueName: "FORMAT"))
-    var output: OutputFormat?
+    package var output: OutputFormat?
 
     package init() {}
 
     package var format: OutputFormat { output ?? .automatic }
 
     /// The servers selected by the flags or the environment.
-    func serverURLs() throws(UserError) -> [ServerURL] {
+    package func serverURLs() throws(UserError) -> [ServerURL] {
         let environment = ProcessEnvironment.environment
         let variable = environment[ClientVariables.server].flatMap { $0.isEmpty ? nil : $0 }
         let named = servers.isEmpty ? variable ?? ServerURL.defaultText : servers.joined(separator: ",")
@@ -67,7 +67,7 @@ package struct ClientOptions: ParsableArguments {
     }
 
     /// Returns a client for the servers selected by the flags or the environment.
-    func api() throws(UserError) -> APIClient {
+    package func api() throws(UserError) -> APIClient {
         let urls = try serverURLs()
         if let namespace, !ServerLink.isNamespace(namespace) {
             throw UserError(
@@ -159,7 +159,7 @@ extension APIClient {
     }
 
     /// A client for the same servers whose requests select `namespace`. Nil selects the token's own namespace.
-    func selecting(namespace: String?) -> APIClient {
+    package func selecting(namespace: String?) -> APIClient {
         let current = http.current
         let clients = ([current] + http.clients.filter { $0.server != current.server }).map { client in
             var client = client

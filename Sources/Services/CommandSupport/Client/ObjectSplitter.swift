@@ -1,7 +1,7 @@
 /// Extracts JSON objects from a streamed document without holding the whole document in memory.
-struct ObjectSplitter {
+package struct ObjectSplitter {
     /// Which objects to extract.
-    enum Kind: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// Objects nested inside exactly this many other objects.
         case within(Int)
         /// Objects that contain no other object.

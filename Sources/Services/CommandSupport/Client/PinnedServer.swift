@@ -1,37 +1,36 @@
-import HTTPClient
-import JSON
-import NIOCore
-import NIOHTTP1
-import RegistryClient
-import Settings
+package import HTTPClient
+package import JSON
+package import NIOCore
+package import NIOHTTP1
+package import RegistryClient
+package import Settings
 
 /// A client pinned to one server, for commands that send many requests. It pools connections and retries when the
 /// server is busy.
-struct PinnedServer: Sendable {
-    private let api: APIClient
-    private let link: ServerLink
+package struct PinnedServer: Sendable {
+    package let api: APIClient
+    package let link: ServerLink
 
     /// How long to retry while the server responds with 429 or 503, for example during shutdown or when its disk is
     /// full.
     private static let retryTimeout: Duration = .seconds(20)
     /// The idle timeout for streamed lists and events.
-    private static let idleTimeout: Duration = .seconds(60)
+    package static let idleTimeout: Duration = .seconds(60)
 
     /// Pins the server of `api` that responded most recently.
-    init(_ api: APIClient, connections: Int) {
+    package init(_ api: APIClient, connections: Int) {
         self.api = api
         link = api.http.current.link(connections: connections)
     }
 
     /// Sends an idempotent request, retrying after a 429 or 503 response.
-    func send(_ method: HTTPMethod, _ path: String, type: String, body: [UInt8]) async throws(UserError) -> HTTPReply {
+    package func send(_ method: HTTPMethod, _ path: String, type: String, body: [UInt8]) async throws(UserError)
+        -> HTTPReply
+    {
         let deadline = ContinuousClock.now + Self.retryTimeout
         while true {
-            let reply: HTTPReply
-            do throws(RegdnsError) {
-                reply = try await link.send(method, path, json: body, type: type)
-            } catch {
-                throw UserError(error)
+            let reply: HTTPReply = try await withUserError { () async throws(RegdnsError) in
+                try await link.send(method, path, json: body, type: type)
             }
             let isBusy = reply.status == 429 || reply.status == 503
             let retryAfter = reply.headers.first(name: "Retry-After").flatMap(Int.init) ?? 1
@@ -42,18 +41,16 @@ struct PinnedServer: Sendable {
     }
 
     /// Fetches a JSON document from the HTTP API.
-    func document(_ path: String) async throws(UserError) -> JSONValue {
-        do throws(RegdnsError) {
-            return try link.document(try await link.send(.GET, path))
-        } catch {
-            throw UserError(error)
+    package func document(_ path: String) async throws(UserError) -> JSONValue {
+        try await withUserError { () async throws(RegdnsError) in
+            try link.document(try await link.send(.GET, path))
         }
     }
 
     /// Streams a long JSON list and passes each object to `handle` as it arrives.
     ///
     /// - Parameter fallbackPath: A fallback path for older servers that respond to `path` with 400.
-    func objects(
+    package func objects(
         _ path: String, fallbackPath: String? = nil, _ kind: ObjectSplitter.Kind,
         _ handle: (JSONValue) async throws -> Void
     ) async throws {
@@ -73,30 +70,10 @@ struct PinnedServer: Sendable {
         }
     }
 
-    /// Streams a response of newline-terminated lines.
-    ///
-    /// - Returns: false if the server does not have the route.
-    func lines(_ path: String, _ handle: ([UInt8]) async throws -> Void) async throws -> Bool {
-        var (head, body) = try await open(path)
-        defer { body.finish() }
-        if head.status == .notFound { return false }
-        try await accept(head, &body)
-        var line: [UInt8] = []
-        while let chunk = try await next(&body) {
-            let parts = Array(chunk.readableBytesView).split(separator: 0x0A, omittingEmptySubsequences: false)
-            for part in parts.dropLast() {
-                try await handle(line + part)
-                line = []
-            }
-            line += parts.last ?? []
-        }
-        return true
-    }
-
     /// Streams registry events until the connection closes.
     ///
     /// - Parameter revision: The stream starts with the changes after this revision.
-    func events(after revision: Int64, _ handle: (ServerSentEvent) throws -> Void) async throws {
+    package func events(after revision: Int64, _ handle: (ServerSentEvent) throws -> Void) async throws {
         let headers: HTTPHeaders = ["Accept": "text/event-stream", "Last-Event-ID": "\(revision)"]
         var (head, body) = try await open("/api/v1/events", headers: headers)
         defer { body.finish() }
@@ -110,17 +87,15 @@ struct PinnedServer: Sendable {
     // MARK: Responses
 
     /// Opens a streamed response. The caller must call `finish()` on the body.
-    private func open(
+    package func open(
         _ path: String, headers: HTTPHeaders = [:]
     ) async throws(UserError) -> (HTTPResponseHead, HTTPBody) {
-        do throws(RegdnsError) {
-            return try await link.open(path, headers: headers, readTimeout: Self.idleTimeout)
-        } catch {
-            throw UserError(error)
+        try await withUserError { () async throws(RegdnsError) in
+            try await link.open(path, headers: headers, readTimeout: Self.idleTimeout)
         }
     }
 
-    private func next(_ body: inout HTTPBody) async throws(UserError) -> ByteBuffer? {
+    package func next(_ body: inout HTTPBody) async throws(UserError) -> ByteBuffer? {
         do throws(HTTPRequestError) {
             return try await body.next()
         } catch {
@@ -129,7 +104,7 @@ struct PinnedServer: Sendable {
     }
 
     /// Throws the server's error if a streamed response does not have status 200.
-    private func accept(_ head: HTTPResponseHead, _ body: inout HTTPBody) async throws(UserError) {
+    package func accept(_ head: HTTPResponseHead, _ body: inout HTTPBody) async throws(UserError) {
         guard head.status != .ok else { return }
         var text: [UInt8] = []
         while text.count < 1 << 16, let chunk = try await next(&body) { text += chunk.readableBytesView }
@@ -137,7 +112,7 @@ struct PinnedServer: Sendable {
     }
 
     /// Throws for an error response. Understands the error formats of the HTTP API and the etcd v2 API.
-    func accept(_ reply: HTTPReply) throws(UserError) {
+    package func accept(_ reply: HTTPReply) throws(UserError) {
         do throws(UserError) {
             _ = try api.accepted(reply)
         } catch {

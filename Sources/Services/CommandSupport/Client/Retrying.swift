@@ -1,12 +1,12 @@
 import RegistryClient
-import Settings
+package import Settings
 
 extension RegdnsError {
     /// Whether the server did not process the request because of a rate limit.
     var isRateLimited: Bool { status == 429 }
 
     /// Whether the same request may succeed later.
-    var isTemporary: Bool {
+    package var isTemporary: Bool {
         guard let status else { return true }
         return status >= 500 || status == 408 || isRateLimited
     }
@@ -31,7 +31,7 @@ func retrying<Result>(
 
 extension ManagedRegistration {
     /// Deregisters the instance even if the server is restarting or busy, and even if the task is cancelled.
-    func deregisterRetrying() async throws(UserError) {
+    package func deregisterRetrying() async throws(UserError) {
         let attempts = Task { () async -> UserError? in
             do throws(RegdnsError) {
                 try await retrying(if: \.isTemporary) { () async throws(RegdnsError) in try await deregister() }

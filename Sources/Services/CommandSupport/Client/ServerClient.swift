@@ -1,24 +1,22 @@
 import Basics
 import HTTPClient
-import NIOHTTP1
-import RegistryClient
-import Settings
+package import RegistryClient
 import TLS
 
-/// A client for one server. It opens a connection for each request and converts failures to `UserError`.
-struct ServerClient: Sendable {
-    let server: ServerURL
+/// The address, credentials and timeout for the requests to one server.
+package struct ServerClient: Sendable {
+    package var server: ServerURL
     /// The bearer token, or nil to send none.
     let token: String?
     /// The TLS configuration for an `https` server.
     var tls: ClientTLS?
     /// The timeout for a whole request, from connecting to the last byte of the response.
-    var deadline: Duration = .seconds(30)
+    package var deadline: Duration = .seconds(30)
 
     /// The namespace that requests select with a header. Nil uses the token's own namespace.
-    var namespace: String?
+    package var namespace: String?
 
-    var link: ServerLink { link(connections: 0) }
+    package var link: ServerLink { link(connections: 0) }
 
     /// Returns the client library's link to this server.
     ///
@@ -29,14 +27,5 @@ struct ServerClient: Sendable {
             name: "regdns/\(BuildInfo.version)")
         link.namespace = namespace
         return link
-    }
-
-    /// Sends a request and reads the whole response.
-    func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError) -> HTTPReply {
-        do throws(RegdnsError) {
-            return try await link.send(method, path, json: body)
-        } catch {
-            throw UserError(error)
-        }
     }
 }

@@ -1,18 +1,18 @@
 package import HTTPClient
 package import NIOHTTP1
-import RegistryClient
+package import RegistryClient
 package import Settings
 
 /// The servers that a subcommand can fail over between. All of them serve the same registry.
 package struct ServerPool: Sendable {
     /// The servers, in the order given.
-    let clients: [ServerClient]
+    package let clients: [ServerClient]
     /// The client library's client for all of `clients`, which performs the failover.
-    let client: RegdnsClient
+    package let client: RegdnsClient
     private let first: ServerClient
 
     /// Creates a pool that tries `first` before `others`.
-    init(_ first: ServerClient, others: [ServerClient] = []) {
+    package init(_ first: ServerClient, others: [ServerClient] = []) {
         self.first = first
         clients = [first] + others
         var settings = RegdnsClient.Settings()
@@ -21,7 +21,7 @@ package struct ServerPool: Sendable {
     }
 
     /// The server that is tried first: the last one to respond, or the initial one if none has.
-    var current: ServerClient {
+    package var current: ServerClient {
         let address = client.servers.current.address
         return clients.first { $0.server.address == address } ?? first
     }
@@ -33,10 +33,8 @@ package struct ServerPool: Sendable {
     package func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError)
         -> HTTPReply
     {
-        do throws(RegdnsError) {
-            return try await client.servers.send(method, path, json: body).reply
-        } catch {
-            throw UserError(error)
+        try await withUserError { () async throws(RegdnsError) in
+            try await client.servers.send(method, path, json: body).reply
         }
     }
 }

@@ -1,11 +1,11 @@
 import Basics
-import HTTPClient
-import RegistryClient
+package import HTTPClient
+package import RegistryClient
 package import Settings
 
 /// The base URL of a server's HTTP listener, as given in `--server`.
 package struct ServerURL: Hashable, Sendable, CustomStringConvertible {
-    let address: ServerAddress
+    package let address: ServerAddress
 
     static let defaultText = ServerAddress.defaultURL
 
@@ -20,6 +20,6 @@ package struct ServerURL: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    var origin: HTTPOrigin { address.origin }
+    package var origin: HTTPOrigin { address.origin }
     package var description: String { address.description }
 }

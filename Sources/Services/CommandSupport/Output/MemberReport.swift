@@ -1,8 +1,8 @@
-import JSON
+package import JSON
 
 /// Formats the output of `regdns members`.
-enum MemberReport {
-    static func table(_ members: [JSONValue]) -> TextTable {
+package enum MemberReport {
+    package static func table(_ members: [JSONValue]) -> TextTable {
         TextTable(
             columns: [
                 .init(title: "NAME", cut: .middle), .init(title: "ADDRESS"), .init(title: "STATE"),
@@ -12,7 +12,7 @@ enum MemberReport {
             ],
             rows: members.map { member in
                 func text(_ field: String) -> String {
-                    let text = member.member(field)?.stringValue ?? ""
+                    let text = member.text(field)
                     return text.isEmpty ? "-" : text
                 }
                 let isSelf = member.member("self")?.boolValue == true

@@ -1,5 +1,5 @@
 /// Formats numbers for display.
-enum NumberFormat {
+package enum NumberFormat {
     /// Formats a number with two decimals. Returns nil if it is NaN or outside `0...1e9`.
     static func hundredths(_ number: Double) -> String? {
         guard (0...1e9).contains(number) else { return nil }
@@ -9,7 +9,7 @@ enum NumberFormat {
     }
 
     /// Rounds to about three digits and at most three decimals, without trailing zeros: 1234, 12.3, 1.23, 0.012.
-    static func rounded(_ number: Double) -> String? {
+    package static func rounded(_ number: Double) -> String? {
         guard (0...1e15).contains(number) else { return nil }
         let scale: Int64 = number >= 100 ? 1 : number >= 10 ? 10 : number >= 1 ? 100 : 1000
         let scaled = Int64(number * Double(scale) + 0.5)

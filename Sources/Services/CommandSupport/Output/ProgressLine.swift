@@ -5,7 +5,7 @@ import Settings
 import Synchronization
 
 /// A single progress line on standard error that is overwritten in place. It prints only to a terminal.
-final class ProgressLine: Sendable {
+package final class ProgressLine: Sendable {
     private struct State {
         var shownAt: ContinuousClock.Instant?
         var isShown = false
@@ -17,14 +17,14 @@ final class ProgressLine: Sendable {
     private let isEnabled: Bool
     private let state = Mutex(State())
 
-    init(environment: [String: String] = ProcessEnvironment.environment) {
+    package init(environment: [String: String] = ProcessEnvironment.environment) {
         isEnabled = TerminalDevice.isTerminal(STDERR_FILENO) && environment["TERM"] != "dumb"
     }
 
     /// Replaces the line's text, at most ten times per second.
     ///
     /// - Parameter always: Whether to bypass the rate limit.
-    func show(always: Bool = false, _ text: @autoclosure () -> String) {
+    package func show(always: Bool = false, _ text: @autoclosure () -> String) {
         guard isEnabled else { return }
         state.withLock { state in
             let now = ContinuousClock.now
@@ -36,7 +36,7 @@ final class ProgressLine: Sendable {
     }
 
     /// Erases the line. Call this before printing anything else.
-    func clear() {
+    package func clear() {
         state.withLock { state in
             guard state.isShown else { return }
             state.isShown = false

@@ -23,14 +23,19 @@ package struct Screen: Hashable, Sendable {
     }
 
     /// The terminal width, or nil if it is unlimited and nothing is truncated.
-    var columns: Int?
-    var hasColours = false
+    package var columns: Int?
+    package var hasColours: Bool
+
+    package init(columns: Int? = nil, hasColours: Bool = false) {
+        self.columns = columns
+        self.hasColours = hasColours
+    }
 
     /// A file or a pipe.
     static let none = Screen()
 
     /// Whether the output goes to a terminal.
-    var isTerminal: Bool { columns != nil }
+    package var isTerminal: Bool { columns != nil }
 
     /// The device that standard output is connected to.
     package static var standardOutput: Screen { of(STDOUT_FILENO, ProcessEnvironment.environment) }
@@ -48,8 +53,11 @@ package struct Screen: Hashable, Sendable {
             && !terminal.isEmpty && terminal != "dumb"
     }
 
+    /// Truncates a line to the terminal's width.
+    package func fit(_ line: String) -> String { columns.map { TextWidth.cut(line, to: $0) } ?? line }
+
     /// Returns `text` in the colour of `tone`, or unchanged if the device has no colours.
-    func show(_ text: String, _ tone: Tone?) -> String {
+    package func show(_ text: String, _ tone: Tone?) -> String {
         guard hasColours, let tone, !text.isEmpty else { return text }
         return "\u{1B}[\(tone.code)m\(text)\u{1B}[0m"
     }

@@ -1,9 +1,16 @@
+package import Basics
+import Cryptography
 import Files
 import ServerRuntime
 package import Settings
 
 /// Where a command puts the secret that it generates.
 package enum SecretOutput {
+    /// Returns 32 random bytes as text. The URL-safe form needs no escaping in a URL or a header.
+    package static func random(_ form: Base64Text.Form) -> String {
+        Base64Text.encode([UInt8].random(count: 32), form)
+    }
+
     /// Prints the secret, or writes it to the file of `--out`. The file has mode 0600 from the start.
     ///
     /// - Parameter replacing: whether an existing file is replaced atomically. Otherwise it is an error.

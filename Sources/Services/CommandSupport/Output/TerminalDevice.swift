@@ -2,36 +2,33 @@ import Files
 import Glibc
 
 /// Wraps the system calls for querying and configuring a terminal.
-enum TerminalDevice {
-    struct Size: Hashable, Sendable {
-        var columns: Int
-        var rows: Int
-    }
+package enum TerminalDevice {
+    package typealias Size = (columns: Int, rows: Int)
 
-    static func isTerminal(_ descriptor: Int32) -> Bool { isatty(descriptor) == 1 }
+    package static func isTerminal(_ descriptor: Int32) -> Bool { isatty(descriptor) == 1 }
 
     /// Returns the terminal's size, or nil if the descriptor is not a terminal or its size is unknown.
-    static func size(_ descriptor: Int32) -> Size? {
+    package static func size(_ descriptor: Int32) -> Size? {
         var size = winsize()
         // SAFETY: `size` is a live local of the type that this request writes; the call keeps no pointer.
         let result = unsafe withUnsafeMutablePointer(to: &size) { pointer in
             unsafe ioctl(descriptor, UInt(TIOCGWINSZ), UnsafeMutableRawPointer(pointer))
         }
         guard result == 0, size.ws_col > 0, size.ws_row > 0 else { return nil }
-        return Size(columns: Int(size.ws_col), rows: Int(size.ws_row))
+        return (columns: Int(size.ws_col), rows: Int(size.ws_row))
     }
 
     // MARK: Keyboard input
 
     /// Saved terminal attributes.
-    struct Attributes: Sendable {
+    package struct Attributes: Sendable {
         fileprivate let flags: termios
     }
 
     /// Disables line buffering, echo, and the suspend and quit keys on standard input. Ctrl-C still sends SIGINT.
     ///
     /// - Returns: The previous attributes, or nil if standard input is not a terminal.
-    static func enterCbreakMode() -> Attributes? {
+    package static func enterCbreakMode() -> Attributes? {
         var flags = termios()
         // SAFETY: `flags` is a live local that the call writes; it keeps no pointer.
         guard unsafe tcgetattr(STDIN_FILENO, &flags) == 0 else { return nil }
@@ -44,7 +41,7 @@ enum TerminalDevice {
         return previous
     }
 
-    static func restore(_ attributes: Attributes) {
+    package static func restore(_ attributes: Attributes) {
         var flags = attributes.flags
         // SAFETY: `flags` is a live local that the call reads; it keeps no pointer.
         _ = unsafe tcsetattr(STDIN_FILENO, TCSADRAIN, &flags)
@@ -52,7 +49,7 @@ enum TerminalDevice {
 
     /// Blocks the thread until standard input has key presses. Returns an empty array on timeout and nil at end of
     /// input.
-    static func keys(withinMilliseconds time: Int32) -> [UInt8]? {
+    package static func keys(withinMilliseconds time: Int32) -> [UInt8]? {
         var request = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
         // SAFETY: `request` is a live local and the count is 1; the call keeps no pointer.
         guard unsafe poll(&request, 1, time) > 0 else { return [] }

@@ -39,7 +39,7 @@ package struct TextTable: Sendable {
     }
 
     var columns: [Column]
-    var rows: [[Cell]]
+    package var rows: [[Cell]]
 
     package init(columns: [Column], rows: [[Cell]]) {
         self.columns = columns
@@ -47,7 +47,7 @@ package struct TextTable: Sendable {
     }
 
     /// Adds columns on the right, with one list of cells for each row.
-    mutating func append(_ columns: [Column], cells: [[Cell]]) {
+    package mutating func append(_ columns: [Column], cells: [[Cell]]) {
         self.columns += columns
         rows = zip(rows, cells).map { $0 + $1 }
     }
@@ -56,15 +56,10 @@ package struct TextTable: Sendable {
     private static let narrowest = (droppable: 12, permanent: 36)
     private static let gap = 2
 
-    /// Renders a table without truncation or colour.
-    static func render(header: [String], rows: [[String]]) -> String {
-        TextTable(columns: header.map { Column(title: $0) }, rows: rows.map { $0.map { Cell($0) } }).text(on: .none)
-    }
-
     package func text(on screen: Screen) -> String { lines(on: screen).joined(separator: "\n") }
 
     /// Returns the header followed by one line per row.
-    func lines(on screen: Screen) -> [String] {
+    package func lines(on screen: Screen) -> [String] {
         let (shown, widths) = layout(screen)
         let header = columns.map { Cell($0.title, .faint) }
         return ([header] + rows).map { cells in

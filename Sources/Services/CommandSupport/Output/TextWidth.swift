@@ -1,7 +1,7 @@
 /// Measures, truncates and pads text in terminal columns.
 package enum TextWidth {
     /// Splits text at white space into lines of at most `columns`. A longer word gets a line of its own.
-    static func wrapped(_ text: String, to columns: Int) -> [String] {
+    package static func wrapped(_ text: String, to columns: Int) -> [String] {
         var lines: [String] = []
         for word in text.split(whereSeparator: \.isWhitespace).map({ String($0) }) {
             if let last = lines.last, of(last) + 1 + of(word) <= columns {
@@ -23,7 +23,7 @@ package enum TextWidth {
 
     static let ellipsis = "…"
 
-    static func of(_ text: String) -> Int {
+    package static func of(_ text: String) -> Int {
         // Fast path for printable ASCII.
         if text.utf8.allSatisfy({ 0x20..<0x7F ~= $0 }) { return text.utf8.count }
         return text.reduce(0) { $0 + of($1) }
@@ -80,7 +80,7 @@ package enum TextWidth {
     }
 
     /// Pads `text` with spaces to `width` columns, on the left if `atStart` is true and otherwise on the right.
-    static func padded(_ text: String, to width: Int, atStart: Bool = false) -> String {
+    package static func padded(_ text: String, to width: Int, atStart: Bool = false) -> String {
         let blanks = String(repeating: " ", count: max(0, width - of(text)))
         return atStart ? blanks + text : text + blanks
     }

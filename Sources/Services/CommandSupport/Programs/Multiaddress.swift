@@ -3,13 +3,13 @@ import DNSWire
 import Settings
 
 /// A libp2p multiaddress for a TCP endpoint, such as `/ip4/10.0.0.1/tcp/4001`. A trailing peer ID is ignored.
-struct Multiaddress: Hashable, Sendable {
+package struct Multiaddress: Hashable, Sendable {
     /// An IP address or host name, without brackets.
     let host: String
     let port: Int
 
     /// Returns nil unless `text` is a valid multiaddress with a TCP port.
-    init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
         guard parts.count >= 5, parts[0].isEmpty, parts[3] == "tcp", !parts[2].isEmpty,
             parts[4].utf8.allSatisfy({ 0x30...0x39 ~= $0 }), let port = Int(parts[4]), 1...65_535 ~= port
@@ -25,10 +25,10 @@ struct Multiaddress: Hashable, Sendable {
     }
 
     /// The address as `HOST:PORT`.
-    var hostPort: String { HostPort.text(host, port) }
+    package var hostPort: String { HostPort.text(host, port) }
 
     /// Returns the values of `-bootstrap`, or else of `P2P_BOOTSTRAPS`, and the name of that source for error messages.
-    static func bootstraps(_ line: GoFlags) -> (texts: [String], source: String) {
+    package static func bootstraps(_ line: GoFlags) -> (texts: [String], source: String) {
         if let texts = line.given["bootstrap"] { return (texts, "-bootstrap") }
         let variable = "P2P_BOOTSTRAPS"
         let texts = ProcessEnvironment.environment[variable]?.split(whereSeparator: \.isWhitespace).map(String.init)

@@ -19,7 +19,7 @@ package struct DynamicRRsets: Sendable {
 
     /// The types other than CNAME, in ascending order.
     package var dataTypes: [RRType] {
-        DynamicRecord.types.filter { type in type != .cname && records.contains { $0.type == type } }
+        Set(records.lazy.map(\.type)).subtracting([.cname]).sorted { $0.rawValue < $1.rawValue }
     }
 
     /// The newest CNAME, or nil if the name has records of another type (RFC 2181 section 10.1).

@@ -36,6 +36,7 @@ extension ViewTree {
             dynamic.names[parent]?.children += 1
         }
         dynamic.names[name] = DynamicNames.Name()
+        if name.starts(with: TreeName.wildcardLabel) { dynamic.wildcardCount += 1 }
         if table.find(name) == nil { addPlaceholder(name) }
     }
 
@@ -46,6 +47,7 @@ extension ViewTree {
             while let found = dynamic.names[name], found.records.isEmpty, found.children == 0 {
                 removePlaceholder(name)
                 dynamic.names[name] = nil
+                if name.starts(with: TreeName.wildcardLabel) { dynamic.wildcardCount -= 1 }
                 guard let parent = TreeName.parent(of: name) else { break }
                 dynamic.names[parent]?.children -= 1
                 name = parent
@@ -86,25 +88,4 @@ extension ViewTree {
         dynamic.lastChange > count && (read?.isEmpty == false || dynamic[name]?.isEmpty == false)
     }
 
-    /// Checks the dynamic names and returns the violated invariants, for tests.
-    func dynamicInvariantViolations() -> [String] {
-        var violations: [String] = []
-        var children: [[UInt8]: Int] = [:]
-        for case let parent? in dynamic.names.keys.map(TreeName.parent) { children[parent, default: 0] += 1 }
-        var nodes: [[UInt8]: [NameNode]] = [:]
-        table.forEach {
-            if $0.isPlaceholder || dynamic.names[$0.name] != nil { nodes[$0.name, default: []].append($0) }
-        }
-        for (name, found) in dynamic.names {
-            let (own, placeholder) = (nodes[name] ?? [], found.placeholder.map { dynamic.placeholders[$0] })
-            if own.count != 1 || own.first(where: \.isPlaceholder) != placeholder {
-                violations.append("the dynamic name \(name) has \(own.count) nodes or a wrong placeholder")
-            }
-            if found.children != children[name] ?? 0 || found.children == 0 && found.records.isEmpty {
-                violations.append("the dynamic name \(name) is empty or has a wrong number of children")
-            }
-        }
-        if nodes.count != dynamic.names.count { violations.append("a placeholder has no dynamic name") }
-        return violations
-    }
 }

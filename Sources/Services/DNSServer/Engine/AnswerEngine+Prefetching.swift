@@ -15,7 +15,7 @@ extension AnswerEngine {
     static let slots = 64
     static var selectionOffset: Int { slotStride * slots + 64 }
 
-    /// The records chosen for the routed response that is being written.
+    /// The records chosen for the response with a selection that is being written.
     @inline(__always)
     var selection: RecordSelection {
         unsafe RecordSelection(block: scratch.slice(at: Self.selectionOffset, count: RecordSelection.size))

@@ -11,7 +11,8 @@ extension AnswerEngine {
     ///   - notes: Collects an explanation, if one was requested.
     @inline(never)
     mutating func compose(
-        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer] = [:], notes: AnswerNotes? = nil
+        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer] = [:],
+        notes: (any LookupObserver)? = nil
     ) -> AnswerResult {
         let parsed = request.parsed
         // The handler's own query is composed without a step budget, so it is not deferred again.
@@ -22,7 +23,9 @@ extension AnswerEngine {
         let reply = view.resolve(
             foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,
             deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
-            flags: QueryFlags(isRecursionDesired: parsed.recursionDesired, isFromStubZone: parsed.stubLoop),
+            flags: QueryFlags(
+                isRecursionDesired: parsed.recursionDesired, isFromStubZone: parsed.stubLoop,
+                isCheckingDisabled: parsed.checkingDisabled),
             maySign: maySign, stubs: stubs, zones: &zones, notes: notes)
         selectFastPath()
         switch reply {
@@ -47,6 +50,33 @@ extension AnswerEngine {
         }
     }
 
+    /// Whether an ancestor of the name in the scratch buffer has a dynamic wildcard, which may cover the name.
+    @inline(__always)
+    mutating func isBelowDynamicWildcard(_ parsed: ParsedQuery) -> Bool {
+        view.hasDynamicWildcards && hasWildcardAtAncestor(parsed)
+    }
+
+    /// Spells each candidate in place, by replacing the two bytes before the ancestor. Every label has at least two.
+    @inline(never)
+    private mutating func hasWildcardAtAncestor(_ parsed: ParsedQuery) -> Bool {
+        var ancestor = 0
+        while case let size = unsafe Int(scratch.load(nameOffset + ancestor, as: UInt8.self)), size > 0 {
+            ancestor += 1 + size
+            let start = ancestor - 2
+            let replaced = unsafe (
+                scratch.load(nameOffset + start, as: UInt8.self), scratch.load(nameOffset + start + 1, as: UInt8.self)
+            )
+            unsafe scratch.store(1 as UInt8, at: nameOffset + start)
+            unsafe scratch.store(UInt8(ascii: "*"), at: nameOffset + start + 1)
+            let (name, length) = unsafe (foldedBytes + start, parsed.nameLength - start)
+            let exists = unsafe table.find(name, length, table.hash(name, length)) != nil
+            unsafe scratch.store(replaced.0, at: nameOffset + start)
+            unsafe scratch.store(replaced.1, at: nameOffset + start + 1)
+            if exists { return true }
+        }
+        return false
+    }
+
     /// Defers the current query for `reason`.
     mutating func postpone(_ reason: Deferral) -> AnswerResult {
         deferral = reason
@@ -60,7 +90,7 @@ extension AnswerEngine {
     /// Parses a query that was not passed to `prepare`, and selects the first scratch slot for its name.
     mutating func makeRequest(
         _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int, transport: Transport,
-        client: ClientAddress
+        client: IPAddress
     ) -> RequestContext {
         let parsed = unsafe QueryParser.parse(RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
         nameOffset = 0
@@ -88,14 +118,16 @@ extension AnswerEngine {
     /// Answers a query without the response cache, so that `notes` records every step. Access is checked against the
     /// tenant in `notes`, not the client address.
     mutating func explain(
-        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer], notes: AnswerNotes
+        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer], notes: any LookupObserver
     ) -> AnswerResult {
         let parsed = request.parsed
         guard parsed.disposition.isAnswered else { return unsafe writeError(parsed.disposition.rcode, for: request) }
         unsafe foldName(of: request)
         let folded = foldedName(parsed)
-        if let owner = view.domains.owner(of: folded), !notes.mayQuery(owner) { return unsafe refuse(request) }
-        if externals.isEmpty, stubs?.zone(for: folded, notes: notes) != nil,
+        if let owner = view.domains.owner(of: folded), !notes.caller.mayQuery(owner, in: view.domains) {
+            return unsafe refuse(request)
+        }
+        if externals.isEmpty, stubs?.zone(for: folded, caller: notes.caller) != nil,
             view.base.zones.hosts?.contains(folded) != true
         {
             return postpone(.stub)
@@ -131,10 +163,7 @@ extension AnswerEngine {
         if request.transport == .udp { unsafe request.output.limit = UDPSizes.maxAnyResponse - parsed.cookieOptionSize }
         let hash = unsafe foldName(of: request)
         let isAllowed = allows(request.client, parsed)
-        if isAllowed, zones.hasHosts,
-            let result = unsafe answerFromHosts(
-                parsed, query: request.query, to: request.output, client: request.client)
-        {
+        if isAllowed, zones.hasHosts, let result = unsafe answerFromHosts(request) {
             unsafe clearRecursionFlags(in: request.output)
             return result
         }

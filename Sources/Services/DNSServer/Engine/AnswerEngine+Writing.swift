@@ -114,12 +114,12 @@ extension AnswerEngine {
         let out = unsafe output.bytes
         let flags = block.flags
         // One test covers all three flags, so other responses do not pay for each.
-        if flags & (AnswerBlock.Flag.noData | AnswerBlock.Flag.routed | AnswerBlock.Flag.signed) != 0 {
+        if flags & (AnswerBlock.Flag.noData | AnswerBlock.Flag.selects | AnswerBlock.Flag.signed) != 0 {
             if flags & AnswerBlock.Flag.signed != 0 {
                 return unsafe write(signed: block, for: parsed, query: query, to: output)
             }
-            if flags & AnswerBlock.Flag.routed != 0 {
-                return unsafe write(routed: block, for: parsed, query: query, to: output)
+            if flags & AnswerBlock.Flag.selects != 0 {
+                return unsafe write(selecting: block, for: parsed, query: query, to: output)
             }
             return unsafe writeNegative(
                 .noError, zone: block.zone, ttlCap: block.ttlCap, for: parsed, query: query, to: output)
@@ -280,7 +280,7 @@ extension AnswerEngine {
     /// Answers a query for an external name from the forward cache. Returns nil if `DeferredAnswers` must handle it.
     @inline(never)
     mutating func answerFromForwardCache(
-        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: ClientAddress
+        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: IPAddress
     ) -> AnswerResult? {
         // A PTR query may match a registration, and ANY responses use different flags.
         guard forwards, parsed.disposition == .answer, parsed.qtype != .ptr,
@@ -315,8 +315,8 @@ extension AnswerEngine {
     }
 
     /// Finishes the authority and additional records: sets their TTLs, rotates the additional ones, and updates owner
-    /// name pointers to targets that the answer rotation moved. `Compose.swift` ensures that those targets stay within
-    /// pointer range.
+    /// name pointers to targets that the answer rotation moved. `Resolver.compose` ensures that those targets stay
+    /// within pointer range.
     private mutating func finishOtherSections(
         of block: AnswerBlock, from source: UnsafeRawPointer, to body: UnsafeMutableRawPointer, bodyOffset base: Int,
         rotation: Rotation, authorities: Int, additionals: Int

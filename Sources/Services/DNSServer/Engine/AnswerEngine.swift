@@ -11,9 +11,9 @@ import RegistryStore
 /// forwarded ones only after `ForwardCacheReader.enter`. Every copy length is checked against the space computed from
 /// `limit`.
 @safe
-struct AnswerEngine: ~Copyable {
+package struct AnswerEngine: ~Copyable {
     /// The reason a query cannot be answered immediately.
-    enum Deferral {
+    package enum Deferral {
         /// The name is outside our zones and must be forwarded.
         case forward
         /// The name is ours, but its response needs upstream answers to these questions.
@@ -28,7 +28,7 @@ struct AnswerEngine: ~Copyable {
         case handler(any MessageHandler)
     }
 
-    enum Transport {
+    package enum Transport: String, Sendable {
         case udp
         case tcp
         /// DNS over TLS (RFC 7858).
@@ -110,7 +110,7 @@ struct AnswerEngine: ~Copyable {
     /// The version of the view's configuration that `forwards` and `clients` were copied from.
     private var configurationCount: UInt64
     /// The client of the current query. Set only if `hasClientRestrictions`.
-    var client = ClientAddress(octets: [])
+    var client = IPAddress.unspecified
 
     /// Returns nil if the view has no free reader slot.
     init?(
@@ -195,7 +195,7 @@ struct AnswerEngine: ~Copyable {
     /// Answers one query into `out`. The response is finished: see `ResponseProtection`.
     mutating func answer(
         _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int, transport: Transport,
-        client: ClientAddress
+        client: IPAddress
     ) -> AnswerResult {
         unsafe prepare(0, query, length: length)
         return unsafe answerPrepared(
@@ -205,7 +205,7 @@ struct AnswerEngine: ~Copyable {
     /// Like `answer`, for a query already passed to `prepare`. `client` is lazy because few queries need it.
     mutating func answerPrepared(
         _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
-        transport: Transport, client: @autoclosure () -> ClientAddress
+        transport: Transport, client: @autoclosure () -> IPAddress
     ) -> AnswerResult {
         let result = unsafe answerUnfinished(
             slot, query, length: length, out: out, capacity: capacity, transport: transport, client: client())
@@ -217,7 +217,7 @@ struct AnswerEngine: ~Copyable {
     @inline(__always)
     mutating func answerUnfinished(
         _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
-        transport: Transport, client: @autoclosure () -> ClientAddress
+        transport: Transport, client: @autoclosure () -> IPAddress
     ) -> AnswerResult {
         nameOffset = slot &* Self.slotStride
         let parsed = unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self)
@@ -236,7 +236,7 @@ struct AnswerEngine: ~Copyable {
 
     /// Returns the size in bytes of the largest response that the client accepts, less the room for its cookie.
     @inline(__always)
-    func sizeLimit(for parsed: ParsedQuery, transport: Transport, client: @autoclosure () -> ClientAddress) -> Int {
+    func sizeLimit(for parsed: ParsedQuery, transport: Transport, client: @autoclosure () -> IPAddress) -> Int {
         transport.isStream ? WireFormat.maxTCPSize : udpSizes.limit(parsed, client: client())
     }
 
@@ -292,11 +292,11 @@ struct AnswerEngine: ~Copyable {
     @inline(never)
     private mutating func answerOther(
         _ slot: Int, _ parsed: ParsedQuery, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer,
-        capacity: Int, transport: Transport, client: @autoclosure () -> ClientAddress
+        capacity: Int, transport: Transport, client: @autoclosure () -> IPAddress
     ) -> AnswerResult {
         let limit = sizeLimit(for: parsed, transport: transport, client: client())
         let output = unsafe ResponseBuffer(bytes: out, capacity: capacity, limit: limit)
-        @inline(__always) func request(from client: ClientAddress) -> RequestContext {
+        @inline(__always) func request(from client: IPAddress) -> RequestContext {
             unsafe RequestContext(
                 parsed: parsed, query: query, length: length, transport: transport, client: client, output: output)
         }
@@ -308,9 +308,7 @@ struct AnswerEngine: ~Copyable {
             return unsafe write(block, for: parsed, query: query, to: output)
         }
         if hasClientRestrictions, !allows(client(), parsed) { return unsafe refuse(request(from: client())) }
-        if zones.hasHosts, let result = unsafe answerFromHosts(parsed, query: query, to: output, client: client()) {
-            return result
-        }
+        if zones.hasHosts, let result = unsafe answerFromHosts(request(from: client())) { return result }
         if hasStubs, isStubDelegationQuery(parsed) { return unsafe compose(request(from: client())) }
         if let result = deferToStubZone(parsed) { return result }
         if let result = unsafe answerFromCache(parsed, hash: hash(slot), query: query, to: output, client: client()) {
@@ -323,7 +321,7 @@ struct AnswerEngine: ~Copyable {
     @inline(__always)
     mutating func answerFromCache(
         _ parsed: ParsedQuery, hash: UInt64, query: UnsafeRawPointer, to output: ResponseBuffer,
-        client: @autoclosure () -> ClientAddress
+        client: @autoclosure () -> IPAddress
     ) -> AnswerResult? {
         guard isRegistryCurrent else { return nil }
         let variant = variant(for: parsed)
@@ -342,6 +340,9 @@ struct AnswerEngine: ~Copyable {
                 if variant == .dnssec, parsed.qtype == .ds { return nil }
                 if parsed.qtype == .ptr {
                     return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
+                }
+                if zones.hasHosts, isOnBlocklist(parsed) {
+                    return unsafe answerBlocked(parsed, query: query, to: output, client: client())
                 }
                 return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
                     ?? deferToForwarder(parsed)
@@ -393,7 +394,7 @@ struct AnswerEngine: ~Copyable {
     /// Whether `client` may query the name in the scratch buffer. Only the enclosing domain is examined, so the result
     /// reveals nothing about the names in it.
     @inline(never)
-    mutating func allows(_ client: ClientAddress, _ parsed: ParsedQuery) -> Bool {
+    mutating func allows(_ client: IPAddress, _ parsed: ParsedQuery) -> Bool {
         self.client = client
         guard let domains = unsafe view.guarded else { return true }
         let hash = unsafe table.hash(foldedBytes, parsed.nameLength)
@@ -450,7 +451,7 @@ struct AnswerEngine: ~Copyable {
         var offset = 0
         while offset < parsed.nameLength {
             let size = unsafe Int(scratch.load(nameOffset &+ offset, as: UInt8.self))
-            if size == 0 { return .missing(zone: zone) }
+            if size == 0 { return isBelowDynamicWildcard(parsed) ? .undetermined : .missing(zone: zone) }
             if isSpecial(at: nameOffset &+ offset &+ 1, size: size) { return .undetermined }
             offset &+= 1 &+ size
         }

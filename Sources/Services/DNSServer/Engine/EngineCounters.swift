@@ -19,6 +19,8 @@ struct EngineCounters {
     var preserved: UInt64 = 0
     /// Responses from hosts files.
     var hosts: UInt64 = 0
+    /// Responses for names on blocklists.
+    var blocked: UInt64 = 0
     /// Responses that the kernel refused to send.
     var unsent: UInt64 = 0
 
@@ -48,6 +50,7 @@ package final class EngineTotals: Sendable {
     private let composed = Atomic<UInt64>(0)
     private let preserved = Atomic<UInt64>(0)
     private let hosts = Atomic<UInt64>(0)
+    private let blocked = Atomic<UInt64>(0)
     private let unsent = Atomic<UInt64>(0)
 
     package init() {}
@@ -66,6 +69,7 @@ package final class EngineTotals: Sendable {
         if counters.composed > 0 { composed.add(counters.composed, ordering: .relaxed) }
         if counters.preserved > 0 { preserved.add(counters.preserved, ordering: .relaxed) }
         if counters.hosts > 0 { hosts.add(counters.hosts, ordering: .relaxed) }
+        if counters.blocked > 0 { blocked.add(counters.blocked, ordering: .relaxed) }
         if counters.unsent > 0 { unsent.add(counters.unsent, ordering: .relaxed) }
     }
 
@@ -79,6 +83,7 @@ package final class EngineTotals: Sendable {
             ("truncated", truncated.load(ordering: .relaxed)), ("dropped", dropped.load(ordering: .relaxed)),
             ("composed", composed.load(ordering: .relaxed)), ("preserved", preserved.load(ordering: .relaxed)),
             ("hosts", hosts.load(ordering: .relaxed)), ("unsent", unsent.load(ordering: .relaxed)),
+            ("blocked", blocked.load(ordering: .relaxed)),
         ]
     }
 }

@@ -11,7 +11,7 @@ struct RequestContext {
     let query: UnsafeRawPointer
     @safe let length: Int
     @safe let transport: AnswerEngine.Transport
-    @safe let client: ClientAddress
+    @safe let client: IPAddress
     var output: ResponseBuffer
 }
 

@@ -1,19 +1,19 @@
 /// Sizes, offsets and bit patterns of the DNS wire format (RFC 1035 §4.1), for the response writers.
 ///
 /// They repeat some of DNSWire's values as literals, because reading another module's constant can cost a call.
-enum WireFormat {
-    static var headerSize: Int { 12 }
+package enum WireFormat {
+    package static var headerSize: Int { 12 }
     /// The size of QTYPE and QCLASS, which follow the name in the question section.
-    static var questionFieldsSize: Int { 4 }
+    package static var questionFieldsSize: Int { 4 }
     /// The size of an OPT record without options.
-    static var optSize: Int { 11 }
+    package static var optSize: Int { 11 }
     /// The size of the code and the length that start an EDNS option.
     static var optionHeaderSize: Int { 4 }
     /// The size of an Extended DNS Error option without text (RFC 8914 §2).
     static var extendedErrorSize: Int { 6 }
     /// The size limit for UDP responses to clients without EDNS.
     static var maxClassicUDPSize: Int { 512 }
-    static var maxTCPSize: Int { 65_535 }
+    package static var maxTCPSize: Int { 65_535 }
 
     /// The two bits that mark a compression pointer. `pointerOffsetMask` selects the offset that it points to.
     static var pointerTag: UInt16 { 0xC000 }

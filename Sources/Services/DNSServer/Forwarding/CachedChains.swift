@@ -5,7 +5,7 @@ import DNSWire
 ///
 /// It has at most one entry for each response in the cache.
 struct CachedChains {
-    private var router: Router?
+    private var router: RouteSelector?
     /// The CNAME targets of the published responses that have any.
     private var targets: [QuestionKey: [[UInt8]]] = [:]
 
@@ -24,7 +24,7 @@ struct CachedChains {
     }
 
     /// Applies new routes, and returns the keys of the published responses that must now be removed.
-    mutating func use(_ router: Router) -> [QuestionKey] {
+    mutating func use(_ router: RouteSelector) -> [QuestionKey] {
         self.router = router
         return targets.filter { isDiverted($0.key, $0.value) }.map(\.key)
     }

@@ -1,24 +1,28 @@
-import DNSClient
-import DNSWire
+package import DNSClient
+package import DNSWire
 
 /// A question that only another server can answer.
-struct ExternalQuestion: Hashable, Sendable {
+package struct ExternalQuestion: Hashable, Sendable {
     /// The name in wire format, in its stored letter case.
     let name: [UInt8]
     let type: RRType
     /// The stub zone whose servers are queried. For other names, the forwarder selects the servers.
     var stubZone: StubZone?
+
+    package init(name: [UInt8], type: RRType, stubZone: StubZone? = nil) {
+        (self.name, self.type, self.stubZone) = (name, type, stubZone)
+    }
 }
 
 /// Another server's response to an `ExternalQuestion`.
-struct ExternalAnswer: Sendable {
-    struct Record: Sendable {
+package struct ExternalAnswer: Sendable {
+    package struct Record: Sendable {
         /// The owner name in wire format.
-        let owner: [UInt8]
-        let type: RRType
-        let ttl: UInt32
+        package let owner: [UInt8]
+        package let type: RRType
+        package let ttl: UInt32
         /// Uncompressed RDATA.
-        let rdata: [UInt8]
+        package let rdata: [UInt8]
 
         /// The type that an RRSIG covers, or the type of any other record.
         var coveredType: RRType { RRSIGFields.coveredType(type, rdata) }
@@ -28,17 +32,17 @@ struct ExternalAnswer: Sendable {
     static let maxTargetTTL: UInt32 = 60
 
     /// NOERROR, NXDOMAIN, or SERVFAIL if no server gave a usable response.
-    let rcode: RCODE
+    package let rcode: RCODE
     /// The CNAME chain and the records of the requested type.
-    var records: [Record] = []
+    package var records: [Record] = []
     /// The SOA of a negative response and, with DNSSEC, its proofs.
-    var authorities: [Record] = []
+    package var authorities: [Record] = []
     var isAuthoritative = false
     /// The server that gave the response, if it is known.
-    var server: UpstreamAddress?
+    package var server: UpstreamAddress?
 
     /// The lowercased names that the CNAMEs lead through, starting with `name`. A loop ends before it repeats a name.
-    func chain(from name: [UInt8]) -> [[UInt8]] {
+    package func chain(from name: [UInt8]) -> [[UInt8]] {
         var targets: [[UInt8]: [UInt8]] = [:]
         for record in records.reversed() where record.type == .cname {
             targets[TreeName.folded(record.owner)] = TreeName.folded(record.rdata)
@@ -66,7 +70,7 @@ struct ExternalAnswer: Sendable {
 
 extension ExternalAnswer {
     /// Reads the forwarder's result, and caps the TTLs at `maxTTL` seconds.
-    init(_ outcome: ForwardOutcome, server: UpstreamAddress? = nil, maxTTL: UInt32 = .max) {
+    package init(_ outcome: ForwardOutcome, server: UpstreamAddress? = nil, maxTTL: UInt32 = .max) {
         func usable(_ rcode: RCODE) -> RCODE { rcode == .noError || rcode == .nxDomain ? rcode : .servFail }
         func convert(_ record: ResourceRecord) -> Record {
             Record(owner: record.owner.wire, type: record.type, ttl: min(record.ttl, maxTTL), rdata: record.rdata)

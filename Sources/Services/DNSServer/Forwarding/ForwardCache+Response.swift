@@ -23,8 +23,8 @@ extension ForwardCache {
             rotating: Range<Int>, since: Int64, until end: Int64
         ) {
             guard body.count <= BodyWriter.maxBytes else { return nil }
-            var answer = ComposedAnswer(type: type, rcode: rcode, authoritative: false)
-            answer.isAuthenticated = isAuthenticated
+            var answer = ComposedAnswer(type: type)
+            (answer.rcode, answer.authoritative, answer.isAuthenticated) = (rcode, false, isAuthenticated)
             answer.cachedSince = since
             answer.validUntil = end - 1
             answer.rotating = rotating

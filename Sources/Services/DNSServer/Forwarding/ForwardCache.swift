@@ -21,8 +21,6 @@ package final class ForwardCache: Sendable {
     let epochs = Epochs()
     /// Address queries for names with fewer labels than this are not forwarded.
     package let ndots: Atomic<Int>
-    /// The names that must not be forwarded because this server sent them upstream to detect a loop.
-    package let loopProbes = LoopProbes()
     private let state = Mutex(State())
     private let clientChanges = Atomic<UInt64>(0)
     private let answered = Atomic<Int>(0)
@@ -58,7 +56,7 @@ package final class ForwardCache: Sendable {
     }
 
     /// Applies new routes, and removes the responses whose CNAME chains now lead to a name with another route.
-    func use(_ router: Router) {
+    func use(_ router: RouteSelector) {
         state.withLock { state in
             for key in state.chains.use(router) { remove(key, &state) }
         }
@@ -151,7 +149,7 @@ struct ForwardCacheReader {
     }
 
     /// Whether a client is allowed recursion.
-    func allows(_ client: ClientAddress) -> Bool {
+    func allows(_ client: IPAddress) -> Bool {
         var index = 0
         while index < clients.count {
             if clients[index].contains(client) { return true }

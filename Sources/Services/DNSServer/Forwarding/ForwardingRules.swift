@@ -15,5 +15,5 @@ struct ForwardingRules: Sendable {
         return sequence(first: name, next: TreeName.parent(of:)).first(where: zones.contains)
     }
 
-    func allows(_ client: ClientAddress) -> Bool { clients?.contains { $0.contains(client) } ?? true }
+    func allows(_ client: IPAddress) -> Bool { clients?.contains { $0.contains(client) } ?? true }
 }

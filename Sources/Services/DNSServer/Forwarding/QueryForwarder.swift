@@ -9,9 +9,14 @@ package protocol QueryForwarder: AnyObject, Sendable {
     var sharedCache: ForwardCache { get }
     /// The outbox for the UDP responses of completion handlers. The forwarder opens a batch around each run of them.
     var outbox: DatagramOutbox { get }
+    /// The maximum number of distinct upstream queries in flight.
+    var maxInFlight: Int { get }
 
     /// Returns the closest forward zone that contains `name`, if any, and the servers that its queries go to.
     func route(for name: OwnerName) -> ForwardRoute
+    /// Whether `query` was sent upstream to detect a loop, and has come back. It must not be forwarded again.
+    func interceptLoopProbe(_ query: [UInt8], from client: IPAddress) -> Bool
+
     /// Returns the result if no upstream query is needed. Never waits.
     func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome?
     /// Returns where the result of `cachedAnswer` comes from, or nil if there is no such result.

@@ -1,7 +1,7 @@
-import DNSWire
+package import DNSWire
 
 /// Where the records of a name come from.
-enum Route: Equatable {
+package enum NameRoute: Equatable {
     /// The hosts files.
     case hosts
     /// One of our domains or zones.
@@ -16,24 +16,24 @@ enum Route: Equatable {
     case unavailable
 
     /// Whether another server must be queried.
-    var isExternal: Bool {
+    package var isExternal: Bool {
         switch self {
         case .stubZone, .forwardZone, .upstreams: true
         case .hosts, .zone, .unavailable: false
         }
     }
 
-    var stubZone: StubZone? { if case .stubZone(let zone) = self { zone } else { nil } }
+    package var stubZone: StubZone? { if case .stubZone(let zone) = self { zone } else { nil } }
 }
 
 /// Decides the route of a name, which is the same for a query and for the target of an alias. It is a snapshot of the
 /// configuration, except for the stub zones.
 ///
 /// The hot path takes the same decisions from the same tables, without creating a router.
-struct Router: Sendable {
-    let zones: ZoneTable
-    let table: NameTable
-    let stubs: StubMatcher?
+package struct RouteSelector: Sendable {
+    package let zones: ZoneTable
+    package let table: NameTable
+    package let stubs: StubMatcher?
     let rules: ForwardingRules
     /// Whether there are default upstreams.
     let hasUpstreams: Bool
@@ -53,11 +53,11 @@ struct Router: Sendable {
     ///   - usesDefaultStubZones: False for a client that may not query the default namespace.
     func route(
         of name: [UInt8], types: Set<RRType>, usesHosts: Bool = true, usesDefaultStubZones: Bool = true
-    ) -> Route {
+    ) -> NameRoute {
         if usesHosts, zones.hostsAnswer(for: name, types: types, table) != nil { return .hosts }
         if let zone = stubs?.zone(for: name, includingDefault: usesDefaultStubZones) { return .stubZone(zone) }
         // The zone table omits the names that a closer forward zone takes from one of our zones.
-        guard let zone = zones.number(of: name, table).flatMap({ zones.zones[$0] }) else {
+        guard let zone = zones.zone(containing: name, table) else {
             return forwardRoute(of: name)
         }
         guard zone.cut(above: name, types: types, table)?.isDelegation == true else { return .zone }
@@ -66,9 +66,16 @@ struct Router: Sendable {
     }
 
     /// Returns the route of a lowercased name for which this server has no records and no stub zone.
-    func forwardRoute(of name: [UInt8]) -> Route {
+    package func forwardRoute(of name: [UInt8]) -> NameRoute {
         if let apex = rules.zone(containing: name) { return .forwardZone(apex) }
         return hasUpstreams ? .upstreams : .unavailable
+    }
+
+    /// Whether a lowercased name is blocked if a query for `question` leads to it. A list never applies to our own
+    /// zones, including their delegations and the targets of their aliases, or to a stub zone.
+    package func blocks(_ name: [UInt8], question: [UInt8]) -> Bool {
+        zones.hosts?.blocks(name, question: question) == true && zones.number(of: name, table) == nil
+            && zones.number(of: question, table) == nil && stubs?.zone(for: name, includingDefault: true) == nil
     }
 
     /// Whether the servers that responded for `name` may not be responsible for one of the CNAME targets in their
@@ -81,7 +88,7 @@ struct Router: Sendable {
             // Only the resolver knows whether an address is registered.
             if type == .ptr, ReverseName.address(target) != nil { return true }
             let route = route(of: target, types: [type])
-            return route != origin && route != .unavailable
+            return route != .unavailable && (route != origin || blocks(target, question: name))
         }
     }
 }
@@ -89,7 +96,7 @@ struct Router: Sendable {
 extension ServedZone {
     /// Returns the delegation or DNAME that covers a lowercased name, if any. DS queries are answered from the parent
     /// side of the cut (RFC 4035 section 3.1.4.1).
-    func cut(above name: [UInt8], types: Set<RRType>, _ table: NameTable) -> ZoneNode? {
+    package func cut(above name: [UInt8], types: Set<RRType>, _ table: NameTable) -> ZoneNode? {
         guard let cut = cut(above: name, table) else { return nil }
         return types == [.ds] && cut.node.nameLength == name.count ? nil : cut
     }

@@ -76,7 +76,7 @@ extension IPNetwork {
 extension SocketAddress {
     /// Whether the address is loopback, private or link-local.
     package var isPrivateUse: Bool {
-        let address = ClientAddress(self)
+        let address = IPAddress(self)
         return IPNetwork.privateUse.contains { $0.contains(address) }
     }
 }

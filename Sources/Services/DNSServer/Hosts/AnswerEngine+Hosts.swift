@@ -1,8 +1,8 @@
 import DNSWire
 
-/// Answers names from hosts files on the worker threads, without locks or allocation.
+/// Answers names from hosts files and blocklists on the worker threads, without locks or allocation.
 ///
-/// SAFETY: the invariants documented on `AnswerEngine` apply. The zone table retains the `HostsTable`, so it stays
+/// SAFETY: the invariants documented on `AnswerEngine` apply. The zone table retains the `HostsLookup`, so it stays
 /// alive while the engine is inside its epoch. The lowercased query name is in the scratch buffer.
 extension AnswerEngine {
     /// Returns nil if the name is not listed, or if the client may not see it. Call this after `allows`.
@@ -10,46 +10,75 @@ extension AnswerEngine {
     /// A name in our zones is visible to all clients of its zone. Any other name is visible to the clients that are
     /// allowed recursion, so that a server with a public zone does not reveal private names.
     @inline(never)
-    mutating func answerFromHosts(
-        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: ClientAddress
-    ) -> AnswerResult? {
-        guard let hosts = unsafe zones.hosts?.takeUnretainedValue() else { return nil }
+    mutating func answerFromHosts(_ request: RequestContext) -> AnswerResult? {
+        let (parsed, client) = (request.parsed, request.client)
+        let (query, output) = unsafe (request.query, request.output)
+        guard let hosts = zones.hosts else { return nil }
         let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
         let name = unsafe Span(_unsafeStart: bytes, count: parsed.nameLength)
         guard let listing = hosts.listing(of: name) else { return nil }
         let zone = enclosingZone(parsed)
         if let zone {
-            if zone.isApex, HostsTable.isReservedAtApex(parsed.qtype) { return nil }
+            if zone.isApex, parsed.qtype.definesZone { return nil }
             // The slow path signs the response.
             if parsed.dnssecOK, zones.isSigned(zone.number) { return nil }
         } else {
             if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
             guard forwardReader.allows(client) else { return nil }
         }
+        guard listing.overrides(parsed.qtype) else { return unsafe compose(request) }
         let isAny = parsed.qtype == .any
         if listing.isReverse {
             guard mayShowTarget(of: listing, in: hosts, to: client) else { return nil }
-            if parsed.qtype == .ptr || isAny {
-                return unsafe writePointer(listing, in: hosts, for: parsed, query: query, to: output)
-            }
+        }
+        counters.hosts &+= 1
+        if listing.isReverse, parsed.qtype == .ptr || isAny {
+            return unsafe writePointer(listing, in: hosts, for: parsed, query: query, to: output)
         }
         var addresses = HostsAddressSet()
-        if parsed.qtype == .a || isAny { hosts.collectAddresses(of: name, isIPv4: true, into: &addresses) }
+        if parsed.qtype == .a || isAny { hosts.collectAddresses(of: name, listing, isIPv4: true, into: &addresses) }
         if parsed.qtype == .aaaa || (isAny && addresses.count == 0) {
-            hosts.collectAddresses(of: name, isIPv4: false, into: &addresses)
+            hosts.collectAddresses(of: name, listing, isIPv4: false, into: &addresses)
         }
         if addresses.count == 0, let zone {
-            counters.hosts &+= 1
             return unsafe writeNegative(.noError, zone: zone.number, for: parsed, query: query, to: output)
         }
         // Outside our zones, NODATA has no SOA record (RFC 2308 §2.2, type 3).
         return unsafe write(addresses, ttl: hosts.ttl, for: parsed, query: query, to: output)
     }
 
+    /// Whether a blocklist has the query name, and no exception applies.
+    @inline(never)
+    func isOnBlocklist(_ parsed: ParsedQuery) -> Bool {
+        guard let hosts = zones.hosts else { return false }
+        let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
+        let name = unsafe Span(_unsafeStart: bytes, count: parsed.nameLength)
+        return hosts.blocks(name)
+    }
+
+    /// Answers a query for a name outside our zones that `isOnBlocklist`. Returns nil if it would not be forwarded.
+    @inline(never)
+    mutating func answerBlocked(
+        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: IPAddress
+    ) -> AnswerResult? {
+        guard forwards, let hosts = zones.hosts else { return nil }
+        if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
+        guard forwardReader.allows(client) else { return nil }
+        if zones.forwardsOnlyZones, view.configuration.forwarding.zone(containing: foldedName(parsed)) == nil {
+            return nil
+        }
+        var addresses = HostsAddressSet()
+        if parsed.qtype == .a || parsed.qtype == .aaaa || parsed.qtype == .any {
+            addresses.insert(.unspecified(isIPv4: parsed.qtype != .aaaa))
+        }
+        counters.blocked &+= 1
+        return unsafe write(addresses, ttl: hosts.ttl, for: parsed, query: query, to: output)
+    }
+
     /// Whether the query name exists because a hosts file lists a name below it (RFC 8020).
     @inline(never)
     func isAboveHostsName(_ parsed: ParsedQuery) -> Bool {
-        guard let hosts = unsafe zones.hosts?.takeUnretainedValue() else { return false }
+        guard let hosts = zones.hosts else { return false }
         let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
         let name = unsafe Span(_unsafeStart: bytes, count: parsed.nameLength)
         // A listed name gets here only if it is hidden from the client.
@@ -74,8 +103,8 @@ extension AnswerEngine {
 
     /// Whether `--namespace-clients` lets the client query the target of a PTR record. This allocates, but only if that
     /// setting is in use.
-    private func mayShowTarget(of listing: HostsTable.Listing, in hosts: HostsTable, to client: ClientAddress) -> Bool {
-        guard !view.domains.isOpenToAll, let owner = view.domains.owner(of: hosts.name(of: listing)) else {
+    private func mayShowTarget(of listing: HostsListing, in hosts: any HostsLookup, to client: IPAddress) -> Bool {
+        guard !view.domains.isOpenToAll, let owner = view.domains.owner(of: Array(hosts.name(of: listing))) else {
             return true
         }
         return view.domains.clients.allow(client, owner)
@@ -110,18 +139,18 @@ extension AnswerEngine {
     }
 
     private mutating func writePointer(
-        _ listing: HostsTable.Listing, in hosts: HostsTable, for parsed: ParsedQuery, query: UnsafeRawPointer,
+        _ listing: HostsListing, in hosts: any HostsLookup, for parsed: ParsedQuery, query: UnsafeRawPointer,
         to output: ResponseBuffer
     ) -> AnswerResult {
         let (out, base) = unsafe (output.bytes, parsed.bodyOffset)
-        let target = hosts.files[listing.file].nameRange(of: listing.entry)
+        let target = hosts.name(of: listing)
         var end = base &+ Self.recordHeaderSize
         guard end &+ target.count &+ parsed.optSize <= output.maxLength else {
             return unsafe finishHostsResponse(answers: 0, of: 1, end: base, for: parsed, query: query, to: out)
         }
         unsafe writeRecordHeader(.ptr, ttl: hosts.ttl, dataSize: target.count, to: out + base)
-        for offset in target {
-            unsafe store(hosts.files[listing.file].names[offset], in: out, at: end)
+        for byte in target {
+            unsafe store(byte, in: out, at: end)
             end &+= 1
         }
         return unsafe finishHostsResponse(answers: 1, of: 1, end: end, for: parsed, query: query, to: out)
@@ -146,7 +175,6 @@ extension AnswerEngine {
             to: out, query: query, rcode: Header.noError,
             flags: Header.authoritative | (answers < total ? Header.truncated : 0), answers: answers, authorities: 0,
             additionals: parsed.optCount)
-        counters.hosts &+= 1
         if answers < total { counters.truncated &+= 1 }
         if total == 0 { counters.nodata &+= 1 } else { counters.answered &+= 1 }
         return unsafe .response(length: appendOPT(for: parsed, to: out, at: end))

@@ -1,7 +1,7 @@
 import DNSWire
 import RegistryStore
 
-/// An engine's working memory for one routed response.
+/// An engine's working memory for one response with a selection.
 ///
 /// SAFETY: the block has `size` bytes. A body has at most 65,000 bytes and a record at least 11, so record indices and
 /// positions are below `maxRecords`, and body offsets fit in 16 bits.
@@ -37,7 +37,7 @@ struct RecordSelection {
     }
 }
 
-/// Writes the responses of blocks with `Flag.routed`, one selected record at a time.
+/// Writes the responses of blocks with `Flag.selects`, one selected record at a time.
 ///
 /// SAFETY: the invariants documented on `AnswerEngine` apply. Each record is copied only after checking that it ends
 /// within `room`, and all other stores are inside records that have been copied.
@@ -48,7 +48,7 @@ extension AnswerEngine {
 
     @inline(never)
     mutating func write(
-        routed block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+        selecting block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
     ) -> AnswerResult {
         let out = unsafe output.bytes
         let base = parsed.bodyOffset
@@ -103,7 +103,7 @@ extension AnswerEngine {
             selection.setRecord(count, at: count)
             count &+= 1
         }
-        block.routing.select(random: nextRandom()) { candidate in
+        block.selection.select(random: nextRandom()) { candidate in
             selection.setRecord(aliases &+ candidate, at: count)
             count &+= 1
         }
@@ -179,15 +179,15 @@ extension AnswerEngine {
         ofAnswers answers: Int, of block: AnswerBlock, to body: UnsafeMutableRawPointer, bodyOffset base: Int,
         at answerBytes: Int, room: Int
     ) -> (count: Int, bytes: Int) {
-        let (selection, routing, aliases) = (selection, block.routing, block.firstRotating)
+        let (selection, table, aliases) = (selection, block.selection, block.firstRotating)
         let source = unsafe block.body
-        let placeholder = WireFormat.pointerTag | UInt16(truncatingIfNeeded: RoutingPlan.targetPlaceholder)
+        let placeholder = WireFormat.pointerTag | UInt16(truncatingIfNeeded: SelectionPlan.targetPlaceholder)
         for position in aliases..<answers {
-            selection.setMarked(false, record: routing.additionals(of: selection.record(at: position) &- aliases).start)
+            selection.setMarked(false, record: table.additionals(of: selection.record(at: position) &- aliases).start)
         }
         var (count, bytes) = (0, answerBytes)
         for position in aliases..<answers {
-            var (record, end) = routing.additionals(of: selection.record(at: position) &- aliases)
+            var (record, end) = table.additionals(of: selection.record(at: position) &- aliases)
             // Several SRV records may have the same target.
             guard record < end, !selection.isMarked(record: record) else { continue }
             selection.setMarked(true, record: record)

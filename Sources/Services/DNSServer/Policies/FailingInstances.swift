@@ -44,15 +44,15 @@ struct FailingInstances {
 }
 
 /// The inputs and the result of a service's fail-open policy.
-struct FailOpenState: Sendable {
-    let percent: Int
-    let healthy: Int
+package struct FailOpenState: Sendable {
+    package let percent: Int
+    package let healthy: Int
     let failing: Int
 
     /// The instances that are UP, not drained and not waiting for their first successful check.
-    var eligible: Int { healthy + failing }
+    package var eligible: Int { healthy + failing }
 
-    var isOpen: Bool { healthy * 100 < percent * eligible }
+    package var isOpen: Bool { healthy * 100 < percent * eligible }
 }
 
 extension Entry {
@@ -69,5 +69,5 @@ extension Entry {
 
 extension Change {
     /// Whether the change is about a routing policy or about an instance that can fail open.
-    var affectsRouting: Bool { previous?.isPolicyOrFailing == true || current?.isPolicyOrFailing == true }
+    var affectsPolicies: Bool { previous?.isPolicyOrFailing == true || current?.isPolicyOrFailing == true }
 }

@@ -1,10 +1,10 @@
-/// The precomputed numbers from which each response selects its records. `RoutingTable` is its packed form.
+/// The precomputed numbers from which each response selects its records. `SelectionTable` is its packed form.
 ///
 /// The first record is drawn with a probability proportional to its weight. With a limit, the others are found by
 /// systematic sampling: each candidate has an interval on a circle, of at most `unit` and otherwise proportional to its
 /// weight, and the response has the candidates at `limit` points that are `unit` apart. No interval can contain two
 /// points, and each candidate appears with a probability of its interval's length divided by `unit`.
-struct RoutingPlan: Sendable {
+package struct SelectionPlan: Sendable {
     struct Candidate: Sendable {
         /// The sum of the scaled weights up to and including this candidate.
         let weightEnd: UInt32
@@ -26,13 +26,13 @@ struct RoutingPlan: Sendable {
     private static let minWeight = 1e-6
 
     /// The number of candidates in each response.
-    let limit: Int
+    package let limit: Int
     /// False if all candidates are equally likely.
     let isWeighted: Bool
     private(set) var candidates: [Candidate] = []
 
     /// - Parameter weights: The weight of each candidate, in descending order if `isWeighted` is true.
-    init(weights: [Double], isWeighted: Bool, limit: Int, additionals: [Range<Int>]) {
+    package init(weights: [Double], isWeighted: Bool, limit: Int, additionals: [Range<Int>]) {
         self.limit = min(limit, weights.count)
         self.isWeighted = isWeighted && weights.first != weights.last
         let weights = weights.map { self.isWeighted ? max($0, Self.minWeight) : 1 }

@@ -1,10 +1,10 @@
-/// A `RoutingPlan` as it is stored after the body of an `AnswerBlock` with `Flag.routed`. It selects the records of
+/// A `SelectionPlan` as it is stored after the body of an `AnswerBlock` with `Flag.selects`. It selects the records of
 /// each response.
 ///
 /// SAFETY: `store` writes a header and `count` entries into `size(count:)` bytes, and `count` is at least 1. Every
 /// candidate index that is read is below `count`. A table is valid for as long as its block is.
 @safe
-struct RoutingTable {
+struct SelectionTable {
     private let block: RawBlock
     /// The number of candidates.
     private let count: Int
@@ -16,7 +16,7 @@ struct RoutingTable {
         static var entries: Int { 4 }
     }
 
-    /// Byte offsets within a candidate's entry. See `RoutingPlan.Candidate`.
+    /// Byte offsets within a candidate's entry. See `SelectionPlan.Candidate`.
     private enum Field {
         /// `UInt32` each.
         static var weightEnd: Int { 0 }
@@ -38,7 +38,7 @@ struct RoutingTable {
     }
 
     /// Fills the table. The plan must have `count` candidates.
-    func store(_ plan: RoutingPlan) {
+    func store(_ plan: SelectionPlan) {
         unsafe block.store(UInt16(plan.limit), at: Offset.limit)
         unsafe block.store(UInt16(plan.isWeighted ? 1 : 0), at: Offset.isWeighted)
         for (index, candidate) in plan.candidates.enumerated() {
@@ -82,7 +82,7 @@ struct RoutingTable {
             choose(candidate)
             chosen &+= 1
             guard chosen < limit else { return }
-            point &+= RoutingPlan.unit
+            point &+= SelectionPlan.unit
             candidate = min(candidate &+ 1, count &- 1)
             if point >= circle { (point, candidate) = (point &- circle, 0) }
             if word(Field.intervalEnd, of: candidate) <= point {
@@ -135,16 +135,16 @@ struct RoutingTable {
     }
 }
 
-extension RoutingPlan {
+extension SelectionPlan {
     /// Makes up to `maxCount` selections in advance. They are spread evenly, so that choosing one of them at random
     /// approximates the plan closely. `isExact` is true if it makes no difference at all.
-    func draw(atMost maxCount: Int) -> (selections: [[Int]], isExact: Bool) {
+    package func draw(atMost maxCount: Int) -> (selections: [[Int]], isExact: Bool) {
         let isExact = !isWeighted && candidates.count <= maxCount
         let count = UInt64(isExact ? candidates.count : maxCount)
         // SAFETY: the block has the size of the table, which is used only within this function.
-        let block = unsafe RawBlock.allocate(RoutingTable.size(count: candidates.count))
+        let block = unsafe RawBlock.allocate(SelectionTable.size(count: candidates.count))
         defer { unsafe block.free() }
-        let table = unsafe RoutingTable(block, count: candidates.count)
+        let table = unsafe SelectionTable(block, count: candidates.count)
         table.store(self)
         let offset = UInt64(isExact ? 1 << 31 : UInt32.random(in: .min ... .max))
         let selections = (0..<count).map { stratum in

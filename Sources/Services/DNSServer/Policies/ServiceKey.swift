@@ -1,11 +1,11 @@
 import DNSWire
-import RegistryStore
+package import RegistryStore
 
 /// Identifies the service that a routing policy applies to. Like DNS names, it ignores case.
-struct ServiceKey: Hashable, Sendable {
+package struct ServiceKey: Hashable, Sendable {
     let tenant: Int
     /// The lowercased service name.
-    let name: String
+    package let name: String
 
     init(tenant: Int, name: String) {
         self.tenant = tenant
@@ -33,7 +33,7 @@ extension EntryNames {
     }
 
     /// Returns the service whose name `SERVICE.DOMAIN` includes an entry. Fail-open counts the entry for that service.
-    func service(of entry: Entry) -> ServiceKey? {
+    package func service(of entry: Entry) -> ServiceKey? {
         guard let tenant = domains.number(of: entry.namespace) else { return nil }
         if let instance = entry.instance { return ServiceKey(tenant: tenant, name: instance.service) }
         let domain = domains.tenants[tenant].domain.wire

@@ -1,12 +1,12 @@
-import RegistryStore
+package import RegistryStore
 
 /// Applies policy changes, and adds failing instances to the tree while their service is failing open.
 ///
 /// The number of healthy instances comes from the tree's member counts, so a health transition costs the same for any
 /// size of service. Only crossing the threshold visits the failing instances.
 extension ViewState {
-    /// Applies a change for which `Change.affectsRouting` is true. Returns whether it is visible in the DNS.
-    mutating func applyRouting(_ named: NamedChange) -> Bool {
+    /// Applies a change for which `Change.affectsPolicies` is true. Returns whether it is visible in the DNS.
+    mutating func applyPolicyChange(_ named: NamedChange) -> Bool {
         let change = named.change
         if change.namespace.kind == .policies {
             guard let service = (change.current ?? change.previous).flatMap(names.service(ofPolicy:)) else {
@@ -56,7 +56,7 @@ extension ViewState {
     }
 
     /// Returns nil if the service has no fail-open policy.
-    func failOpenState(of service: ServiceKey) -> FailOpenState? {
+    package func failOpenState(of service: ServiceKey) -> FailOpenState? {
         guard let percent = tree.policies[service]?.failOpenPercent else { return nil }
         let count = failing.count(of: service)
         let healthy = tree.memberCount(of: service) - (failing.isOpen(service) ? count : 0)
@@ -64,7 +64,7 @@ extension ViewState {
     }
 
     /// Whether an entry resolves, either normally or because its service is failing open.
-    func serves(_ entry: Entry) -> Bool {
+    package func serves(_ entry: Entry) -> Bool {
         entry.isAnswered || failing.openCount > 0 && failingService(of: entry).map(failing.isOpen) == true
     }
 

@@ -1,5 +1,4 @@
 import RegistryStore
-import SourceAttributes
 
 /// Stores the routing policies, and invalidates the responses that they affect.
 extension ViewTree {
@@ -33,7 +32,7 @@ extension ViewTree {
     }
 
     /// Returns the service that the first label of a name spells, if the service has a policy.
-    func serviceWithPolicy(namedBy node: NameNode) -> ServiceKey? {
+    package func serviceWithPolicy(namedBy node: NameNode) -> ServiceKey? {
         guard !policies.isEmpty, let service = ownName(of: node).flatMap(entryNames.service(namedBy:)) else {
             return nil
         }
@@ -41,7 +40,7 @@ extension ViewTree {
     }
 
     /// Whether a policy may select or order these members, in which case they need the general path.
-    func mayRoute(_ members: [PlainMember]) -> Bool {
+    func maySelect(_ members: [PlainMember]) -> Bool {
         guard !policies.isEmpty, members.count > 1, let service = service(of: members[0]),
             let policy = policies[service], service == self.service(of: members[members.count - 1])
         else { return false }

@@ -7,7 +7,7 @@ extension AnswerEngine {
     @inline(__always)
     func finish(
         _ result: AnswerResult, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
-        transport: Transport, client: @autoclosure () -> ClientAddress
+        transport: Transport, client: @autoclosure () -> IPAddress
     ) -> AnswerResult {
         guard case .response(let responseLength) = result,
             currentQuery.wantsResponseOptions
@@ -21,7 +21,7 @@ extension AnswerEngine {
     @inline(never)
     private func finish(
         responseLength: Int, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
-        transport: Transport, client: ClientAddress
+        transport: Transport, client: IPAddress
     ) -> AnswerResult {
         let parsed = currentQuery
         let request = ResponseFinisher.Request(
@@ -40,7 +40,7 @@ extension AnswerEngine {
 
 extension UDPSizes {
     /// Returns the maximum size in bytes of a finished response. Unlike `limit`, it includes the cookie.
-    func maxLength(_ parsed: ParsedQuery, client: ClientAddress) -> Int {
+    func maxLength(_ parsed: ParsedQuery, client: IPAddress) -> Int {
         parsed.disposition == .answerSome
             ? Self.maxAnyResponse : limit(parsed, client: client) &+ parsed.cookieOptionSize
     }

@@ -28,7 +28,7 @@ package struct CookieSecret: Hashable, Sendable {
     /// Returns the Hash sub-field of a server cookie. All numbers hold their bytes in network order.
     ///
     /// - Parameter header: The Version, Reserved and Timestamp sub-fields.
-    func hash(clientCookie: UInt64, header: UInt64, client: ClientAddress) -> UInt64 {
+    func hash(clientCookie: UInt64, header: UInt64, client: IPAddress) -> UInt64 {
         // SipHash reads and writes little-endian words.
         var hash = KeyedHash(key)
         hash.append(clientCookie.byteSwapped)
@@ -37,8 +37,8 @@ package struct CookieSecret: Hashable, Sendable {
             let address = UInt32(truncatingIfNeeded: client.bits)
             return hash.value(tail: UInt64(address.byteSwapped), tailByteCount: 4).byteSwapped
         }
-        hash.append(UInt64(truncatingIfNeeded: client.bits >> 64).byteSwapped)
-        hash.append(UInt64(truncatingIfNeeded: client.bits).byteSwapped)
+        hash.append(client.high.byteSwapped)
+        hash.append(client.low.byteSwapped)
         return hash.value().byteSwapped
     }
 }

@@ -50,7 +50,7 @@ final class PrefixRateLimiter: @unchecked Sendable {
     /// - Parameters:
     ///   - rate: Events per second, at least 1.
     ///   - now: The time in monotonic milliseconds.
-    func admit(_ client: ClientAddress, rate: Int, now: Int64) -> Bool {
+    func admit(_ client: IPAddress, rate: Int, now: Int64) -> Bool {
         var hasher = KeyedHash(key)
         hasher.append(client.rateLimitPrefix)
         let hash = hasher.value()
@@ -80,7 +80,7 @@ final class PrefixRateLimiter: @unchecked Sendable {
     }
 }
 
-extension ClientAddress {
+extension IPAddress {
     /// The /24 or /56 prefix as a number. The top bit separates the address families.
     fileprivate var rateLimitPrefix: UInt64 {
         isIPv4 ? 1 << 63 | UInt64(truncatingIfNeeded: bits) >> 8 : UInt64(truncatingIfNeeded: bits >> 72)

@@ -10,7 +10,7 @@ struct ResponseFinisher: ~Copyable, Sendable {
         /// The size of the query in bytes.
         let length: Int
         let transport: AnswerEngine.Transport
-        let client: ClientAddress
+        let client: IPAddress
         /// The time in monotonic milliseconds.
         let now: Int64
         let unixSeconds: Int64
@@ -69,6 +69,7 @@ struct ResponseFinisher: ~Copyable, Sendable {
     ///
     /// - Parameter maxLength: The size in bytes of the largest response that the client accepts.
     /// - Returns: The new length, or 0 if the response must be dropped.
+    @inline(__always)
     func finish(
         _ response: inout MutableRawSpan, length: Int, for request: Request, query: RawSpan,
         maxLength: @autoclosure () -> Int
@@ -140,5 +141,6 @@ struct ResponseFinisher: ~Copyable, Sendable {
         return limits.limitLargeResponse(to: client, rate: configuration.amplificationLimit, now: request.now)
     }
 
-    private func isPrivate(_ client: ClientAddress) -> Bool { privateNetworks.contains { $0.contains(client) } }
+    @inline(__always)
+    private func isPrivate(_ client: IPAddress) -> Bool { privateNetworks.contains { $0.contains(client) } }
 }

@@ -50,7 +50,7 @@ final class ResponseLimits: Sendable {
     /// Applies `--rate-limit` to a response.
     ///
     /// - Parameter slip: One in this many responses over the limit is truncated instead of dropped; 0 for none.
-    func limitResponse(to client: ClientAddress, rate: Int, slip: Int, now: Int64) -> Action {
+    func limitResponse(to client: IPAddress, rate: Int, slip: Int, now: Int64) -> Action {
         if allResponses.admit(client, rate: rate, now: now) { return .send }
         log("limiting the rate of DNS responses to a network (--rate-limit)", client, rate: rate, now: now)
         // Multiples of the golden ratio are evenly spread but have no period. With a plain "every second response",
@@ -65,7 +65,7 @@ final class ResponseLimits: Sendable {
     }
 
     /// Applies `--amplification-limit` to a large response.
-    func limitLargeResponse(to client: ClientAddress, rate: Int, now: Int64) -> Action {
+    func limitLargeResponse(to client: IPAddress, rate: Int, now: Int64) -> Action {
         if largeResponses.admit(client, rate: rate, now: now) { return .send }
         log("truncating large DNS responses to a network (--amplification-limit)", client, rate: rate, now: now)
         truncated.add(1, ordering: .relaxed)
@@ -75,7 +75,7 @@ final class ResponseLimits: Sendable {
     func countInvalidCookie() { invalidCookies.add(1, ordering: .relaxed) }
 
     @inline(__always)
-    private func log(_ message: StaticString, _ client: ClientAddress, rate: Int, now: Int64) {
+    private func log(_ message: StaticString, _ client: IPAddress, rate: Int, now: Int64) {
         let due = nextLineAt.load(ordering: .relaxed)
         guard now >= due,
             nextLineAt.compareExchange(expected: due, desired: now + Self.millisecondsBetweenLines, ordering: .relaxed)

@@ -78,7 +78,7 @@ package final class ResponseProtection: Sendable {
     ///
     /// - Parameter reserved: The number of bytes to leave free for a signature.
     func finish(
-        _ response: [UInt8], for query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress,
+        _ response: [UInt8], for query: [UInt8], transport: AnswerEngine.Transport, client: IPAddress,
         reserving reserved: Int = 0
     ) -> [UInt8] {
         guard !response.isEmpty else { return response }
@@ -98,7 +98,7 @@ package final class ResponseProtection: Sendable {
 
     private func finish(
         _ response: [UInt8], for parsed: ParsedQuery, _ query: [UInt8], _ transport: AnswerEngine.Transport,
-        _ client: ClientAddress, _ reserved: Int, with finisher: borrowing ResponseFinisher
+        _ client: IPAddress, _ reserved: Int, with finisher: borrowing ResponseFinisher
     ) -> [UInt8] {
         let request = ResponseFinisher.Request(
             parsed: parsed, length: query.count, transport: transport, client: client,

@@ -1,7 +1,7 @@
 import DNSWire
 
 /// Verifies and issues interoperable server cookies (RFC 7873, RFC 9018). It stores nothing about clients.
-struct ServerCookies: Sendable {
+package struct ServerCookies: Sendable {
     /// The cookie for a response, and what the query's cookie proved.
     struct Cookie {
         enum Status {
@@ -23,7 +23,7 @@ struct ServerCookies: Sendable {
     /// The length of a client cookie and a server cookie together, in bytes.
     static var length: Int { 24 }
     /// The size of the option in a response, including its code and length.
-    static var optionSize: Int { WireFormat.optionHeaderSize &+ length }
+    package static var optionSize: Int { WireFormat.optionHeaderSize &+ length }
     private static var clientCookieLength: Int { 8 }
     private static var version: UInt64 { 1 }
     /// The ages in seconds at which a cookie is accepted, and the age at which it is replaced (RFC 9018 §4.3).
@@ -38,7 +38,7 @@ struct ServerCookies: Sendable {
     /// Checks the cookie of a query that has one, and returns the cookie for the response.
     ///
     /// A recent cookie is returned unchanged, so the usual cases cost one hash.
-    func cookie(for parsed: ParsedQuery, in query: RawSpan, client: ClientAddress, unixSeconds: Int64) -> Cookie {
+    func cookie(for parsed: ParsedQuery, in query: RawSpan, client: IPAddress, unixSeconds: Int64) -> Cookie {
         let clientCookie = query.uint64(at: parsed.cookieOffset)
         let now = UInt32(truncatingIfNeeded: unixSeconds)
         var status: Cookie.Status = parsed.cookieLength == Self.clientCookieLength ? .clientOnly : .invalid

@@ -1,6 +1,6 @@
 import DNSWire
 
-/// Answers the names of the `ProvidedDomain` from its cache, without locks or allocation.
+/// Answers the names of provided domains from their cache, without locks or allocation.
 ///
 /// SAFETY: the invariants documented on `AnswerEngine` apply. The lowercased query name is in the scratch buffer, and
 /// each of its suffixes is followed by the same zero padding.
@@ -17,7 +17,7 @@ extension AnswerEngine {
             let (rest, left) = unsafe (foldedBytes + offset, parsed.nameLength &- offset)
             let restHash = unsafe offset == 0 ? hash : table.hash(rest, left)
             if let node = unsafe cache.table.find(rest, left, restHash) {
-                let lastChange = cache.domain.lastChange(inScope: node.number)
+                let lastChange = cache.lastChange(at: node)
                 if let block = current(ProvidedResponses.missingType, .plain, at: node, since: lastChange) {
                     // The slow path adds the proof.
                     if variant == .dnssec, zones.isSigned(block.zone) { return nil }

@@ -11,8 +11,8 @@ import Synchronization
 @safe
 package final class ProvidedDomain: NameScheme, @unchecked Sendable {
     package let name: OwnerName
-    let summary: String
-    let source: AnswerExplanation.Source
+    package let summary: String
+    package let source: AnswerSource
     let provider: any RecordProvider
     private let ttlSeconds: Atomic<UInt32>
     private let changes = Atomic<UInt64>(0)
@@ -22,7 +22,7 @@ package final class ProvidedDomain: NameScheme, @unchecked Sendable {
     ///   - summary: What the names are called in explanations.
     ///   - ttl: The TTL of records and of negative responses, in seconds.
     package init(
-        _ name: OwnerName, summary: String, source: AnswerExplanation.Source, ttl: UInt32, provider: any RecordProvider
+        _ name: OwnerName, summary: String, source: AnswerSource = .local, ttl: UInt32, provider: any RecordProvider
     ) {
         self.name = name
         self.summary = summary
@@ -63,27 +63,12 @@ package final class ProvidedDomain: NameScheme, @unchecked Sendable {
 
     // MARK: NameScheme
 
-    var permanentNames: [[UInt8]] { [] }
+    package var permanentNames: [[UInt8]] { [] }
 
     /// It is not a registry domain, so its names resolve whatever the state of the registry is.
-    var authority: ServedZone.Authority {
-        let (apex, ttl) = (name.wire, ttl)
-        let server = TreeName.make(labels: [Array("ns".utf8), Array("dns".utf8)], under: apex)
-        let mail = TreeName.make(labels: [Array("hostmaster".utf8)], under: apex)
-        return ServedZone.Authority(
-            apex: apex, mname: server ?? apex, rname: mail ?? apex, serial: nil, timers: (7_200, 1_800, 86_400, ttl),
-            ttl: ttl, negativeTTL: ttl, isDomain: false)
+    package var authority: ServedZone.Authority {
+        let ttl = ttl
+        return ServedZone.Authority(apex: name.wire, timers: (7_200, 1_800, 86_400, ttl), ttl: ttl, isDomain: false)
     }
 
-    func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult {
-        resolver.findProvided(in: self, zone: zone, &lookup)
-    }
-}
-
-extension ViewConfiguration {
-    /// Serves a provided domain, and adds it to the default namespace. A view has at most one.
-    package mutating func serve(_ domain: ProvidedDomain) {
-        providedDomain = domain
-        add(domain)
-    }
 }

@@ -1,12 +1,13 @@
 import DNSWire
 
-/// The response cache of the `ProvidedDomain`. Readers use it lock-free, and a change invalidates only its own scope.
+/// The response cache of all provided domains. Readers use it lock-free, and a change invalidates only its own scope.
 ///
 /// NXDOMAIN is cached at the highest missing ancestor, so one entry such as `com.svc.cluster.local` covers every name
 /// that a search path produces below it. When the cache is full, random names are evicted.
 final class ProvidedResponses: Sendable {
     /// Where a response is cached, and what it depends on.
     struct Key {
+        let domain: ProvidedDomain
         var name: [UInt8]
         let scope: ChangeScope
         /// The domain's change count before the data was read.
@@ -19,7 +20,7 @@ final class ProvidedResponses: Sendable {
 
     /// The cache's contents, protected by the view's lock.
     struct Usage {
-        /// Each node's number is its scope.
+        /// Each node's number is the index of its domain times `ChangeScope.count`, plus its scope.
         fileprivate var names: [NameNode] = []
         fileprivate(set) var usedBytes = 0
         fileprivate(set) var evictions = 0
@@ -30,32 +31,41 @@ final class ProvidedResponses: Sendable {
     /// This cache may use `1 / share` of the memory for all responses.
     private static let share = 3
 
-    let domain: ProvidedDomain
+    private let domains: [ProvidedDomain]
     /// The names that have cached responses. It uses the same hashes as the view's table.
     let table: NameTable
 
     /// - Parameter seed: The seed of the view's table.
-    init(_ domain: ProvidedDomain, seed: UInt64, answers: AnswerMemory) {
-        self.domain = domain
+    init(_ domains: [ProvidedDomain], seed: UInt64, answers: AnswerMemory) {
+        self.domains = domains
         table = NameTable(seed: seed, answers: answers)
     }
 
     deinit { table.freeNames() }
 
+    /// Returns the number of the latest change that affects the responses at a node of `table`.
+    @inline(__always)
+    func lastChange(at node: NameNode) -> UInt64 {
+        domains[Int(node.number) / ChangeScope.count].lastChange(inScope: node.number)
+    }
+
     /// Publishes a response, or returns false if there is no room. Call this under the view's lock.
     func publish(_ answer: AnswerBlock, as key: Key, _ state: inout ViewState) -> Bool {
         let limit = table.answers.limit / Self.share
         let needed = answer.allocatedBytes + NameNode.size(key.name.count)
-        guard needed <= limit else { return false }
+        guard needed <= limit, let index = domains.firstIndex(where: { $0 === key.domain }) else { return false }
         while state.providedUse.usedBytes + needed > limit, evictOne(&state) {}
         guard state.tree.makeRoom(for: answer, state.zones) else { return false }
         let epochs = state.tree.epochs
         if let node = table.find(key.name) {
+            // An address may have moved to another domain, whose changes this node does not follow.
+            guard Int(node.number) / ChangeScope.count == index else { return false }
             state.providedUse.usedBytes -= node.responseBytes
             node.publish(answer, &state.tree.retired, epochs)
             state.providedUse.usedBytes += node.responseBytes
         } else {
-            let node = NameNode.make(name: key.name, hash: table.hash(key.name), number: key.scope.number)
+            let number = UInt32(index * ChangeScope.count) + key.scope.number
+            let node = NameNode.make(name: key.name, hash: table.hash(key.name), number: number)
             node.publish(answer, &state.tree.retired, epochs)
             table.insert(node, node.hash, &state.tree.retired, epochs)
             state.providedUse.names.append(node)
@@ -80,9 +90,9 @@ final class ProvidedResponses: Sendable {
 }
 
 extension DNSView {
-    /// Caches the outcome of a lookup in the provided domain. Returns the reply if it is a cached response, and nil if
+    /// Caches the outcome of a lookup in a provided domain. Returns the reply if it is a cached response, and nil if
     /// the caller must build the reply.
-    func cacheProvided(_ resolution: Resolution, _ lookup: Lookup, _ base: Base) -> Reply? {
+    func cacheProvided(_ resolution: ComposedResult, _ lookup: Lookup, _ base: Base) -> Reply? {
         // An alias chain depends on names in other scopes.
         guard let key = lookup.providedKey, !lookup.dependsOnOthers, lookup.externals.isEmpty else { return nil }
         var answer: ComposedAnswer
@@ -104,7 +114,7 @@ extension DNSView {
         return key.isMissing ? .nxdomain(zone: key.zone) : .published(block)
     }
 
-    /// The memory that the provided domain's cached responses use, and the number of names that were evicted.
+    /// The memory that the provided domains' cached responses use, and the number of names that were evicted.
     package var providedCacheUsage: (bytes: Int, evictions: Int) {
         read { ($0.providedUse.usedBytes, $0.providedUse.evictions) }
     }

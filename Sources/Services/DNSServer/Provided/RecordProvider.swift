@@ -16,6 +16,10 @@ package protocol RecordProvider: Sendable {
     func explain(_ labels: [String]) -> String
 }
 
+extension RecordProvider {
+    package func pointers(to address: ServiceHost) -> (targets: [OwnerName], scope: ChangeScope)? { nil }
+}
+
 /// A group of names whose cached responses are invalidated together. Unrelated groups may share a scope, which only
 /// causes some responses to be composed again.
 package struct ChangeScope: Hashable, Sendable {

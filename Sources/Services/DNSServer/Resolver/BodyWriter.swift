@@ -5,18 +5,18 @@ import RegistryStore
 ///
 /// Compression is minimal: a name's suffix may point into the question, and an owner name may point to a target written
 /// earlier. RDATA names are compressed only where RFC 3597 section 4 allows (`compressible`).
-struct BodyWriter {
+package struct BodyWriter {
     /// The query name in wire format, in the view's letter case. Pointers assume that it is at offset 12.
     private let question: [UInt8]
     /// The message offset of the body: after the 12-byte header, the query name, QTYPE and QCLASS.
     private let base: Int
-    private(set) var body: [UInt8] = []
-    private(set) var records: [ComposedAnswer.Record] = []
+    package private(set) var body: [UInt8] = []
+    package private(set) var records: [ComposedAnswer.Record] = []
     /// The wire form and message offset of the last record's target.
-    private(set) var lastTarget: (name: [UInt8], offset: Int)?
+    package private(set) var lastTarget: (name: [UInt8], offset: Int)?
 
     /// - Parameter count: The estimated number of records.
-    init(question: [UInt8], expecting count: Int = 1) {
+    package init(question: [UInt8], expecting count: Int = 1) {
         self.question = question
         records.reserveCapacity(count)
         body.reserveCapacity(count * 64)

@@ -1,15 +1,16 @@
-import DNSWire
-import RegistryStore
+package import DNSWire
+package import RegistryStore
 
-/// The flags of a query that decide whether other servers are queried for it.
-struct QueryFlags {
-    var isRecursionDesired = true
+/// The flags of a query that affect how it is resolved.
+package struct QueryFlags {
+    package var isRecursionDesired = true
     /// Whether the query has the loop option, which a server adds when it forwards a query to a stub zone.
     var isFromStubZone = false
+    package var isCheckingDisabled = false
 }
 
 /// The inputs and accumulated state for resolving one query from the view.
-struct Lookup {
+package struct Lookup {
     /// A sample cannot show that the whole set belongs to one service, so only the name's own policy may apply to it.
     struct Sample {
         /// The service that the name's first label spells, if it has a policy.
@@ -17,81 +18,86 @@ struct Lookup {
     }
 
     /// The lowercased query name in wire format. It is replaced while an alias target is resolved like a query.
-    var question: [UInt8]
+    package var question: [UInt8]
     /// The query type. For an ANY query, this is set to each candidate type in turn.
-    var type: RRType
+    package var type: RRType
     /// The variant of the response to compose.
     var variant = ResponseVariant.plain
     /// The client's address. Cached responses must not depend on it.
-    let client: ClientAddress
+    package let client: IPAddress
     /// The tenant whose names the response may show. See `Domains`.
-    var tenant: Int?
-    var flags = QueryFlags()
+    package var tenant: Int?
+    package var flags = QueryFlags()
     let deadlines: LeaseDeadlines
     /// The current time in monotonic milliseconds.
-    let now: Int64
+    package let now: Int64
     /// The current Unix time in seconds, used for the SOA serial.
-    let unixSeconds: Int64
+    package let unixSeconds: Int64
     /// The upstream responses, when a deferred query is retried.
-    let externals: [ExternalQuestion: ExternalAnswer]
+    package let externals: [ExternalQuestion: ExternalAnswer]
     /// Another server's response to the query itself, if its CNAME chain may continue on another route.
-    let forwardedAnswer: ExternalAnswer?
+    package let forwardedAnswer: ExternalAnswer?
     /// The names that were followed before `question`, while it is an alias target.
-    var outerChain: [[UInt8]] = []
+    package var outerChain: [[UInt8]] = []
     /// False if the response may differ between clients, or must not be cached for another reason.
-    var isCacheable = true
+    package var isCacheable = true
     /// The tree node for the query name when the lookup began.
     var node: NameNode?
     /// Whether a name was removed before its registrations could be read.
     var hasLostName = false
     /// The number of tree names visited so far.
-    var steps = 0
+    package var steps = 0
     /// How many names the calling thread can afford to visit; nil for no limit.
-    var stepBudget: Int?
+    package var stepBudget: Int?
     /// Set when a walk was skipped because of `stepBudget`. The result is then incomplete and must be discarded.
-    var slowPriority: SlowQueryQueue.Priority?
+    package var slowPriority: SlowQueryQueue.Priority?
     /// Whether the calling thread may compute signatures.
-    var maySign = false
+    package var maySign = false
     /// Set when an RRset could not be signed. The result must then be discarded.
-    var missingSignature: MissingSignature?
+    package var missingSignature: MissingSignature?
     /// Whether clients can invent any number of names of this form that all need the same walk.
-    var isOpenEnded = false
+    package var isOpenEnded = false
     /// Whether the registry is loaded and known to be current.
     var knowsRegistry = true
     /// Whether a source of the default namespace had yet to be loaded when the lookup began.
     var awaitsSource = false
+    /// Whether the registry lacked replicated entries when the lookup began.
+    var lacksEntries = false
     /// Whether a name was looked up in a `RecordProvider` that has yet to be loaded.
     var awaitsProvider = false
     /// Where the response is cached, if the query name is in the `ProvidedDomain`.
     var providedKey: ProvidedResponses.Key?
     /// The questions that must be forwarded before the response can be completed.
-    var missing: Set<ExternalQuestion> = []
+    package var missing: Set<ExternalQuestion> = []
     /// Whether the response depends on names outside the query name's subtree.
-    var dependsOnOthers = false
+    package var dependsOnOthers = false
     /// When the response must be recomposed, in monotonic milliseconds. Set for samples of large sets, for example.
-    var validUntil = Int64.max
+    package var validUntil = Int64.max
     /// The limit on the TTL of a negative response, in seconds. See `Resolver.limitNegativeTTL`.
     var maxNegativeTTL: UInt32 = .max
     /// Whether the response depends on `UnavailableNames`.
     var readsUnavailableNames: Bool = false
     /// Whether records were omitted, which sets TC.
-    var isPartial = false
+    package var isPartial = false
     /// False if the response is a sample of a set that has explicit SRV weights.
     var scalesWeights = true
     /// Set from reading a sample until its policy is looked up, if there are policies.
     var sample: Sample?
     /// The priorities of the zone file's SRV records at the name being resolved; their weights count as explicit.
-    var zoneFilePriorities: Set<Int> = []
+    package var zoneFilePriorities: Set<Int> = []
     /// The number of aliases that may still be followed. This stops aliases to large sets of aliases from multiplying
     /// the work.
     var chainBudget = 1024
+    /// Replaces `Resolver.follow` and its limits while a zone snapshot resolves addresses.
+    package var aliasFollower:
+        ((_ target: [UInt8], Set<RRType>, _ chain: [[UInt8]], Resolver, inout Lookup) -> Sections)?
     /// Collects the explanation of the response. Nil for ordinary DNS queries.
-    var notes: AnswerNotes?
-    /// The same notes, which identify the caller of an explanation even while `notes` is suspended.
-    var caller: AnswerNotes?
+    package var notes: (any LookupObserver)?
+    /// Replaces `client` in access checks, for explanations and dynamic updates.
+    package var caller: Caller?
 
-    init(
-        question: [UInt8], type: RRType, client: ClientAddress, tenant: Int?, deadlines: LeaseDeadlines, now: Int64,
+    package init(
+        question: [UInt8], type: RRType, client: IPAddress, tenant: Int?, deadlines: LeaseDeadlines, now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:]
     ) {
         self.question = question
@@ -120,30 +126,17 @@ struct Lookup {
         }
         return record
     }
-}
 
-/// The result of a lookup, before it is encoded as a response.
-enum LookupResult {
-    /// Zero or more records. If a location is given, the response is cached there.
-    case sections(Resolver.Sections, Resolver.NameLocation?)
-    case nxdomain(zone: Int)
-    /// The name is outside our zones, or delegated.
-    case forward
-}
-
-extension Lookup {
     /// Removes and returns `notes`, so that additional records don't appear in the explanation. The caller restores
     /// them afterwards.
-    mutating func suspendNotes() -> AnswerNotes? {
+    package mutating func suspendNotes() -> (any LookupObserver)? {
         guard let notes else { return nil }
         self.notes = nil
         return notes
     }
-}
 
-extension Lookup {
     /// Marks the response as a sample of a larger set, so that it is cached only briefly.
-    mutating func markSampled() {
+    package mutating func markSampled() {
         isPartial = true
         let lifetime = variant == .dnssec ? Self.signedSampleMilliseconds : Resolver.sampleMilliseconds
         validUntil = min(validUntil, now + lifetime)
@@ -151,26 +144,36 @@ extension Lookup {
 
     /// Every sample needs a new signature, and its client repeats the query over TCP, so it is cached for longer.
     private static let signedSampleMilliseconds: Int64 = 1000
-}
 
-extension Lookup {
     /// The approximate limit on tree names visited for one query, including all aliases that it follows.
     private static let maxSteps = 16 * ViewTree.maxNamesPerRead
 
     var hasStepsLeft: Bool { steps < Self.maxSteps }
 
     /// Whether `count` more steps fit into the step budget. If not, marks the lookup as slow.
-    mutating func canAfford(steps count: Int, priority: SlowQueryQueue.Priority = .high) -> Bool {
+    package mutating func canAfford(steps count: Int, priority: SlowQueryQueue.Priority = .high) -> Bool {
         guard let stepBudget else { return true }
         if slowPriority == nil, steps + count > stepBudget { slowPriority = isOpenEnded ? .low : priority }
         return slowPriority == nil
     }
+
+    /// Returns the TTL for the SOA, NSEC and NSEC3 records of a negative response from a zone.
+    package func negativeTTL(in zone: ServedZone.Authority) -> UInt32 { min(zone.negativeTTL, maxNegativeTTL) }
+}
+
+/// The result of a lookup, before it is encoded as a response.
+package enum LookupResult {
+    /// Zero or more records. If a location is given, the response is cached there.
+    case sections(Sections, NameLocation?)
+    case nxdomain(zone: Int)
+    /// The name is outside our zones, or delegated.
+    case forward
 }
 
 /// The outcome of resolving a query.
-enum Resolution {
+package enum ComposedResult {
     /// Records or NODATA. If `location` is given, the response is cached there.
-    case answer(ComposedAnswer, location: Resolver.NameLocation?)
+    case answer(ComposedAnswer, location: NameLocation?)
     case nxdomain(zone: Int)
     /// The name is outside our zones.
     case forward
@@ -185,4 +188,47 @@ enum Resolution {
         case .forward, .external: false
         }
     }
+}
+
+/// The record sections of a response.
+package struct Sections {
+    package var answers: [PlainRecord] = []
+    package var authorities: [PlainRecord] = []
+    package var additionals: [PlainRecord] = []
+    /// Whether all answers share one TTL, capped by the configured TTL, as in SkyDNS. False for zone data and for
+    /// alias chains that SkyDNS does not support.
+    package var unifiesTTL = true
+    var isAuthoritative = true
+    /// Whether UDP clients without EDNS get only a few of the answers, as in Consul.
+    package var limitsAnswerCount = false
+    /// The status of the last name, if the answers are an alias chain or empty.
+    package var end = ChainEnd.records
+    /// The policy whose weights and max-answers apply to the answers that are not aliases.
+    package var policy: RoutingPolicy?
+
+    package init(
+        answers: [PlainRecord] = [], authorities: [PlainRecord] = [], additionals: [PlainRecord] = [],
+        unifiesTTL: Bool = true, isAuthoritative: Bool = true, end: ChainEnd = .records
+    ) {
+        (self.answers, self.authorities, self.additionals) = (answers, authorities, additionals)
+        (self.unifiesTTL, self.isAuthoritative, self.end) = (unifiesTTL, isAuthoritative, end)
+    }
+}
+
+/// The data at one name: registrations, zone file records and dynamic records.
+package struct NameLocation {
+    /// The tree node, if there are registrations at or below the name.
+    package var node: NameNode?
+    package var file: ZoneNode?
+    /// The dynamic records, if there are any at or below the name.
+    package var dynamic: DynamicRRsets?
+    /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.cacheType`.
+    var isWildcard = false
+    /// Whether the name is synthesized, so that its responses are cached in `SynthesizedNames`.
+    var isSynthesized = false
+
+    package static var synthesized: NameLocation { NameLocation(isSynthesized: true) }
+
+    /// Returns a location that has only dynamic records.
+    package static func only(_ dynamic: DynamicRRsets?) -> NameLocation { NameLocation(dynamic: dynamic) }
 }

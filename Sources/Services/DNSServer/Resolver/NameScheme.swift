@@ -1,10 +1,10 @@
-import DNSWire
+package import DNSWire
 
 /// A domain whose names are synthesized by another product's rules instead of being looked up in the tree.
 ///
-/// The resolver passes a scheme every name below its domain that no zone file defines. Register a scheme with
-/// `ViewConfiguration.add(_:)`. `ConsulDomain` is an example.
-protocol NameScheme: Sendable {
+/// The resolver passes a scheme every name below its domain that no zone file defines. A feature adds one to
+/// `Server.nameSchemes`. Most features need only a `RecordProvider`, which `ProvidedDomain` turns into one.
+package protocol NameScheme: Sendable {
     /// The domain that the scheme serves. It belongs to the default namespace.
     var name: OwnerName { get }
 
@@ -21,4 +21,15 @@ protocol NameScheme: Sendable {
     ///
     /// - Parameter zone: The number of the domain's zone, for negative results.
     func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult
+
+    /// Returns the registry name whose instances a lowercased name selects from, or nil if it selects none.
+    func registryName(for name: [UInt8], in domains: Domains) -> [UInt8]?
+
+    /// Returns the PTR records that the scheme adds to a reverse name outside all zones.
+    func pointers(_ lookup: Lookup, using resolver: Resolver) -> [PlainRecord]
+}
+
+extension NameScheme {
+    package func registryName(for name: [UInt8], in domains: Domains) -> [UInt8]? { nil }
+    package func pointers(_ lookup: Lookup, using resolver: Resolver) -> [PlainRecord] { [] }
 }

@@ -1,9 +1,9 @@
-import DNSWire
-import RegistryStore
+package import DNSWire
+package import RegistryStore
 
 /// A record before encoding. Names are in wire format, in their stored letter case.
-struct PlainRecord: Hashable {
-    enum Data: Hashable {
+package struct PlainRecord: Hashable {
+    package enum Data: Hashable {
         case ipv4(UInt32)
         case ipv6(UInt64, UInt64)
         /// A compressible name, for CNAME, NS and PTR.
@@ -16,18 +16,18 @@ struct PlainRecord: Hashable {
         case bytes([UInt8])
     }
 
-    var owner: [UInt8]
-    var type: RRType
+    package var owner: [UInt8]
+    package var type: RRType
     /// Whether the record is another server's, which this server never signs.
-    var isExternal = false
-    var ttl: UInt32
+    package var isExternal = false
+    package var ttl: UInt32
     /// The index in `LeaseDeadlines` of the lease whose remaining time limits the TTL.
-    var deadlineSlot: UInt32
+    package var deadlineSlot: UInt32
     /// The record's weight under a weighted policy.
-    var weight = Float(SRVWeights.unscaled(0))
-    var data: Data
+    package var weight = Float(SRVWeights.unscaled(0))
+    package var data: Data
 
-    init(owner: [UInt8], type: RRType, ttl: UInt32, deadlineSlot: UInt32 = LeaseDeadlines.none, data: Data) {
+    package init(owner: [UInt8], type: RRType, ttl: UInt32, deadlineSlot: UInt32 = LeaseDeadlines.none, data: Data) {
         self.owner = owner
         self.type = type
         self.ttl = ttl
@@ -35,25 +35,39 @@ struct PlainRecord: Hashable {
         self.data = data
     }
 
+    /// Creates an A or AAAA record. Returns nil if the host is not an address.
+    package init?(address: ServiceHost, owner: [UInt8], ttl: UInt32, deadlineSlot: UInt32 = LeaseDeadlines.none) {
+        guard let type = address.recordType, let data = address.recordData else { return nil }
+        self.init(owner: owner, type: type, ttl: ttl, deadlineSlot: deadlineSlot, data: data)
+    }
+
+    /// Copies another server's record, optionally under another owner or with another TTL.
+    package init(external record: ExternalAnswer.Record, owner: [UInt8]? = nil, ttl: UInt32? = nil) {
+        self.init(
+            owner: owner ?? record.owner, type: record.type, ttl: ttl ?? record.ttl,
+            data: Self.data(record.type, record.rdata))
+        isExternal = true
+    }
+
     /// Ignores the TTL, lease and weight, so that duplicates in a response are merged (RFC 2181 section 5).
-    static func == (a: PlainRecord, b: PlainRecord) -> Bool {
+    package static func == (a: PlainRecord, b: PlainRecord) -> Bool {
         a.type == b.type && a.data == b.data && a.owner == b.owner
     }
 
-    func hash(into hasher: inout Hasher) {
+    package func hash(into hasher: inout Hasher) {
         hasher.combine(type)
         hasher.combine(data)
     }
 
     /// Returns the record with the weight of a registration, or a share of it if the registration has `count` records.
-    func weighted(like member: Member, sharedBy count: Int = 1) -> PlainRecord {
+    package func weighted(like member: NameMember, sharedBy count: Int = 1) -> PlainRecord {
         var record = self
         record.weight = Float(SRVWeights.unscaled(member.registration.weight)) / Float(count)
         return record
     }
 
     /// Whether this is a CNAME or DNAME.
-    var isAlias: Bool { type == .cname || type == .dname }
+    package var isAlias: Bool { type == .cname || type == .dname }
 
     /// Nil unless this is an SRV record.
     var srvPriority: Int? {
@@ -62,7 +76,7 @@ struct PlainRecord: Hashable {
     }
 
     /// The target name, where the record has one.
-    var target: [UInt8]? {
+    package var target: [UInt8]? {
         switch data {
         case .name(let name), .mx(_, let name), .srv(_, _, _, let name): name
         case .ipv4, .ipv6, .bytes: nil
@@ -71,7 +85,7 @@ struct PlainRecord: Hashable {
 
     /// Parses RDATA from a zone file or an upstream, so that its target can be compressed and followed, and equal
     /// records from different origins are merged.
-    static func data(_ type: RRType, _ rdata: [UInt8]) -> Data {
+    package static func data(_ type: RRType, _ rdata: [UInt8]) -> Data {
         func number(_ bytes: ArraySlice<UInt8>) -> UInt64 { bytes.reduce(0) { $0 << 8 | UInt64($1) } }
         switch type {
         case .a where rdata.count == 4: return .ipv4(UInt32(number(rdata[...])))
@@ -88,7 +102,7 @@ struct PlainRecord: Hashable {
 
 extension BodyWriter {
     /// Appends a record. `ownerOffset` is the message offset of an earlier copy of its owner name.
-    mutating func append(_ record: PlainRecord, at ownerOffset: Int? = nil) {
+    package mutating func append(_ record: PlainRecord, at ownerOffset: Int? = nil) {
         let start = begin(
             owner: record.owner, at: ownerOffset, type: record.type, ttl: record.ttl, deadlineSlot: record.deadlineSlot)
         switch record.data {
@@ -110,5 +124,43 @@ extension BodyWriter {
         case .bytes(let bytes): put(bytes)
         }
         end(rdata: start)
+    }
+}
+
+extension PlainRecord.Data {
+    /// The RDATA in wire format, without compression pointers.
+    package var uncompressed: [UInt8] {
+        func bytes<Number: FixedWidthInteger>(_ numbers: Number...) -> [UInt8] {
+            numbers.flatMap { number in
+                stride(from: Number.bitWidth - 8, through: 0, by: -8).map { UInt8(truncatingIfNeeded: number >> $0) }
+            }
+        }
+        switch self {
+        case .ipv4(let address): return bytes(address)
+        case .ipv6(let high, let low): return bytes(high, low)
+        case .name(let data), .bytes(let data): return data
+        case .mx(let preference, let name): return bytes(preference) + name
+        case .srv(let priority, let weight, let port, let name): return bytes(priority, weight, port) + name
+        }
+    }
+}
+
+extension ServiceHost {
+    /// A or AAAA; nil if the host is not an address.
+    package var recordType: RRType? {
+        switch self {
+        case .ipv4: .a
+        case .ipv6: .aaaa
+        case .name, .none: nil
+        }
+    }
+
+    /// The data of its A or AAAA record, or nil if it is not an address.
+    package var recordData: PlainRecord.Data? {
+        switch self {
+        case .ipv4(let address): .ipv4(address)
+        case .ipv6(let high, let low): .ipv6(high, low)
+        case .name, .none: nil
+        }
     }
 }

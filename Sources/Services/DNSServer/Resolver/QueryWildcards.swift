@@ -2,14 +2,14 @@ import DNSWire
 import RegistryStore
 
 /// A query name with SkyDNS wildcards. Each `*` or `any` label matches exactly one label.
-struct WildcardPattern {
+package struct WildcardPattern {
     /// The suffix that contains no wildcard. The search starts here.
     let base: [UInt8]
     /// The labels below `base`, from the top down. Nil matches any label.
     let descent: [[UInt8]?]
 
     /// Returns nil if the lowercased name has no wildcard below the zone's apex. The apex's own labels never count.
-    init?(_ name: [UInt8], in zone: ServedZone) {
+    package init?(_ name: [UInt8], in zone: ServedZone) {
         let labels = TreeName.labels(of: name).map(Array.init)
         let below = labels.dropLast(TreeName.labelCount(zone.authority.apex))
         guard let deepest = below.lastIndex(where: Self.isWildcard) else { return nil }
@@ -18,7 +18,9 @@ struct WildcardPattern {
         descent = labels[...deepest].reversed().map { Self.isWildcard($0) ? nil : $0 }
     }
 
-    static func isWildcard(_ label: [UInt8]) -> Bool { label == [UInt8(ascii: "*")] || label == Array("any".utf8) }
+    package static func isWildcard(_ label: [UInt8]) -> Bool {
+        label == [UInt8(ascii: "*")] || label == Array("any".utf8)
+    }
 
     /// Whether the pattern matches everything below `base`, as in `any.web.skydns.local`.
     var matchesAll: Bool { descent.count == 1 }
@@ -46,59 +48,76 @@ struct WildcardPattern {
     static func cacheType(_ lookup: Lookup) -> RRType? { cacheType(lookup.type, length: Int(lookup.question[0])) }
 }
 
-extension Resolver {
+/// Resolves the names that have a `WildcardPattern`.
+struct QueryWildcards {
+    let resolver: Resolver
+
     /// Finds the registrations that a pattern matches, including deeper keys. The result is NXDOMAIN only if the base
-    /// does not exist. `isNew` is true if the query name does not exist literally.
-    func findWildcard(_ pattern: WildcardPattern, isNew: Bool, zone: Int, _ lookup: inout Lookup) -> LookupResult {
-        guard let base = node(of: pattern.base) else {
-            guard exactLocation(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
+    /// does not exist. Returns nil if the name gets dynamic records instead.
+    ///
+    /// - Parameter found: The data at the literal query name.
+    func find(
+        _ pattern: WildcardPattern, found: NameLocation?, zone: Int, _ lookup: inout Lookup
+    ) -> LookupResult? {
+        let (hasRecords, hasAsterisk) = (found?.dynamic?.isEmpty == false, TreeName.hasWildcardLabel(lookup.question))
+        // The names in an update are literal (RFC 2136 section 1.1.3).
+        if hasAsterisk ? resolver.isForUpdate && lookup.outerChain.isEmpty : hasRecords { return nil }
+        guard let base = resolver.node(of: pattern.base) else {
+            if hasRecords || found == nil && resolver.coveringWildcard(lookup.question)?.dynamic != nil {
+                lookup.dependsOnOthers = true
+                if !resolver.belongsToService(pattern.base) { return nil }
+            }
+            guard resolver.exactLocation(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
             return .sections(Sections(), nil)
         }
-        guard canWalk(below: base, priority: pattern.matchesAll ? .high : .low, &lookup) else {
+        guard resolver.canWalk(below: base, priority: pattern.matchesAll ? .high : .low, &lookup) else {
             return .sections(Sections(), nil)
         }
         lookup.dependsOnOthers = true
         lookup.notes?.notePattern()
-        var members: [Member] = []
-        if readTree(&lookup, { $0.isLeaf(base) }) {
+        var members: [NameMember] = []
+        if resolver.readTree(&lookup, { $0.isLeaf(base) }) {
             // SkyDNS reads the base first and, if it is a leaf, returns it.
-            members = self.members(below: base, &lookup)
+            members = resolver.members(below: base, &lookup)
         } else {
             match(base, pattern.descent[...], &members, &lookup)
-            members = Self.collapse(members)
-            if lookup.isPartial { noteSample(of: base, &lookup) }
+            members = Resolver.collapse(members)
+            if lookup.isPartial { resolver.noteSample(of: base, &lookup) }
         }
+        if members.isEmpty, hasRecords, !pattern.matchesAll { return nil }
         let isAtBase = pattern.matchesAll && WildcardPattern.cacheType(lookup) != nil
         let location = isAtBase ? NameLocation(node: base, isWildcard: true) : .synthesized
-        return .sections(sections(of: members, owner: lookup.question, &lookup), isNew ? location : nil)
+        return .sections(resolver.sections(of: members, owner: lookup.question, &lookup), found == nil ? location : nil)
     }
 
     /// Walks down from `node` along `descent`, and adds the registrations at or below each match to `members`.
     private func match(
-        _ node: NameNode, _ descent: ArraySlice<[UInt8]?>, _ members: inout [Member], _ lookup: inout Lookup
+        _ node: NameNode, _ descent: ArraySlice<[UInt8]?>, _ members: inout [NameMember], _ lookup: inout Lookup
     ) {
         guard members.count < ViewTree.sampleMembers, lookup.hasStepsLeft else {
             // Apply the same limit as for aggregates: return a briefly cached sample.
             return lookup.markSampled()
         }
         guard let label = descent.first else {
-            members += self.members(below: node, &lookup)
+            members += resolver.members(below: node, &lookup)
             return
         }
         if let label {
-            if let child = readTree(&lookup, { $0.child(of: node, label) }) {
+            if let child = resolver.readTree(&lookup, { $0.child(of: node, label) }) {
                 match(child, descent.dropFirst(), &members, &lookup)
             }
             return
         }
         // `*.SERVICE` means the instances of the service, even if a tag has the same name. A policy also needs to see
         // them as one set.
-        if descent.count == 1, readTree(&lookup, { $0.isRestricted(node) }) || isServiceWithPolicy(node) {
+        if descent.count == 1,
+            resolver.readTree(&lookup, { $0.isRestricted(node) }) || resolver.isServiceWithPolicy(node)
+        {
             let depth = TreeName.labelCount(node.name)
-            members += self.members(below: node, &lookup) { $0.depth > depth ? $0 : nil }
+            members += resolver.members(below: node, &lookup) { $0.depth > depth ? $0 : nil }
             return
         }
-        let children = readTree(&lookup) { $0.children(of: node) }
+        let children = resolver.readTree(&lookup) { $0.children(of: node) }
         if !children.isWhole { lookup.markSampled() }
         for child in children.elements { match(child, descent.dropFirst(), &members, &lookup) }
     }

@@ -1,8 +1,8 @@
-import DNSWire
+package import DNSWire
 import RegistryStore
 
 /// The outcome of following an alias chain.
-enum ChainEnd {
+package enum ChainEnd {
     /// The chain ends at records of the requested type.
     case records
     /// The last name does not exist or lacks the requested type, and determines the RCODE (RFC 6604 section 3). `zone`
@@ -17,7 +17,7 @@ enum ChainEnd {
     /// The chain loops or is too long.
     case loopOrTooLong
 
-    var hasRecords: Bool { if case .records = self { true } else { false } }
+    package var hasRecords: Bool { if case .records = self { true } else { false } }
 
     /// Whether records may exist that we don't know of. Such an outcome must not produce a denial, which clients would
     /// cache.
@@ -32,16 +32,17 @@ enum ChainEnd {
 /// Alias resolution: CNAMEs and DNAMEs in zone files, and registrations whose host is a name.
 extension Resolver {
     /// The maximum number of CNAMEs in a chain.
-    static let maxChainLength = 8
+    package static let maxChainLength = 8
 
     /// Resolves the target of an alias for `types` by the target's own route, following further aliases.
     ///
     /// - Parameters:
     ///   - chain: The lowercased names followed so far.
     ///   - aliasOwner: The name whose alias this is, if it is not the last of `chain`.
-    func follow(
+    package func follow(
         _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], aliasOwner: [UInt8]? = nil, _ lookup: inout Lookup
     ) -> Sections {
+        if let follower = lookup.aliasFollower { return follower(target, types, chain, self, &lookup) }
         let folded = TreeName.folded(target)
         guard lookup.outerChain.count + chain.count <= Self.maxChainLength, !chain.contains(folded),
             !lookup.outerChain.contains(folded)
@@ -51,13 +52,24 @@ extension Resolver {
             return Sections(end: .loopOrTooLong)
         }
         lookup.chainBudget -= 1
+        return sections(ofTarget: target, types: types, chain: chain, aliasOwner: aliasOwner, &lookup)
+    }
+
+    /// Like `follow`, without the checks for loops and limits.
+    package func sections(
+        ofTarget target: [UInt8], types: Set<RRType>, chain: [[UInt8]], aliasOwner: [UInt8]? = nil,
+        _ lookup: inout Lookup
+    ) -> Sections {
+        let folded = TreeName.folded(target)
         lookup.dependsOnOthers = true
         let isShown = domains.mayShow(folded, lookup.tenant)
         if let from = aliasOwner ?? chain.last { lookup.notes?.note(alias: from, to: folded, isShown: isShown) }
         // Don't reveal whether a name of another tenant exists.
         guard isShown else { return Sections(end: .notQueried) }
         let route = route(of: folded, types: types, &lookup)
-        if route == .hosts { return hostsSections(of: target, types: types, &lookup) ?? Sections(end: .notQueried) }
+        if route == .hosts {
+            return zones.hosts?.sections(of: target, types: types, &lookup, using: self) ?? Sections(end: .notQueried)
+        }
         if let pointers = registeredPointers(at: folded, route: route, types: types, chain: chain, &lookup) {
             return pointers
         }
@@ -72,7 +84,7 @@ extension Resolver {
 
     /// Resolves the target of an alias from our zones and the registry. Returns nil if another server must be queried.
     private func localSections(
-        of target: [UInt8], route: Route, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+        of target: [UInt8], route: NameRoute, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections? {
         let folded = TreeName.folded(target)
         if !lookup.knowsRegistry, isInRegistryDomain(folded) {
@@ -101,7 +113,7 @@ extension Resolver {
 
     /// Returns a zone file's alias followed by the records of its target. The alias is included even if the target does
     /// not resolve.
-    func sections(
+    package func sections(
         of alias: PlainRecord, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
         var sections = Sections()
@@ -139,7 +151,7 @@ extension Resolver {
     // MARK: Registrations
 
     /// Returns the CNAME for a registration whose host is a name, or nil if the host is an address or not a valid name.
-    func aliasRecord(of member: Member, owner: [UInt8]) -> PlainRecord? {
+    package func aliasRecord(of member: NameMember, owner: [UInt8]) -> PlainRecord? {
         guard case .name(let text) = member.registration.host, let target = TreeName.make(text: text),
             !TreeName.endsInNumber(target)
         else { return nil }
@@ -153,7 +165,8 @@ extension Resolver {
     ///
     /// - Parameter depth: the label count of the name in the tree that was queried; nil for wildcards and other
     ///   synthesized names.
-    func cnameSections(of members: [Member], owner: [UInt8], depth: Int?, _ lookup: inout Lookup) -> Sections {
+    func cnameSections(of members: [NameMember], owner: [UInt8], depth: Int?, _ lookup: inout Lookup) -> Sections {
+        guard !configuration.flattensAliases else { return Sections() }
         let grouped = applyingPolicy(to: self.grouped(members, &lookup), &lookup).members
         guard grouped.count == 1, let member = grouped.first,
             member.registration.instance != nil || (members.count == 1 && member.depth == depth),
@@ -175,7 +188,7 @@ extension Resolver {
 
     /// Returns the CNAME and the target's records for a name whose only registration has no data of the queried type.
     func aliasSections(
-        of member: Member, owner: [UInt8], chain: [[UInt8]], _ lookup: inout Lookup
+        of member: NameMember, owner: [UInt8], chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
         guard let alias = aliasRecord(of: member, owner: owner), let target = alias.target else { return Sections() }
         let folded = TreeName.folded(target)
@@ -186,7 +199,20 @@ extension Resolver {
         guard !isService || zone(of: folded) != nil || location(of: folded, for: lookup.tenant) != nil else {
             return Sections()
         }
+        // The records that define the host's zone are not valid at another name.
+        guard !configuration.flattensAliases || DynamicRecord.supports(lookup.type) else { return Sections() }
         var sections = follow(target, types: [lookup.type], chain: chain, &lookup)
+        if configuration.flattensAliases {
+            switch sections.end {
+            case .records, .denied, .loopOrTooLong:
+                let answers = flattened(sections.answers, to: alias, types: [lookup.type], &lookup)
+                if !answers.isEmpty { lookup.notes?.use(member) }
+                return Sections(answers: answers, unifiesTTL: false)
+            case .unanswered: return Sections(end: .unanswered)
+            // Only the client can resolve the host.
+            case .notQueried, .delegated: break
+            }
+        }
         if sections.answers.isEmpty, isHidden(sections.end) {
             // For these query types, return the CNAME as long as the host exists.
             guard case .denied(.noError, _) = sections.end else { return Sections() }
@@ -195,5 +221,99 @@ extension Resolver {
         sections.answers.insert(alias, at: 0)
         sections.unifiesTTL = false
         return sections
+    }
+
+    // MARK: Targets of SRV, MX and NS records, and aliases that are resolved like a query
+
+    /// Returns the records that this server has for the addresses of a target, or nil if it has no data at that name.
+    package func localAddresses(of target: [UInt8], _ lookup: inout Lookup) -> [PlainRecord]? {
+        let name = TreeName.folded(target)
+        let route = route(of: name, types: Self.addressTypes, &lookup)
+        let notes = lookup.suspendNotes()
+        defer { lookup.notes = notes }
+        if route == .hosts {
+            guard domains.mayShow(name, lookup.tenant) else { return [] }
+            return zones.hosts?.sections(of: target, types: Self.addressTypes, &lookup, using: self)?.answers ?? []
+        }
+        guard !hidesLocalData(route, of: name), let location = location(of: name, for: lookup.tenant) else {
+            return nil
+        }
+        return sections(at: location, owner: target, types: Self.addressTypes, chain: [name], &lookup).answers
+    }
+
+    /// Returns the records for the addresses of a target from other servers. All have the same TTL, as in SkyDNS.
+    package func externalAddresses(of target: [UInt8], _ lookup: inout Lookup) -> [PlainRecord] {
+        let name = TreeName.folded(target)
+        guard domains.mayShow(name, lookup.tenant) else { return [] }
+        let route = route(of: name, types: Self.addressTypes, &lookup)
+        if route.stubZone == nil, zone(of: name) != nil, !resolvesDelegation(through: route, &lookup) { return [] }
+        let found = externalSections(
+            of: target, through: route, types: Self.addressTypes, chain: [name], ttl: ExternalAnswer.maxTargetTTL,
+            &lookup)
+        return found.end.hasRecords ? found.answers : []
+    }
+
+    /// Returns the registry's PTR records for an alias target outside our zones, or nil if it has none. They override
+    /// forward zones and the upstreams.
+    func registeredPointers(
+        at name: [UInt8], route: NameRoute, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+    ) -> Sections? {
+        guard types == [.ptr], route.stubZone == nil, zone(of: name) == nil else { return nil }
+        return sections(asQueryFor: name, types: types, chain: chain, &lookup)
+    }
+
+    /// Resolves an alias target that has no node of its own, such as a wildcard pattern, a Consul name or the reverse
+    /// name of an instance, exactly as if it were the query name. Returns nil if such a query would be forwarded.
+    ///
+    /// - Parameter chain: The lowercased names that were followed before `name`.
+    func sections(
+        asQueryFor name: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+    ) -> Sections? {
+        let outer = (question: lookup.question, type: lookup.type, chain: lookup.outerChain)
+        // The notes describe how registrations match the query name, not this one.
+        let notes = lookup.suspendNotes()
+        defer {
+            (lookup.question, lookup.type, lookup.outerChain) = outer
+            lookup.notes = notes
+        }
+        // With client restrictions, another client may get PTR records that this one does not.
+        if !domains.isOpenToAll, ReverseName.isReverse(name) { lookup.isCacheable = false }
+        lookup.question = name
+        lookup.outerChain += chain
+        var combined: Sections?
+        for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
+            lookup.type = type
+            switch find(&lookup) {
+            case .forward: return nil
+            case .nxdomain(let zone): return missingSections(at: name, zone: zone, &lookup)
+            case .sections(let found, let location):
+                if location == nil { lookup.isCacheable = false }
+                if combined?.answers.isEmpty ?? true { combined = found } else { combined?.answers += found.answers }
+            }
+        }
+        if let found = combined, found.answers.isEmpty, found.end.hasRecords {
+            combined?.end = .denied(.noError, zone: zone(of: name))
+        }
+        return combined
+    }
+
+    /// Returns the end of a chain whose last name was not found in one of our zones.
+    func missingSections(at name: [UInt8], zone: Int, _ lookup: inout Lookup) -> Sections {
+        // The zone file could not be read, so the name may exist.
+        guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
+        if mayBeUnknownEntry(name, lookup) {
+            lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+            return Sections(end: .unanswered)
+        }
+        let exists = isAboveOtherRoute(name) || isBetweenZones(name, lookup)
+        return Sections(end: .denied(exists ? .noError : .nxDomain, zone: zone))
+    }
+
+    /// Whether a name that is missing from our zone exists nevertheless, because a forward zone or a name from the
+    /// hosts files lies below it (RFC 8020).
+    package func isAboveOtherRoute(_ name: [UInt8]) -> Bool {
+        if zones.isAboveForwardZone(name, table) { return true }
+        // A listed name gets here only if it is hidden from the client.
+        return zones.hosts.map { $0.hasNames(atOrBelow: name.span) && !$0.contains(name) } ?? false
     }
 }

@@ -1,12 +1,66 @@
 import DNSWire
-import RegistryStore
+package import RegistryStore
 
 /// Encodes records as the body of a response.
 extension Resolver {
+    /// Composes the response, unless some questions must be forwarded first.
+    func finish(_ found: Sections, location: NameLocation?, _ lookup: inout Lookup) -> ComposedResult {
+        if !lookup.missing.isEmpty { return .external(lookup.missing) }
+        let found = failingUnresolvedAlias(found, &lookup)
+        let location = lookup.externals.isEmpty && lookup.isCacheable ? location : nil
+        lookup.isCacheable = location != nil
+        if found.answers.isEmpty, !found.end.isInconclusive {
+            var answer = ComposedAnswer.noData(lookup.type)
+            answer.validUntil = lookup.validUntil
+            return .answer(answer, location: location)
+        }
+        var sections = found
+        var rcode = RCODE.noError
+        switch found.end {
+        case .denied(let code, let zone):
+            rcode = code
+            if let authority = zone.flatMap({ zones.zones[$0]?.authority }) {
+                sections.authorities.append(
+                    soaRecord(of: authority, owner: authority.apex, ttl: lookup.negativeTTL(in: authority), &lookup))
+            }
+        case .delegated(let cut):
+            addReferral(to: cut, &sections, &lookup)
+            sections.isAuthoritative = found.isAuthoritative && !found.answers.isEmpty
+        case .unanswered where found.answers.isEmpty:
+            rcode = .servFail
+            sections.isAuthoritative = false
+        case .records, .notQueried, .unanswered, .loopOrTooLong: break
+        }
+        var answer = compose(sections, &lookup)
+        answer.rcode = rcode
+        answer.authoritative = sections.isAuthoritative
+        return .answer(answer, location: location)
+    }
+
+    /// Adds a delegation's NS records and the zone's glue for them.
+    private func addReferral(to cut: ZoneNode, _ sections: inout Sections, _ lookup: inout Lookup) {
+        guard let servers = cut[.ns] else { return }
+        let zone = cut.zone
+        for server in data(servers, of: zone, &lookup) {
+            sections.authorities.append(.init(owner: cut.node.name, type: .ns, ttl: servers.ttl, data: .name(server)))
+            guard let glue = zone.find(TreeName.folded(server), table) else { continue }
+            for type in [RRType.a, .aaaa] {
+                guard let addresses = glue[type] else { continue }
+                sections.additionals += data(addresses, of: zone, &lookup).map {
+                    .init(owner: server, type: type, ttl: addresses.ttl, data: .bytes($0))
+                }
+            }
+        }
+    }
+
     /// Encodes the three sections. Compression pointers can only reach offsets below 0x4000.
-    func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
-        if lookup.variant == .dnssec, let signed = composeSigned(sections, &lookup) { return signed }
-        if let policy = sections.policy, let routed = composeRouted(sections, policy: policy, &lookup) { return routed }
+    package func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
+        if lookup.variant == .dnssec, let signed = zones.signing?.compose(sections, &lookup, using: self) {
+            return signed
+        }
+        if let policy = sections.policy, let chosen = composeSelection(sections, policy: policy, &lookup) {
+            return chosen
+        }
         var answer = ComposedAnswer(type: lookup.type)
         var writer = BodyWriter(question: lookup.question)
         let answers = deduplicated(sections.answers, lookup)
@@ -34,7 +88,9 @@ extension Resolver {
     }
 
     /// Adds the encoded records, the TTL rule and the validity to a response whose counts are set.
-    func finish(_ answer: inout ComposedAnswer, _ writer: BodyWriter, _ sections: Sections, _ lookup: inout Lookup) {
+    private func finish(
+        _ answer: inout ComposedAnswer, _ writer: BodyWriter, _ sections: Sections, _ lookup: inout Lookup
+    ) {
         answer.records = writer.records
         answer.body = writer.body
         if sections.unifiesTTL && answer.answerCount > 1 {
@@ -47,7 +103,7 @@ extension Resolver {
     }
 
     /// Merges duplicate records and keeps only the first CNAME of each owner (RFC 2181 section 10.1).
-    func deduplicated(_ records: [PlainRecord], _ lookup: Lookup) -> [PlainRecord] {
+    package func deduplicated(_ records: [PlainRecord], _ lookup: Lookup) -> [PlainRecord] {
         guard records.count > 1 else { return records }
         var positions: [PlainRecord: Int] = [:]
         positions.reserveCapacity(records.count)
@@ -64,24 +120,9 @@ extension Resolver {
         }
         return found
     }
-}
 
-extension PlainRecord {
-    /// Merges a duplicate record, taking the shorter TTL, the longer lease and the sum of the weights.
-    fileprivate mutating func merge(_ other: PlainRecord, _ lookup: Lookup) {
-        ttl = min(ttl, other.ttl)
-        weight += other.weight
-        guard deadlineSlot != LeaseDeadlines.none, deadlineSlot != other.deadlineSlot else { return }
-        func left(_ slot: UInt32) -> Int64 {
-            slot == LeaseDeadlines.none ? .max : lookup.deadlines.answerMilliseconds(slot, now: lookup.now)
-        }
-        if left(other.deadlineSlot) > left(deadlineSlot) { deadlineSlot = other.deadlineSlot }
-    }
-}
+    // MARK: Round robin
 
-// MARK: Round robin
-
-extension Resolver {
     /// Writes the answer section and returns the range of records that may be rotated. Aliases stay first because
     /// clients process them in order.
     private func writeAnswers(
@@ -122,11 +163,76 @@ extension Resolver {
     private static func aliasesFirst(_ records: [PlainRecord]) -> [PlainRecord] {
         records.filter(\.isAlias) + records.filter { !$0.isAlias }
     }
+
+    // MARK: Weights and max-answers
+
+    /// Returns the records that a policy selects from, or nil if it leaves them as they are.
+    package func policyCandidates(_ sections: Sections, policy: RoutingPolicy, _ lookup: inout Lookup)
+        -> PolicyCandidates?
+    {
+        guard [.a, .aaaa, .srv].contains(lookup.type), sections.authorities.isEmpty else { return nil }
+        let answers = deduplicated(sections.answers, lookup)
+        let candidates = answers.filter { $0.type == lookup.type }
+        let limit = policy.maxAnswers ?? .max
+        // A sample that fills the limit is a complete response.
+        if candidates.count >= limit { lookup.isPartial = false }
+        // Clients order SRV records themselves.
+        guard candidates.count > 1, limit < candidates.count || policy.weighted && lookup.type != .srv else {
+            return nil
+        }
+        // Another server's signature covers the whole set.
+        guard !answers.contains(where: { $0.type == .rrsig && $0.owner == candidates[0].owner }) else { return nil }
+        return PolicyCandidates(
+            aliases: answers.filter { $0.type != lookup.type }, candidates: candidates,
+            additionals: Dictionary(grouping: deduplicated(sections.additionals, lookup)) { TreeName.folded($0.owner) })
+    }
+
+    /// Returns nil if the policy leaves the records as they are.
+    func composeSelection(_ sections: Sections, policy: RoutingPolicy, _ lookup: inout Lookup) -> ComposedAnswer? {
+        guard let chosen = policyCandidates(sections, policy: policy, &lookup) else { return nil }
+        let (aliases, limit) = (chosen.aliases, policy.maxAnswers ?? .max)
+        var candidates = chosen.candidates
+        var body: CandidateBody
+        while true {
+            let ordered = policy.weighted ? candidates.sorted { $0.weight > $1.weight } : candidates
+            body = CandidateBody(
+                question: lookup.question, aliases: aliases, candidates: ordered, additionals: chosen.records(ofTarget:)
+            )
+            let size = body.writer.body.count
+            guard size > BodyWriter.maxBytes else { break }
+            let fitting = max(1, candidates.count * BodyWriter.maxBytes / size)
+            candidates = Array(candidates.rotated().prefix(fitting))
+            lookup.markSampled()
+            if fitting >= limit { lookup.isPartial = false }
+        }
+        lookup.notes?.noteSelection(among: candidates, by: policy)
+        var answer = ComposedAnswer(type: lookup.type)
+        answer.answerCount = aliases.count + candidates.count
+        answer.additionalCount = body.writer.records.count - answer.answerCount
+        answer.rotating = aliases.count..<answer.answerCount
+        answer.selection = SelectionPlan(
+            weights: body.weights, isWeighted: policy.weighted, limit: limit, additionals: body.additionals)
+        finish(&answer, body.writer, sections, &lookup)
+        return answer
+    }
+}
+
+extension PlainRecord {
+    /// Merges a duplicate record, taking the shorter TTL, the longer lease and the sum of the weights.
+    fileprivate mutating func merge(_ other: PlainRecord, _ lookup: Lookup) {
+        ttl = min(ttl, other.ttl)
+        weight += other.weight
+        guard deadlineSlot != LeaseDeadlines.none, deadlineSlot != other.deadlineSlot else { return }
+        func left(_ slot: UInt32) -> Int64 {
+            slot == LeaseDeadlines.none ? .max : lookup.deadlines.answerMilliseconds(slot, now: lookup.now)
+        }
+        if left(other.deadlineSlot) > left(deadlineSlot) { deadlineSlot = other.deadlineSlot }
+    }
 }
 
 extension BodyWriter {
     /// The maximum body size that still fits in a DNS message with the longest question and an OPT record.
-    static let maxBytes = 65_000
+    package static let maxBytes = 65_000
 
     /// Appends whole records while they fit, and returns false if any were omitted. If `rotating` is true the records
     /// will be rotated, so they never point to each other.
@@ -150,7 +256,7 @@ extension BodyWriter {
 extension [PlainRecord] {
     /// Returns the records rotated by a random amount, so that a client polling at a fixed interval does not always get
     /// the same subset.
-    func rotated() -> [PlainRecord] {
+    package func rotated() -> [PlainRecord] {
         let start = Int.random(in: 0..<Swift.max(1, count))
         return Array(self[start...] + self[..<start])
     }

@@ -1,10 +1,12 @@
-import DNSWire
+package import DNSWire
 
 /// The parts of a response that come from other servers, and the rules for which clients get them.
 extension Resolver {
     /// Returns the route of a lowercased name for the client of `lookup`. See `mayUse` for whether it may be taken.
-    func route(of name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) -> Route {
-        let usesHosts = isListedForClient(name, &lookup)
+    package func route(of name: [UInt8], types: Set<RRType>, usesHosts: Bool = true, _ lookup: inout Lookup)
+        -> NameRoute
+    {
+        let usesHosts = usesHosts && isListedForClient(name, &lookup)
         let route = router.route(of: name, types: types, usesHosts: usesHosts)
         guard route.stubZone != nil, !mayQuery(Domains.defaultTenant, lookup) else { return route }
         lookup.isCacheable = false
@@ -13,7 +15,7 @@ extension Resolver {
 
     /// Whether an external route takes a name away from the registrations that spell it. The default upstreams do not:
     /// as in SkyDNS, an alias may lead to a key outside all zones.
-    func hidesLocalData(_ route: Route, of name: [UInt8]) -> Bool {
+    func hidesLocalData(_ route: NameRoute, of name: [UInt8]) -> Bool {
         switch route {
         case .stubZone: true
         case .forwardZone: zone(of: name) == nil
@@ -23,7 +25,7 @@ extension Resolver {
 
     /// Whether the client may have a name resolved through an external route. If other clients may, the response is
     /// not cached.
-    func mayUse(_ route: Route, _ lookup: inout Lookup) -> Bool {
+    package func mayUse(_ route: NameRoute, _ lookup: inout Lookup) -> Bool {
         guard route.isExternal else { return false }
         lookup.isCacheable = false
         // A query from another server's stub zone is never passed on to a stub zone, where it could loop.
@@ -38,8 +40,19 @@ extension Resolver {
     }
 
     /// Whether a delegated name is resolved for the client, which otherwise gets a referral (RFC 1034 section 4.3.2).
-    func resolvesDelegation(through route: Route, _ lookup: inout Lookup) -> Bool {
+    func resolvesDelegation(through route: NameRoute, _ lookup: inout Lookup) -> Bool {
         mayUse(route, &lookup) && lookup.flags.isRecursionDesired
+    }
+
+    /// Removes an alias chain whose target could not be resolved, so that a client that gets recursion gets SERVFAIL.
+    /// Stub resolvers do not follow aliases, and would take the chain alone for NODATA (RFC 2308 §2.2).
+    func failingUnresolvedAlias(_ found: Sections, _ lookup: inout Lookup) -> Sections {
+        guard case .unanswered = found.end, !found.answers.isEmpty else { return found }
+        let type = lookup.type
+        guard !found.answers.contains(where: { $0.type == type }), isAllowedRecursion(&lookup),
+            lookup.flags.isRecursionDesired
+        else { return found }
+        return Sections(end: .unanswered)
     }
 
     /// Whether this is a validator's DS query for the apex of a signed zone whose parent is on another server. The
@@ -52,8 +65,9 @@ extension Resolver {
     }
 
     /// Whether the client may query the domains of a tenant.
-    func mayQuery(_ tenant: Int, _ lookup: Lookup) -> Bool {
-        domains.isOpenToAll || (lookup.caller?.mayQuery(tenant) ?? domains.clients.allow(lookup.client, tenant))
+    package func mayQuery(_ tenant: Int, _ lookup: Lookup) -> Bool {
+        domains.isOpenToAll
+            || (lookup.caller?.mayQuery(tenant, in: domains) ?? domains.clients.allow(lookup.client, tenant))
     }
 
     /// Returns the records of a target from the servers of its route. If they have not been fetched yet, adds the
@@ -63,7 +77,7 @@ extension Resolver {
     ///   - chain: The lowercased names followed so far, including this one.
     ///   - ttl: Replaces the TTL of the external records.
     func externalSections(
-        of name: [UInt8], through route: Route, types: Set<RRType>, chain: [[UInt8]], ttl: UInt32? = nil,
+        of name: [UInt8], through route: NameRoute, types: Set<RRType>, chain: [[UInt8]], ttl: UInt32? = nil,
         _ lookup: inout Lookup
     ) -> Sections {
         var sections = Sections(end: .notQueried)
@@ -71,6 +85,7 @@ extension Resolver {
             lookup.notes?.note(unresolved: name, route: route)
             return sections
         }
+        if let blocked = zones.hosts?.blockedSections(of: name, types: types, &lookup, using: self) { return blocked }
         guard route != .upstreams || TreeName.labelCount(name) >= configuration.ndots else { return sections }
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
             let question = ExternalQuestion(name: name, type: type, stubZone: route.stubZone)
@@ -99,7 +114,7 @@ extension Resolver {
             mayQuery(owner, lookup)
         {
             lookup.tenant = owner
-            if let notes = lookup.notes, notes.tenant != owner { lookup.notes = nil }
+            if let notes = lookup.notes, notes.caller.tenant != owner { lookup.notes = nil }
         }
         var sections = sections(
             of: answer, to: ExternalQuestion(name: name, type: type), through: route, chain: [name], ttl: nil, &lookup)
@@ -110,16 +125,12 @@ extension Resolver {
 
     /// Takes an external response up to the first name of its chain that has another route, and continues from there.
     private func sections(
-        of answer: ExternalAnswer, to question: ExternalQuestion, through route: Route, chain: [[UInt8]], ttl: UInt32?,
+        of answer: ExternalAnswer, to question: ExternalQuestion, through route: NameRoute, chain: [[UInt8]],
+        ttl: UInt32?,
         _ lookup: inout Lookup
     ) -> Sections {
         guard answer.rcode != .servFail else { return Sections(end: .unanswered) }
-        func plain(_ record: ExternalAnswer.Record) -> PlainRecord {
-            let data = PlainRecord.data(record.type, record.rdata)
-            var plain = PlainRecord(owner: record.owner, type: record.type, ttl: ttl ?? record.ttl, data: data)
-            plain.isExternal = true
-            return plain
-        }
+        func plain(_ record: ExternalAnswer.Record) -> PlainRecord { PlainRecord(external: record, ttl: ttl) }
         let names = question.type == .cname ? [] : answer.chain(from: TreeName.folded(question.name))
         for index in names.indices.dropFirst() where leaves(route, at: names[index], question.type, &lookup) {
             var sections = follow(
@@ -136,13 +147,28 @@ extension Resolver {
 
     /// Whether a chain that came through `origin` continues on another route at `name`. If the client has no other
     /// route for the name, it gets the records that the first server sent.
-    private func leaves(_ origin: Route, at name: [UInt8], _ type: RRType, _ lookup: inout Lookup) -> Bool {
+    private func leaves(_ origin: NameRoute, at name: [UInt8], _ type: RRType, _ lookup: inout Lookup) -> Bool {
         let route = route(of: name, types: [type], &lookup)
         if registeredPointers(at: name, route: route, types: [type], chain: [], &lookup) != nil { return true }
         switch route {
         case .zone, .hosts: return true
-        case .stubZone, .forwardZone, .upstreams: return route != origin && mayUse(route, &lookup)
+        case .stubZone, .forwardZone, .upstreams:
+            return (route != origin || router.blocks(name, question: lookup.question))
+                && mayUse(route, &lookup)
         case .unavailable: return false
         }
+    }
+
+    /// Whether a lowercased name is in the hosts files and the client may see it. Outside our zones, that requires
+    /// recursion, like any external name. For other clients, the name resolves as if it were not listed.
+    package func isListedForClient(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
+        guard let hosts = zones.hosts, let listing = hosts.listing(of: name.span),
+            zone(of: name) != nil || isAllowedRecursion(&lookup)
+        else { return false }
+        // The target of a PTR record may be in a domain that the client may not query.
+        guard listing.isReverse, !domains.isOpenToAll, let owner = domains.owner(of: Array(hosts.name(of: listing)))
+        else { return true }
+        lookup.isCacheable = false
+        return mayQuery(owner, lookup)
     }
 }

@@ -5,7 +5,7 @@ import RegistryStore
 /// the same records as `find` and `compose` at a tenth of the cost.
 extension Resolver {
     /// Returns the A or SRV response for a name with only plain registrations, or nil if the general path is needed.
-    func plainAnswer(_ lookup: inout Lookup) -> Resolution? {
+    func plainAnswer(_ lookup: inout Lookup) -> ComposedResult? {
         guard lookup.type == .a || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
             let location = plainLocation(lookup), let node = location.node,
             let (members, targets) = plainMembers(at: location, node, &lookup)
@@ -39,7 +39,7 @@ extension Resolver {
         return readTree(&lookup) { tree in
             // The read holds the lock, so the change count matches the tree.
             tree.plainMembers(below: node, isWildcard: location.isWildcard, changes: view.changeCount).flatMap {
-                guard !tree.mayRoute($0), !ownOnly || tree.areOwn($0, of: node) else { return nil }
+                guard !tree.maySelect($0), !ownOnly || tree.areOwn($0, of: node) else { return nil }
                 return ($0, needsNames ? tree.names(of: $0) : [])
             }
         }
@@ -51,7 +51,7 @@ extension Resolver {
     /// Returns the location of the registrations if they alone determine the response, and nil otherwise.
     private func plainLocation(_ lookup: Lookup) -> NameLocation? {
         let name = lookup.question
-        guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.authority.isDomain,
+        guard let zone = servedZone(of: name), zone.authority.isDomain,
             zone.authority.scheme == nil, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name),
             lookup.node?.isPlaceholder != true, dynamicRRsets(at: name)?.isEmpty != false
         else { return nil }
@@ -121,5 +121,16 @@ extension Resolver {
             }
         }
         return true
+    }
+
+    /// Returns a `SoleRegistration` response if the name has exactly one plain registration of its own, and nil
+    /// otherwise.
+    private func soleAnswer(_ members: [PlainMember], at location: NameLocation) -> ComposedAnswer? {
+        guard members.count == 1, let member = members.first, !location.isWildcard, let name = location.node,
+            name.isHost, member.isAt(name)
+        else { return nil }
+        var answer = ComposedAnswer(type: .a)
+        answer.sole = SoleRegistration(member, nameLength: name.nameLength, configuration.defaults)
+        return answer
     }
 }

@@ -4,13 +4,13 @@ import RegistryStore
 ///
 /// If any of them has an explicit weight, all weights are served as registered. Otherwise they are scaled to a sum of
 /// about 100, as in SkyDNS.
-struct SRVWeights {
+package struct SRVWeights {
     /// The weight of a registration that has none.
     private static let defaultWeight = 100
     private static let scaledSum = 100.0
 
-    private(set) var sum = 0
-    private(set) var isScaled: Bool
+    package private(set) var sum = 0
+    package private(set) var isScaled: Bool
 
     init(isScaled: Bool = true) { self.isScaled = isScaled }
 
@@ -20,7 +20,7 @@ struct SRVWeights {
     }
 
     /// The weight in the SRV record of a registration that has been added.
-    func served(_ stored: Int) -> UInt16 {
+    package func served(_ stored: Int) -> UInt16 {
         let weight = Self.unscaled(stored)
         guard isScaled, weight > 0 else { return UInt16(clamping: weight) }
         // SkyDNS's order of floating-point operations. The result must not round to 0, which HAProxy treats as "drain".
@@ -28,7 +28,7 @@ struct SRVWeights {
     }
 
     /// A stored weight with the default applied, clamped to the range of the SRV field.
-    static func unscaled(_ stored: Int) -> Int { stored == 0 ? defaultWeight : Int(UInt16(clamping: stored)) }
+    package static func unscaled(_ stored: Int) -> Int { stored == 0 ? defaultWeight : Int(UInt16(clamping: stored)) }
 }
 
 extension Registration {

@@ -2,7 +2,7 @@ import DNSWire
 import RegistryStore
 
 /// A name that is synthesized for instances and is not in the tree: RFC 2782 service names and DNS-SD browsing.
-enum VirtualName {
+package enum VirtualName {
     /// `_tcp.<rest>`, `_udp.<rest>`, `_dns-sd._udp.<domain>`: empty non-terminals.
     case branch(under: [UInt8])
     /// `_S._tcp.<rest>`.
@@ -12,9 +12,14 @@ enum VirtualName {
     /// `_services._dns-sd._udp.<domain>` (RFC 6763 section 9).
     case browsing(domain: [UInt8])
 
-    /// Returns nil for ordinary names, and if `domain` is nil because the zone is not a registry domain.
-    init?(_ name: [UInt8], domain: [UInt8]?) {
-        guard let domain else { return nil }
+    /// Returns nil for ordinary names, and if the zone is not a registry domain.
+    package init?(_ name: [UInt8], in zone: ServedZone) {
+        guard zone.authority.isDomain, name.contains(UInt8(ascii: "_")) else { return nil }
+        self.init(name, domain: zone.authority.apex)
+    }
+
+    /// Returns nil for ordinary names.
+    package init?(_ name: [UInt8], domain: [UInt8]) {
         let labels = TreeName.labels(of: name).map(Array.init)
         guard let proto = labels.prefix(3).firstIndex(where: { $0 == Self.tcp || $0 == Self.udp }),
             let under = TreeName.make(labels: Array(labels[(proto + 1)...])),
@@ -46,35 +51,40 @@ enum VirtualName {
     private static let services = Array("_services".utf8)
 }
 
-extension Resolver {
+/// Resolves each kind of `VirtualName`.
+struct ServiceNames {
+    let resolver: Resolver
+
     /// Resolves a virtual name. Other data at the same name (`found`) is included.
-    func findVirtual(
+    func find(
         _ name: VirtualName, found: NameLocation?, zone: Int, _ lookup: inout Lookup
     ) -> LookupResult {
         lookup.dependsOnOthers = true
-        var members: [Member] = []
+        var members: [NameMember] = []
         var pointers: [[UInt8]] = []
         var exists = found != nil
         var owner: [UInt8]?
         switch name {
-        case .branch(let under): exists = exists || hasMembers(under, &lookup)
+        case .branch(let under): exists = exists || resolver.hasMembers(under, &lookup)
         case .service(let label, let isUDP, let under):
             members = serviceMembers(label, isUDP: isUDP, under: under, &lookup)
             pointers = members.compactMap { member in
-                names.plainLabel(of: member.name).flatMap { TreeName.make(labels: [$0], under: lookup.question) }
+                resolver.names.plainLabel(of: member.name).flatMap {
+                    TreeName.make(labels: [$0], under: lookup.question)
+                }
             }
         case .instance(let label, let service, let isUDP, let under):
             lookup.isOpenEnded = true
             members = serviceMembers(service, isUDP: isUDP, under: under, &lookup) {
-                names.plainLabel(of: $0.name) == label
+                resolver.names.plainLabel(of: $0.name) == label
             }
             owner = lookup.question
         case .browsing(let domain): pointers = browsedServices(domain: domain, &lookup)
         }
         exists = exists || !members.isEmpty || !pointers.isEmpty
         guard exists else { return .nxdomain(zone: zone) }
-        if let node = found?.node { members = Self.collapse(members + self.members(below: node, &lookup)) }
-        var exact = exactSections(
+        if let node = found?.node { members = Resolver.collapse(members + resolver.members(below: node, &lookup)) }
+        var exact = resolver.exactSections(
             at: found ?? NameLocation(), owner: lookup.question, types: [lookup.type], chain: [lookup.question],
             mayAlias: members.isEmpty && pointers.isEmpty, &lookup)
         let location = found == nil ? NameLocation.synthesized : found?.node == nil ? found : nil
@@ -86,14 +96,14 @@ extension Resolver {
         if lookup.type == .ptr {
             for member in members { lookup.notes?.use(member) }
             sections.answers = Set(pointers).sorted { $0.lexicographicallyPrecedes($1) }.map {
-                .init(owner: lookup.question, type: .ptr, ttl: configuration.minTTL, data: .name($0))
+                .init(owner: lookup.question, type: .ptr, ttl: resolver.configuration.minTTL, data: .name($0))
             }
         } else {
-            sections = self.sections(of: members, owner: lookup.question, &lookup)
+            sections = resolver.sections(of: members, owner: lookup.question, &lookup)
             if lookup.type == .txt, sections.answers.isEmpty, exact.answers.isEmpty, owner != nil, !members.isEmpty {
                 // A DNS-SD instance always has a TXT record, even if it is empty (RFC 6763 section 6.1).
                 sections.answers = [
-                    .init(owner: lookup.question, type: .txt, ttl: configuration.minTTL, data: .bytes([0]))
+                    .init(owner: lookup.question, type: .txt, ttl: resolver.configuration.minTTL, data: .bytes([0]))
                 ]
             }
         }
@@ -111,27 +121,26 @@ extension Resolver {
     /// may be the name of a port of the Kubernetes service `under`.
     private func serviceMembers(
         _ label: [UInt8], isUDP: Bool, under: [UInt8], _ lookup: inout Lookup,
-        where isWanted: (Member) -> Bool = { _ in true }
-    ) -> [Member] {
-        func isListed(_ member: Member) -> Bool {
+        where isWanted: (NameMember) -> Bool = { _ in true }
+    ) -> [NameMember] {
+        func isListed(_ member: NameMember) -> Bool {
             // A pod is also in the tree under its host name, but DNS-SD must list it only once.
             member.registration.instance.flatMap(Self.isUDP) == isUDP
-                && view.entryNames.podName(of: member.entry) != member.name && isWanted(member)
+                && resolver.view.entryNames.podName(of: member.entry) != member.name && isWanted(member)
         }
-        guard let name = TreeName.make(labels: [label], under: under), domains.mayShow(name, lookup.tenant) else {
-            return []
-        }
-        if let node = names.node(of: name),
-            var own = readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
+        guard let name = TreeName.make(labels: [label], under: under), resolver.domains.mayShow(name, lookup.tenant)
+        else { return [] }
+        if let node = resolver.names.node(of: name),
+            var own = resolver.readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         {
             // A tag may have the same name as the service.
-            let found = members(below: node, &lookup) { member in
+            let found = resolver.members(below: node, &lookup) { member in
                 guard let instance = member.registration.instance else { return nil }
                 return own.isOf(instance.service) && isListed(member) ? member : nil
             }
             if !found.isEmpty { return found }
         }
-        return members(withPortName: label, ofKubernetesService: under, &lookup, where: isListed)
+        return kubernetesMembers(withPortName: label, ofService: under, &lookup, where: isListed)
     }
 
     /// Whether the endpoint has `_udp` names (true), `_tcp` names (false), or neither.
@@ -146,8 +155,8 @@ extension Resolver {
     /// Returns `_S._tcp.<domain>` and `_S._udp.<domain>` for the services directly below the domain, up to the sample
     /// limit.
     private func browsedServices(domain: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
-        guard let top = node(of: domain), canWalk(below: top, &lookup) else { return [] }
-        let instances = readTree(&lookup) { $0.instances(below: top) }
+        guard let top = resolver.node(of: domain), resolver.canWalk(below: top, &lookup) else { return [] }
+        let instances = resolver.readTree(&lookup) { $0.instances(below: top) }
         if !instances.isWhole { lookup.markSampled() }
         var found = Set<[UInt8]>()
         // The instances of one service are adjacent.
@@ -155,7 +164,7 @@ extension Resolver {
         for instance in instances.elements {
             if service?.node != instance.name {
                 let name = instance.name.name
-                service = (instance.name, ServiceLabel(name), names.plainLabel(of: name))
+                service = (instance.name, ServiceLabel(name), resolver.names.plainLabel(of: name))
             }
             guard let attributes = instance.entry.registration?.instance, let isUDP = Self.isUDP(attributes),
                 service?.own?.isOf(attributes.service) == true, let label = service?.label,
@@ -166,5 +175,25 @@ extension Resolver {
             found.insert(name)
         }
         return Array(found)
+    }
+
+    /// Returns the instances of a Kubernetes service that have a port name. Empty unless `service` is a name of the
+    /// form `SERVICE.NAMESPACE.DOMAIN` that a Kubernetes service has reserved, so other names never cause a walk.
+    private func kubernetesMembers(
+        withPortName label: [UInt8], ofService service: [UInt8], _ lookup: inout Lookup,
+        where isWanted: (NameMember) -> Bool
+    ) -> [NameMember] {
+        guard let namespace = TreeName.parent(of: service),
+            TreeName.parent(of: namespace).map(resolver.domains.isDomain) == true,
+            resolver.domains.mayShow(service, lookup.tenant), let node = resolver.names.node(of: service),
+            resolver.readTree(&lookup, { $0.reserved.contains(Reservation(.namespace, service)) })
+        else { return [] }
+        let portName = String(decoding: label, as: UTF8.self)
+        let members = resolver.members(below: node, &lookup) { member in
+            member.registration.instance?.kubernetesPortNames.contains(portName) == true && isWanted(member)
+                ? member : nil
+        }
+        if !members.isEmpty { lookup.notes?.note(.name, "\(portName) is the name of a port of a Kubernetes service.") }
+        return members
     }
 }

@@ -23,13 +23,8 @@ package struct DNSConfiguration: Sendable {
     package let pathPrefix: String
     let roundRobin: Bool
     let subtreeAnswers: Bool
+    let flattensAliases: Bool
     let ptrNames: PTRNames
-    /// The domain of Consul-style names, or nil if they are not served.
-    package let consulDomain: OwnerName?
-    /// The Kubernetes cluster domain, or nil if it is not served.
-    package let kubernetesDomain: OwnerName?
-    /// The datacenter name reported to Consul clients.
-    package let consulDatacenter: String
     /// The maximum size of a UDP response in bytes. `udpSizeLocal` applies to loopback and private networks.
     let udpSize: Int
     let udpSizeLocal: Int
@@ -50,10 +45,8 @@ package struct DNSConfiguration: Sendable {
         pathPrefix = values.value(DNSSettings.pathPrefix) ?? "skydns"
         roundRobin = values.value(DNSSettings.roundRobin) ?? true
         subtreeAnswers = values.value(DNSSettings.subtreeAnswers) ?? true
+        flattensAliases = values.value(DNSSettings.flattenAliases) ?? false
         ptrNames = values.value(DNSSettings.ptrNames).flatMap(PTRNames.init) ?? .instance
-        consulDomain = try tenants.consulDomain(values)
-        kubernetesDomain = try tenants.kubernetesDomain(values, consulDomain: consulDomain)
-        consulDatacenter = values.value(DNSSettings.consulDatacenter) ?? "dc1"
         udpSize = values.value(DNSSettings.udpSize) ?? 1_232
         udpSizeLocal = max(udpSize, values.value(DNSSettings.udpSizeLocal) ?? 8_192)
         stubZones = values.value(DNSSettings.stubZones) ?? false
@@ -63,11 +56,6 @@ package struct DNSConfiguration: Sendable {
 
     /// The first domain of the default namespace.
     package var domain: OwnerName { tenants.defaultTenant.domain }
-
-    /// All domains that are served without a zone file.
-    package var servedDomains: [OwnerName] {
-        tenants.all.flatMap(\.domains) + [consulDomain, kubernetesDomain].compactMap(\.self)
-    }
 
     /// The registry's key layout: the path prefix, and the domains that belong to each namespace.
     package var layout: KeyLayout {
@@ -85,6 +73,7 @@ package struct DNSConfiguration: Sendable {
         view.ndots = ndots
         view.roundRobin = roundRobin
         view.subtreeAnswers = subtreeAnswers
+        view.flattensAliases = flattensAliases
         view.ptrNames = ptrNames
         view.use(recursion)
         return view
@@ -112,12 +101,6 @@ package struct DNSConfiguration: Sendable {
                 what: values.location(of: "path-prefix"),
                 why: "\(PlainText.quoted(pathPrefix)) is not a valid key prefix",
                 remedy: "use 1 to 255 bytes, such as skydns")
-        }
-        guard KeyLayout.isLabel(consulDatacenter.lowercased().utf8) else {
-            throw UserError(
-                what: values.location(of: "consul-datacenter"),
-                why: "\(PlainText.quoted(consulDatacenter)) is not a valid DNS label",
-                remedy: "use letters, digits and hyphens, such as dc1")
         }
     }
 }

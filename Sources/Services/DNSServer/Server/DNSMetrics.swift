@@ -16,7 +16,6 @@ enum DNSMetrics {
                     + "name has no records of that type), an error code, or dropped (no response). A compact DNSSEC "
                     + "denial of a name counts as nxdomain, although its RCODE is NOERROR.",
                 samples: answers.map { MetricSample(sum($0), labels: [("outcome", $0)]) }),
-            LatencyMetrics.latency(dns.latency),
             .counter(
                 "regdns_dns_truncated_total",
                 "DNS responses sent with the TC (truncated) flag.",
@@ -51,14 +50,14 @@ enum DNSMetrics {
                 dns.view.retainedNames.evictions),
             .gauge(
                 "regdns_dns_policies", "Routing policies in the namespaces that have a DNS domain.",
-                dns.view.routingCounts.policies),
+                dns.view.policyCounts.policies),
             .gauge(
                 "regdns_dns_dynamic_records", "Records from dynamic updates in the DNS view.",
                 dns.view.dynamicRecordCount),
             .gauge(
                 "regdns_dns_services_failing_open",
                 "Services whose critical instances resolve because too few instances are healthy.",
-                dns.view.routingCounts.failingOpen),
+                dns.view.policyCounts.failingOpen),
             .gauge(
                 "regdns_dns_answer_bytes",
                 "Memory used by cached DNS responses for local names, in bytes.",
@@ -70,20 +69,31 @@ enum DNSMetrics {
         ]
         for (name, help, value) in dns.transportCounts {
             let kind: MetricFamily.Kind = name.hasSuffix("_total") ? .counter : .gauge
-            families.append(MetricFamily("regdns_dns_\(name)", kind, help: help, value: Int(clamping: value)))
+            families.append(
+                MetricFamily("regdns_dns_\(name)", kind, help: help, samples: [MetricSample(Double(value))]))
         }
-        return families + self.families(of: dns.protection.limits.counts)
+        return families + latency(dns.latency) + self.families(of: dns.protection.limits.counts)
+    }
+
+    /// Returns the latency histogram, split into queries answered locally and those that waited for an upstream.
+    private static func latency(_ latency: (local: LatencyCounts, deferred: LatencyCounts)) -> [MetricFamily] {
+        [("local", latency.local), ("others", latency.deferred)].map { source, counts -> MetricFamily in
+            .histogram(
+                "regdns_dns_response_seconds",
+                "Time from receiving a DNS query to sending its response, in seconds. source=local: a sample "
+                    + "of queries resolved from the registry, zone files or the cache; source=others: all "
+                    + "queries that waited for an upstream server.",
+                bounds: LatencyCounts.bounds.map { "\($0 / .seconds(1))" },
+                counts: counts.answers.map { Int(clamping: $0) }, sum: counts.seconds, labels: [("source", source)])
+        }.merged()
     }
 
     private static func families(of limits: ResponseLimits.Counts) -> [MetricFamily] {
         [
-            MetricFamily(
-                "regdns_dns_rate_limited_total", .counter,
-                help: "DNS UDP responses over --rate-limit, by action: dropped, or slipped (truncated).",
-                samples: [
-                    MetricSample(Int(clamping: limits.dropped), labels: [("action", "dropped")]),
-                    MetricSample(Int(clamping: limits.slipped), labels: [("action", "slipped")]),
-                ]),
+            .counter(
+                "regdns_dns_rate_limited_total",
+                "DNS UDP responses over --rate-limit, by action: dropped, or slipped (truncated).", by: "action",
+                [("dropped", Int(clamping: limits.dropped)), ("slipped", Int(clamping: limits.slipped))]),
             .counter(
                 "regdns_dns_amplification_limited_total",
                 "Large DNS UDP responses to public clients that were truncated because of --amplification-limit.",

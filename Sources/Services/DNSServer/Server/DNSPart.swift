@@ -26,14 +26,15 @@ package final class DNSPart: Service, ServerPart {
     ///
     /// - Parameters:
     ///   - taps: The observers of every query, such as the query log.
-    ///   - configureView: Adds what other features contribute to the view, such as a name scheme.
+    ///   - nameSchemes: The domains whose names come from features.
     package init(
         _ configuration: DNSConfiguration, context: ServerContext, registry: Registry, clock: RegistryClock,
-        forwarding: any ForwardingProvider, taps: [QueryTap], configureView: (inout ViewConfiguration) -> Void
+        forwarding: any ForwardingProvider, taps: [QueryRecorderFactory],
+        nameSchemes: [any NameScheme]
     ) {
         let recursion = forwarding.initialRecursion
         var view = configuration.viewConfiguration(recursion: recursion)
-        configureView(&view)
+        for scheme in nameSchemes { view.serve(scheme) }
         var options = DNSServerConfiguration(
             listen: configuration.listen.compactMap(\.socketAddress),
             threads: configuration.threads ?? System.coreCount, view: view, allowRecursion: recursion.clients,
@@ -103,7 +104,7 @@ package final class DNSPart: Service, ServerPart {
         let changesResponses = change.concerns(
             DNSSettings.ttl.spec, DNSSettings.minTTL.spec, DNSSettings.priority.spec, DNSSettings.hostmaster.spec,
             DNSSettings.ndots.spec, DNSSettings.roundRobin.spec, DNSSettings.subtreeAnswers.spec,
-            DNSSettings.ptrNames.spec, DNSSettings.namespaceClients.spec)
+            DNSSettings.flattenAliases.spec, DNSSettings.ptrNames.spec, DNSSettings.namespaceClients.spec)
         let (recursion, changesRecursion) = try forwarding.recursion(after: change)
         guard changesResponses || changesRecursion else { return nil }
         let view = try DNSConfiguration(change.values).viewConfiguration(recursion: recursion)

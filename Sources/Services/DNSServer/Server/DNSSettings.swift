@@ -51,6 +51,9 @@ package enum DNSSettings {
         "subtree-answers", "BOOL", .boolean, default: "true", reloadable: true,
         help: "Return the etcd keys of all names below the queried name, as SkyDNS does. If false, return only its own."
     )
+    package static let flattenAliases = Setting(
+        "flatten-aliases", "BOOL", .boolean, default: "false", reloadable: true,
+        help: "Return the addresses of an instance's host name instead of a CNAME. Recommended behind a DNS cache.")
     package static let ptrNames = Setting(
         "ptr-names", "instance|service", .oneOf("instance", "service"), default: "instance", reloadable: true,
         help: "Target of an instance's PTR record: ID.SERVICE.<domain>, or the more readable SERVICE.<domain>.")
@@ -63,23 +66,12 @@ package enum DNSSettings {
     package static let stubZones = Setting(
         "stubzones", "BOOL", .boolean, default: "false",
         help: "Forward queries for the stub zones stored under stub.dns.<domain>.")
-    package static let consulDomain = Setting(
-        "consul-domain", "NAME", .text, default: "off",
-        help: "Also serve Consul-style names, such as web.service.consul, under this domain.")
-    package static let consulDatacenter = Setting(
-        "consul-datacenter", "NAME", .text, default: "dc1",
-        help: "Datacenter name in the Consul API and in Consul-style DNS names.")
-
-    /// The `KubernetesDNS` module serves this domain, and lists the setting with its own.
-    package static let kubernetesDomain = Setting(
-        "kubernetes-dns", "NAME", .text, default: "off",
-        help: "Serve Kubernetes cluster DNS, such as web.default.svc.cluster.local, under this domain.")
 
     /// The settings other than `domain` that shape responses, in help order.
     package static let responses = [
         ttl.spec, minTTL.spec, priority.spec, hostmaster.spec, local.spec, ndots.spec, pathPrefix.spec,
-        roundRobin.spec, subtreeAnswers.spec, ptrNames.spec, udpSize.spec, udpSizeLocal.spec, stubZones.spec,
-        consulDomain.spec, consulDatacenter.spec,
+        roundRobin.spec, subtreeAnswers.spec, flattenAliases.spec, ptrNames.spec, udpSize.spec, udpSizeLocal.spec,
+        stubZones.spec,
     ]
 
     package static let namespaceDomain = Setting(

@@ -1,7 +1,7 @@
 import Basics
-import DNSWire
+package import DNSWire
 import RegistryStore
-import Settings
+package import Settings
 
 /// The namespaces served over DNS, with their domains and allowed clients, from `--domain`, `--namespace-domain` and
 /// `--namespace-clients`.
@@ -14,7 +14,7 @@ package struct TenantSettings: Sendable {
     /// All namespaces, starting with the default one.
     package var all: [Tenant] { [defaultTenant] + additional }
 
-    init(_ values: SettingValues) throws(UserError) {
+    package init(_ values: SettingValues) throws(UserError) {
         let location = values.location(of: DNSSettings.domain.spec.name)
         let domains = try values.list(DNSSettings.domain).map { text throws(UserError) in
             try Self.domain(text, location)
@@ -28,7 +28,8 @@ package struct TenantSettings: Sendable {
         for entry in values.list(DNSSettings.namespaceClients) { try add(entry, values) }
     }
 
-    private static func domain(_ text: String, _ location: String) throws(UserError) -> OwnerName {
+    /// Parses a domain that the server is to serve. `location` names its setting in errors.
+    package static func domain(_ text: String, _ location: String) throws(UserError) -> OwnerName {
         let domain = try SettingValues.domainName(text, location: location)
         guard !domain.isRoot else {
             throw UserError(
@@ -36,39 +37,6 @@ package struct TenantSettings: Sendable {
                 remedy: "use a name such as skydns.local")
         }
         return domain
-    }
-
-    /// Parses `--consul-domain`, which must not be the domain of any namespace.
-    func consulDomain(_ values: SettingValues) throws(UserError) -> OwnerName? {
-        guard let text = values.value(DNSSettings.consulDomain), text != "off" else { return nil }
-        let location = values.location(of: DNSSettings.consulDomain.spec.name)
-        let domain = try Self.domain(text, location)
-        guard let owner = all.first(where: { $0.domains.contains(domain) }) else { return domain }
-        throw UserError(
-            what: location, why: "\(domain) is already a domain of the namespace \(owner.namespace)",
-            remedy: "use a separate domain, such as consul")
-    }
-
-    /// Parses `--kubernetes-dns`. No other domain may hide the cluster's service or pod names.
-    func kubernetesDomain(_ values: SettingValues, consulDomain: OwnerName?) throws(UserError) -> OwnerName? {
-        guard let text = values.value(DNSSettings.kubernetesDomain), !["off", "false"].contains(text) else {
-            return nil
-        }
-        let location = values.location(of: DNSSettings.kubernetesDomain.spec.name)
-        guard text != "true", text != "in-cluster", !text.contains("/") else {
-            throw UserError(
-                what: location, why: "\(PlainText.quoted(text)) is not a cluster domain",
-                remedy: "use a name such as cluster.local, and name the API server with --kubernetes-dns-server")
-        }
-        let domain = try Self.domain(text, location)
-        let subdomains = ["svc", "pod"].compactMap { try? domain.prepending(label: $0.utf8) }
-        let others = all.flatMap(\.domains) + [consulDomain].compactMap(\.self)
-        guard let other = others.first(where: { $0 == domain || subdomains.contains(where: $0.isSubdomain) }) else {
-            return domain
-        }
-        throw UserError(
-            what: location, why: "\(other.textWithoutFinalDot) is already served from the registry",
-            remedy: "remove it from --domain, --namespace-domain or --consul-domain")
     }
 
     private static func add(_ domain: OwnerName, to tenant: inout Tenant) {

@@ -26,7 +26,7 @@ extension AnswerEngine {
     mutating func write(
         signed stored: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
     ) -> AnswerResult {
-        let hasAlternatives = stored.flags & AnswerBlock.Flag.routed != 0
+        let hasAlternatives = stored.flags & AnswerBlock.Flag.selects != 0
         let block = hasAlternatives ? SignedTable(of: stored).alternative(in: stored, random: nextRandom()) : stored
         let table = SignedTable(of: block)
         let out = unsafe output.bytes

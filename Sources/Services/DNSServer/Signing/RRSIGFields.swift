@@ -4,8 +4,8 @@ package import DNSWire
 package struct RRSIGFields {
     package let coveredType: RRType
     /// The validity period in seconds since 1970.
-    let inception: Int64
-    let expiration: Int64
+    package let inception: Int64
+    package let expiration: Int64
 
     /// The length of the fields before the signer's name.
     private static let length = 18

@@ -2,13 +2,13 @@ import DNSWire
 
 /// The table after the body of an `AnswerBlock` with `Flag.signed`. Each entry describes an RRset (`SignedLayout`).
 ///
-/// If the block also has `Flag.routed`, its body is a sequence of complete blocks instead of records, and each entry
+/// If the block also has `Flag.selects`, its body is a sequence of complete blocks instead of records, and each entry
 /// locates one of them.
 ///
 /// SAFETY: `pack` writes a header and its entries into `size(entries:)` bytes, and only indices below `count` are read.
 /// The entries refer to records and bytes of the same block. A table is valid for as long as its block is.
 @safe
-struct SignedTable {
+package struct SignedTable {
     private let block: RawBlock
 
     /// Byte offsets of the header fields, which are `UInt16` each.
@@ -21,9 +21,9 @@ struct SignedTable {
     /// Each entry has three `UInt16`: the fields of `SignedLayout.RRset`, or an alternative's body offset and size.
     private static var entrySize: Int { 6 }
     /// The most entries of a block with alternatives.
-    static var maxDraws: Int { 64 }
+    package static var maxDraws: Int { 64 }
 
-    @inline(__always) static func size(entries: Int) -> Int { Offset.entries &+ entrySize &* entries }
+    @inline(__always) package static func size(entries: Int) -> Int { Offset.entries &+ entrySize &* entries }
 
     /// The table of a block with `Flag.signed`.
     @inline(__always)
@@ -43,7 +43,7 @@ struct SignedTable {
             dataEnd: field(at: entry), end: field(at: entry &+ 2), rotates: field(at: entry &+ 4) != 0)
     }
 
-    /// Returns one of the responses in `answer`, which has `Flag.routed`. It is valid for as long as `answer` is.
+    /// Returns one of the responses in `answer`, which has `Flag.selects`. It is valid for as long as `answer` is.
     @inline(__always)
     func alternative(in answer: AnswerBlock, random: UInt64) -> AnswerBlock {
         let index = Int(truncatingIfNeeded: ((random &>> 32) &* UInt64(truncatingIfNeeded: count)) &>> 32)
@@ -75,4 +75,31 @@ struct SignedTable {
         }
         return (body, unsafe fields.map { UInt16($0) }.withUnsafeBytes { unsafe Array($0) })
     }
+}
+
+/// Where the RRsets of an encoded response are. `SignedTable` is its packed form.
+package struct SignedLayout: Sendable {
+    /// A set starts where the previous one ends. The numbers are record indices.
+    package struct RRset: Sendable {
+        /// The end of the records, where the signatures start.
+        let dataEnd: Int
+        let end: Int
+        let rotates: Bool
+
+        package init(dataEnd: Int, end: Int, rotates: Bool) {
+            (self.dataEnd, self.end, self.rotates) = (dataEnd, end, rotates)
+        }
+    }
+
+    let sets: [RRset]
+    let isCompactDenial: Bool
+
+    package init(sets: [RRset], isCompactDenial: Bool) { (self.sets, self.isCompactDenial) = (sets, isCompactDenial) }
+}
+
+/// What a `ComposedAnswer` with signatures stores in addition to its records, or instead of them.
+package enum SignedContent: Sendable {
+    case rrsets(SignedLayout)
+    /// Complete responses, of which each query gets one. `draws` holds indices into them, which are equally likely.
+    case alternatives([ComposedAnswer], draws: [Int])
 }

@@ -30,13 +30,13 @@ package final class ClientConnectionLimit: Sendable {
 
     /// Counts a new connection until it closes. Returns false if the client is at its limit.
     package func admit(_ channel: any Channel) -> Bool {
-        let client = ClientAddress(channel.remoteAddress)
+        let client = IPAddress(channel.remoteAddress)
         guard open(client) else { return false }
         channel.closeFuture.whenComplete { _ in self.close(client) }
         return true
     }
 
-    func open(_ client: ClientAddress) -> Bool {
+    func open(_ client: IPAddress) -> Bool {
         state.withLock { state in
             let count = state.connections[Self.key(client), default: 0]
             guard state.limit == 0 || count < state.limit || state.exempt.contains(where: { $0.contains(client) })
@@ -49,14 +49,14 @@ package final class ClientConnectionLimit: Sendable {
         }
     }
 
-    func close(_ client: ClientAddress) {
+    func close(_ client: IPAddress) {
         state.withLock { state in
             let count = state.connections[Self.key(client), default: 0]
             state.connections[Self.key(client)] = count > 1 ? count - 1 : nil
         }
     }
 
-    private static func key(_ client: ClientAddress) -> UInt128 {
+    private static func key(_ client: IPAddress) -> UInt128 {
         client.isIPv4 ? client.bits : (client.bits >> 64) << 64
     }
 }

@@ -1,3 +1,5 @@
+import DNSWire
+
 /// The source of a UDP worker's queries and the sink for its responses: a `DatagramSocket` or an AF_XDP socket.
 ///
 /// The worker gets a batch with `receive`, writes responses to the send slots starting at 0 (`sendBytes`, `stage`), and
@@ -15,7 +17,7 @@ protocol DatagramTransport: AnyObject, Sendable {
     /// Returns the bytes in a receive slot. The length is 0 if the datagram is unusable.
     func received(_ slot: Int) -> (bytes: UnsafeRawPointer, length: Int)
     /// Returns the sender of a received datagram.
-    func client(_ slot: Int) -> ClientAddress
+    func client(_ slot: Int) -> IPAddress
     /// Returns the source and destination of a received datagram.
     func endpoints(_ slot: Int) -> MessageEndpoints
     /// Returns the path for sending a deferred response.

@@ -1,10 +1,10 @@
-import DNSWire
+package import DNSWire
 import Synchronization
 
 /// Responses that combine this server's records with those of other servers.
 extension DeferredAnswers {
     /// The maximum number of rounds of external lookups for one response.
-    static let maxRounds = 9
+    package static let maxRounds = 9
     /// The maximum number of external lookups in one round.
     private static let maxLookups = 64
 
@@ -30,7 +30,7 @@ extension DeferredAnswers {
     /// Resolves external targets concurrently. Those beyond `maxLookups` count as failed, so that composing terminates.
     ///
     /// - Parameter query: The client's query. Its DO and CD bits are passed on, so that it can validate the result.
-    func answers(to questions: Set<ExternalQuestion>, for query: ParsedQuery? = nil) async -> [ExternalQuestion:
+    package func answers(to questions: Set<ExternalQuestion>, for query: ParsedQuery? = nil) async -> [ExternalQuestion:
         ExternalAnswer]
     {
         var answers = await withTaskGroup(of: (ExternalQuestion, ExternalAnswer).self) { group in

@@ -4,7 +4,7 @@ import DNSWire
 /// Queries that another server answers. Every cache miss takes this path, so it uses no task.
 extension DeferredAnswers {
     /// What to do with a query whose name is not ours.
-    enum ForwardDecision {
+    package enum ForwardDecision {
         /// The result needs no query to another server.
         case respond(ForwardOutcome)
         /// Query the servers of this stub zone, or those that the forwarder selects.
@@ -27,7 +27,8 @@ extension DeferredAnswers {
     }
 
     /// Applies the access rules, and the rules for queries that are not forwarded.
-    func decision(for request: ForwardRequest, of query: DeferredQuery, _ snapshot: Snapshot) -> ForwardDecision {
+    package func decision(for request: ForwardRequest, of query: DeferredQuery, _ snapshot: Snapshot) -> ForwardDecision
+    {
         if case .stub = query.deferral {
             // The zone may have been removed since the query was deferred.
             guard let zone = stubs?.zone(for: query.name, client: query.client) else {
@@ -59,14 +60,14 @@ extension DeferredAnswers {
 
     /// Whether the CNAME chain of a forwarded response continues on another route. A truncated response is passed on,
     /// because its client repeats the query over TCP.
-    func isDiverted(_ outcome: ForwardOutcome, of query: DeferredQuery, _ snapshot: Snapshot) -> Bool {
+    package func isDiverted(_ outcome: ForwardOutcome, of query: DeferredQuery, _ snapshot: Snapshot) -> Bool {
         guard case .message(let message) = outcome else { return false }
         let targets = AliasTargets.of(message, questionEnd: query.parsed.questionEnd)
         guard !targets.isEmpty, (try? MessageReader(message))?.flags.contains(.truncated) == false else { return false }
         return snapshot.router.divertsChain(from: query.name, through: targets, type: query.parsed.qtype)
     }
 
-    func response(_ outcome: ForwardOutcome, to query: DeferredQuery) -> [UInt8] {
+    package func response(_ outcome: ForwardOutcome, to query: DeferredQuery) -> [UInt8] {
         switch outcome {
         case .message(let bytes): bytes
         case .failure(let rcode, let extended): failure(rcode, extended, query)

@@ -1,35 +1,37 @@
 import Basics
-import DNSWire
-import RegistryStore
+package import DNSWire
+package import RegistryStore
 import Synchronization
 
 /// Answers deferred queries: forwards them, resolves their external targets, or hands them to the slow-query thread.
 ///
 /// A query that only needs forwarding is passed to the forwarder on the calling thread, and answered from its callback.
 /// The others run in tasks. Every response leaves through `send`.
-final class DeferredAnswers: Sendable {
-    /// The maximum number of deferred queries. Further ones get SERVFAIL immediately.
+package final class DeferredAnswers: Sendable {
+    /// The maximum number of deferred queries in addition to the forwarder's queries in flight, so that the forwarder
+    /// reaches its limits, which are per route, first. Further ones get SERVFAIL immediately.
     static let maxInFlight = 8192
     /// How many of them may be UDP messages for a handler. Anyone can send those, and they must not starve the others.
     static let maxHandlerDatagrams = maxInFlight / 4
 
     /// The configuration that deferred queries need, which is replaced whenever a route may have changed.
-    final class Snapshot: Sendable {
-        let router: Router
+    package final class Snapshot: Sendable {
+        package let router: RouteSelector
         /// The client networks that are allowed recursion.
-        let clients: [IPNetwork]
+        package let clients: [IPNetwork]
         let isRecursionAvailable: Bool
-        let rotatesAddresses: Bool
+        package let rotatesAddresses: Bool
 
         init(view: DNSView, stubs: StubMatcher?, clients: [IPNetwork]) {
             let configuration = view.configuration
-            router = Router(zones: view.base.zones, table: view.table, stubs: stubs, configuration: configuration)
+            router = RouteSelector(
+                zones: view.base.zones, table: view.table, stubs: stubs, configuration: configuration)
             self.clients = clients
             isRecursionAvailable = configuration.forwards
             rotatesAddresses = configuration.roundRobin
         }
 
-        func allows(_ client: ClientAddress) -> Bool { clients.contains { $0.contains(client) } }
+        package func allows(_ client: IPAddress) -> Bool { clients.contains { $0.contains(client) } }
     }
 
     /// A query that needs a task.
@@ -39,14 +41,14 @@ final class DeferredAnswers: Sendable {
         var forwarded: ExternalAnswer?
     }
 
-    private let view: DNSView
+    package let view: DNSView
     let engine: Mutex<EngineBox>
     let slowQueries: SlowQueryQueue
     /// The queries whose responses need new signatures.
     let signingQueries: SlowQueryQueue
-    let forwarder: any QueryForwarder
-    let stubs: StubMatcher?
-    private let clock: RegistryClock
+    package let forwarder: any QueryForwarder
+    package let stubs: StubMatcher?
+    package let clock: RegistryClock
     private let udpSizes: UDPSizes
     let protection: ResponseProtection
     /// Whether the engine has any query taps.
@@ -58,6 +60,7 @@ final class DeferredAnswers: Sendable {
     private let current: Mutex<Snapshot>
     /// Held while `current` is replaced, so that concurrent changes are applied in order.
     private let refreshing = Mutex(())
+    private let inFlightLimit: Int
     private let inFlight = Atomic<Int>(0)
     private let handlerDatagrams = Atomic<Int>(0)
     private let refusedAtLimit = Atomic<UInt64>(0)
@@ -78,6 +81,7 @@ final class DeferredAnswers: Sendable {
         self.slowQueries = slowQueries
         self.signingQueries = signingQueries ?? slowQueries
         self.forwarder = forwarder
+        inFlightLimit = Self.maxInFlight + forwarder.maxInFlight
         self.stubs = stubs
         self.clock = clock
         self.udpSizes = udpSizes
@@ -96,7 +100,7 @@ final class DeferredAnswers: Sendable {
 
     // MARK: Configuration
 
-    var snapshot: Snapshot { current.withLock { $0 } }
+    package var snapshot: Snapshot { current.withLock { $0 } }
 
     /// Sets the client networks that are allowed recursion.
     func allow(_ networks: [IPNetwork]) {
@@ -115,13 +119,13 @@ final class DeferredAnswers: Sendable {
     // MARK: Accepting queries
 
     /// Accepts a query from a hot-path thread without blocking.
-    func submit(_ query: DeferredQuery) {
+    package func submit(_ query: DeferredQuery) {
         if case .slow(let priority) = query.deferral { return submitSlow(query, priority, to: slowQueries) }
         if case .sign(let priority) = query.deferral { return submitSlow(query, priority, to: signingQueries) }
-        if forwarder.sharedCache.loopProbes.intercept(query.bytes, from: query.client) {
+        if forwarder.interceptLoopProbe(query.bytes, from: query.client) {
             return send(failure(.nxDomain, nil, query), to: query)
         }
-        guard inFlight.add(1, ordering: .sequentiallyConsistent).newValue <= Self.maxInFlight else {
+        guard inFlight.add(1, ordering: .sequentiallyConsistent).newValue <= inFlightLimit else {
             refusedAtLimit.add(1, ordering: .relaxed)
             return reject(query)
         }
@@ -185,7 +189,7 @@ final class DeferredAnswers: Sendable {
     }
 
     /// Calls one of an engine's `answer` methods inside an epoch.
-    func run(_ engine: EngineBox, _ answer: (EngineBox) -> EngineBox.Outcome) -> EngineBox.Outcome {
+    package func run(_ engine: EngineBox, _ answer: (EngineBox) -> EngineBox.Outcome) -> EngineBox.Outcome {
         engine.value.enter(now: clock.monotonicMilliseconds(), unixSeconds: clock.unixMilliseconds() / 1000)
         defer { engine.value.leave() }
         return answer(engine)
@@ -246,15 +250,9 @@ final class DeferredAnswers: Sendable {
     }
 
     /// Returns an error response to `query`, without records.
-    func failure(_ rcode: RCODE, _ extended: ExtendedErrorCode?, _ query: DeferredQuery) -> [UInt8] {
-        var out = [UInt8](repeating: 0, count: ErrorResponse.maxLength + 32)
-        let bytes = query.bytes
-        var span = out.mutableSpan
-        // SAFETY: the span covers a byte array, for which every bit pattern is valid.
-        var output = unsafe span.mutableBytes
-        let length = unsafe ErrorResponse.write(
-            query.parsed, message: bytes.span.bytes, rcode: rcode, extendedError: extended,
-            recursionAvailable: snapshot.isRecursionAvailable, into: &output)
-        return Array(out.prefix(length))
+    package func failure(_ rcode: RCODE, _ extended: ExtendedErrorCode?, _ query: DeferredQuery) -> [UInt8] {
+        ErrorResponse.make(
+            for: query.parsed, message: query.bytes, rcode: rcode, extended: extended,
+            isRecursionAvailable: snapshot.isRecursionAvailable)
     }
 }

@@ -1,8 +1,8 @@
 import DNSWire
 
 /// A query that left the hot path, with the return path to its client.
-struct DeferredQuery: Sendable {
-    enum Path: Sendable {
+package struct DeferredQuery: Sendable {
+    package enum Path: Sendable {
         case udp(DatagramSocket.ReturnPath)
         /// The connection's addresses, and a callback for the response. An empty array means that there is none.
         case tcp(MessageEndpoints, @Sendable ([UInt8]) -> Void)
@@ -25,12 +25,12 @@ struct DeferredQuery: Sendable {
         case handler
     }
 
-    let bytes: [UInt8]
+    package let bytes: [UInt8]
     let parsed: ParsedQuery
     var deferral: AnswerEngine.Deferral
     let transport: AnswerEngine.Transport
     let path: Path
-    let client: ClientAddress
+    let client: IPAddress
     /// Set once the query has turned out to be slow: it is then always composed on the slow-query thread.
     var slowPriority: SlowQueryQueue.Priority?
     /// Writes the messages of a `MessageHandler` to the TCP connection. Nil for other queries.
@@ -38,7 +38,7 @@ struct DeferredQuery: Sendable {
     var origin = Origin.client
     private let start = ContinuousClock.now
 
-    init(bytes: [UInt8], deferral: AnswerEngine.Deferral, transport: AnswerEngine.Transport, path: Path) {
+    package init(bytes: [UInt8], deferral: AnswerEngine.Deferral, transport: AnswerEngine.Transport, path: Path) {
         self.bytes = bytes
         parsed = QueryParser.parse(bytes.span.octets, length: bytes.count)
         self.deferral = deferral

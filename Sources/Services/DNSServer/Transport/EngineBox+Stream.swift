@@ -1,15 +1,15 @@
 import Basics
 import DNSWire
-import NIOCore
-import RegistryStore
+package import NIOCore
+package import RegistryStore
 
 /// The result of processing the buffered bytes of a TCP stream.
-struct StreamAnswers {
+package struct StreamAnswers {
     /// The number of input bytes consumed.
     var consumed = 0
-    var queryCount = 0
+    package var queryCount = 0
     /// The total size of the length-prefixed responses at the start of the scratch buffer.
-    var byteCount = 0
+    package var byteCount = 0
     /// Whether an invalid frame made the rest of the stream unreadable.
     var isBroken = false
     /// When processing started, if this batch is timed.
@@ -26,7 +26,7 @@ extension EngineBox {
     /// Answers the complete messages of `stream` in an epoch of their own, without consuming them.
     ///
     /// - Parameter wait: Takes a deferred query. Returns false to stop processing.
-    func answer(
+    package func answer(
         stream: inout ByteBuffer, endpoints: MessageEndpoints, clock: RegistryClock,
         wait: ([UInt8], AnswerEngine.Deferral) -> Bool
     ) -> StreamAnswers {
@@ -47,7 +47,7 @@ extension EngineBox {
     /// Appends the responses of the last call to `answer(stream:)` to `buffer`.
     ///
     /// - Parameter skipping: The number of leading bytes to omit.
-    func copyResponses(_ done: StreamAnswers, skipping: Int = 0, to buffer: inout ByteBuffer) {
+    package func copyResponses(_ done: StreamAnswers, skipping: Int = 0, to buffer: inout ByteBuffer) {
         // SAFETY: the scratch buffer holds the responses until the engine is called again.
         unsafe withAnswer(done.byteCount) { bytes in
             _ = unsafe buffer.writeBytes(UnsafeRawBufferPointer(rebasing: bytes.dropFirst(skipping)))
@@ -55,7 +55,7 @@ extension EngineBox {
     }
 
     /// Records the latency of a batch whose responses have been written, if the batch was timed.
-    func recordLatency(_ done: StreamAnswers) {
+    package func recordLatency(_ done: StreamAnswers) {
         if let start = done.start { latency.add(start.duration(to: .now), answers: done.queryCount) }
     }
 

@@ -5,7 +5,7 @@ import DNSWire
 /// owner starts. Queries passed as arrays get 64 bytes of padding here. The scratch buffer has room for
 /// `maxStreamBytes` bytes plus one response.
 @safe
-final class EngineBox: @unchecked Sendable {
+package final class EngineBox: @unchecked Sendable {
     /// The size of the longest response, including padding.
     static let answerSize = WireFormat.maxTCPSize + 128
     /// Untouched pages use no physical memory.
@@ -16,12 +16,12 @@ final class EngineBox: @unchecked Sendable {
     /// Whether there are any query taps.
     let isTapped: Bool
     /// The tap rings, which only this engine's owner writes to.
-    private let taps: [TapRing]
+    private let taps: [any QueryRecorder]
     /// When the last timed batch started, in monotonic milliseconds.
     private var measuredAt = Int64.min
     let scratch = unsafe RawBlock.allocate(scratchSize)
 
-    init(_ value: consuming AnswerEngine, taps: [TapRing] = []) {
+    init(_ value: consuming AnswerEngine, taps: [any QueryRecorder] = []) {
         self.value = value
         self.taps = taps
         isTapped = !taps.isEmpty
@@ -38,13 +38,13 @@ final class EngineBox: @unchecked Sendable {
     }
 
     /// Adds the engine's counters to the totals and resets them.
-    func flush(to totals: EngineTotals) {
+    package func flush(to totals: EngineTotals) {
         totals.add(value.counters)
         value.counters = EngineCounters()
     }
 
     /// An `AnswerResult` together with its data, for callers off the hot path.
-    enum Outcome: Sendable {
+    package enum Outcome: Sendable {
         case response([UInt8])
         case drop
         case deferred(AnswerEngine.Deferral)
@@ -54,7 +54,7 @@ final class EngineBox: @unchecked Sendable {
     }
 
     /// Answers a query. The response is finished and ready to send. Call this inside an epoch.
-    func answer(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Outcome {
+    func answer(_ query: [UInt8], transport: AnswerEngine.Transport, client: IPAddress) -> Outcome {
         unsafe withRequest(query, transport: transport, client: client) { request in
             unsafe value.answer(
                 request.query, length: request.length, out: request.output.bytes, capacity: request.output.capacity,
@@ -64,7 +64,7 @@ final class EngineBox: @unchecked Sendable {
 
     /// Answers a query that was deferred as slow. Pass the response to `ResponseProtection.finish` before sending it.
     /// Call this inside an epoch.
-    func answerUnfinished(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Outcome {
+    func answerUnfinished(_ query: [UInt8], transport: AnswerEngine.Transport, client: IPAddress) -> Outcome {
         unsafe withRequest(query, transport: transport, client: client) { request in
             unsafe value.prepare(0, request.query, length: request.length)
             return unsafe value.answerUnfinished(
@@ -77,21 +77,23 @@ final class EngineBox: @unchecked Sendable {
     /// sending it. Call this inside an epoch.
     func answer(
         _ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], transport: AnswerEngine.Transport,
-        client: ClientAddress
+        client: IPAddress
     ) -> Outcome {
         unsafe withRequest(query, transport: transport, client: client) { unsafe value.retry($0, externals: externals) }
     }
 
     /// Answers a query as over TCP and records the reasons in `notes`. Call this inside an epoch.
-    func explain(_ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], notes: AnswerNotes) -> Outcome {
-        unsafe withRequest(query, transport: .tcp, client: ClientAddress(octets: [])) {
+    package func explain(_ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], notes: any LookupObserver)
+        -> Outcome
+    {
+        unsafe withRequest(query, transport: .tcp, client: IPAddress.unspecified) {
             unsafe value.explain($0, externals: externals, notes: notes)
         }
     }
 
     /// Calls `body` with a context for a padded copy of `query` whose output is the scratch buffer.
     private func withRequest(
-        _ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress,
+        _ query: [UInt8], transport: AnswerEngine.Transport, client: IPAddress,
         _ body: (RequestContext) -> AnswerResult
     ) -> Outcome {
         let padded = query + [UInt8](repeating: 0, count: 64)

@@ -25,14 +25,14 @@ package struct HandlerRequest: Sendable {
     /// The message as it was received.
     package let bytes: [UInt8]
     package let parsed: ParsedQuery
-    package let client: ClientAddress
+    package let client: IPAddress
     package let isTCP: Bool
     /// Answers an unsigned query as if this client had sent it over the same transport. Returns an empty array if the
     /// query gets no response.
     package let resolve: @Sendable (_ query: [UInt8]) async -> [UInt8]
 
     package init(
-        bytes: [UInt8], client: ClientAddress, isTCP: Bool,
+        bytes: [UInt8], client: IPAddress, isTCP: Bool,
         resolve: @escaping @Sendable (_ query: [UInt8]) async -> [UInt8] = { _ in [] }
     ) {
         self.bytes = bytes
@@ -44,27 +44,23 @@ package struct HandlerRequest: Sendable {
 
     /// Returns a response without records: the header, the question, and an OPT record if the request has one.
     package func emptyResponse(_ rcode: RCODE, extended: ExtendedErrorCode? = nil) -> [UInt8] {
-        var buffer = [UInt8](repeating: 0, count: ErrorResponse.maxLength)
-        var span = buffer.mutableSpan
-        var output = span.octets
-        let length = ErrorResponse.write(
-            parsed, message: bytes.span.octets, rcode: rcode, extendedError: extended, into: &output)
-        return Array(buffer.prefix(length))
+        ErrorResponse.make(for: parsed, message: bytes, rcode: rcode, extended: extended, isRecursionAvailable: false)
     }
 
-    /// Like `emptyResponse(_:extended:)`, with `text` as the extended error's EXTRA-TEXT (RFC 8914 §2). The text is
-    /// omitted if the response would exceed `maxSize` bytes.
-    package func emptyResponse(_ rcode: RCODE, extended: ExtendedErrorCode?, text: String?, maxSize: Int) -> [UInt8] {
-        var response = emptyResponse(rcode, extended: extended)
-        // The additional section is empty unless the client uses EDNS.
-        guard let text, extended != nil, response[11] == 1, response.count + text.utf8.count <= maxSize else {
-            return response
-        }
-        // The response ends with RDLENGTH and the option's code, length and error code, of two bytes each.
-        for (offset, length) in [(response.count - 8, 6 + text.utf8.count), (response.count - 4, 2 + text.utf8.count)] {
-            response[offset] = UInt8(truncatingIfNeeded: length >> 8)
-            response[offset + 1] = UInt8(truncatingIfNeeded: length)
-        }
-        return response + text.utf8
+}
+
+extension ErrorResponse {
+    /// Returns the response to `message` that has no records.
+    static func make(
+        for parsed: ParsedQuery, message: [UInt8], rcode: RCODE, extended: ExtendedErrorCode?,
+        isRecursionAvailable: Bool
+    ) -> [UInt8] {
+        var buffer = [UInt8](repeating: 0, count: maxLength + 32)
+        var span = buffer.mutableSpan
+        var output = span.octets
+        let length = write(
+            parsed, message: message.span.octets, rcode: rcode, extendedError: extended,
+            recursionAvailable: isRecursionAvailable, into: &output)
+        return Array(buffer.prefix(length))
     }
 }

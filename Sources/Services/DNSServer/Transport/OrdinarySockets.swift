@@ -1,3 +1,4 @@
+import DNSWire
 import Glibc
 import NIOCore
 import Synchronization
@@ -13,8 +14,8 @@ final class OrdinarySockets: Sendable {
         weak var socket: DatagramSocket?
 
         /// Whether the listener receives packets sent to this local address.
-        func takes(_ destination: ClientAddress) -> Bool {
-            guard address.isWildcard else { return ClientAddress(address) == destination }
+        func takes(_ destination: IPAddress) -> Bool {
+            guard address.isWildcard else { return IPAddress(address) == destination }
             return destination.isIPv4 ? address.family == AF_INET || !onlyIPv6 : address.family == AF_INET6
         }
     }
@@ -32,7 +33,7 @@ final class OrdinarySockets: Sendable {
     }
 
     /// Returns a socket that can send from the address that a client queried, or nil if there currently is none.
-    func socket(for destination: ClientAddress, port: UInt16) -> (socket: DatagramSocket, isIPv6: Bool)? {
+    func socket(for destination: IPAddress, port: UInt16) -> (socket: DatagramSocket, isIPv6: Bool)? {
         listeners.withLock { listeners in
             guard let found = listeners.first(where: { $0.address.port == Int(port) && $0.takes(destination) }) else {
                 return nil
@@ -46,11 +47,11 @@ final class OrdinarySockets: Sendable {
 
     /// Returns the non-loopback endpoints that clients can query. Wildcard listeners expand to the interface's
     /// addresses, `own`.
-    func endpoints(at own: [ClientAddress]) -> Set<LocalEndpoint> {
+    func endpoints(at own: [IPAddress]) -> Set<LocalEndpoint> {
         let all = listeners.withLock { $0 }
         return Set(
             all.flatMap { listener in
-                (listener.address.isWildcard ? own : [ClientAddress(listener.address)])
+                (listener.address.isWildcard ? own : [IPAddress(listener.address)])
                     .filter { listener.takes($0) && !$0.isLoopback }
                     .map { LocalEndpoint(address: $0, port: UInt16(clamping: listener.address.port ?? 0)) }
             })
@@ -59,11 +60,11 @@ final class OrdinarySockets: Sendable {
 
 /// A local address and port that receives queries.
 struct LocalEndpoint: Hashable, Sendable {
-    let address: ClientAddress
+    let address: IPAddress
     let port: UInt16
 }
 
-extension ClientAddress {
+extension IPAddress {
     /// Whether the address is in 127.0.0.0/8 or is ::1.
     fileprivate var isLoopback: Bool { bits == 1 || isIPv4 && bits >> 24 & 0xFF == 127 }
 }

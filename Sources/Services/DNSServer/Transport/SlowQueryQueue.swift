@@ -6,9 +6,9 @@ import Synchronization
 /// Composes expensive responses on its own thread, so that they never delay a UDP thread or a TCP event loop.
 ///
 /// A server has two: one for the responses that visit many names, and one for those that need new signatures.
-final class SlowQueryQueue: Sendable {
+package final class SlowQueryQueue: Sendable {
     /// Which queue a query waits in. Clients can invent any number of `low` queries, so those go last.
-    enum Priority: Sendable {
+    package enum Priority: Sendable {
         /// A large service or a signed record set: it is cached, so composing it once serves the queries behind it.
         case high
         /// A wildcard walk, a record type whose responses are not cached, or a signature for a made-up name.

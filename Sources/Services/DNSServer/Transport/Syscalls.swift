@@ -1,7 +1,7 @@
 import CDatagram
 package import DNSWire
 import Glibc
-import NIOCore
+package import NIOCore
 
 /// A failed system call and its errno.
 package struct SystemCallError: Error, CustomStringConvertible, Sendable {
@@ -25,7 +25,7 @@ package struct SystemCallError: Error, CustomStringConvertible, Sendable {
 /// followed by 64 readable bytes. One thread uses an object at a time, except for `send` and `close`, which the kernel
 /// serialises.
 @safe
-final class DatagramSocket: DatagramTransport, @unchecked Sendable {
+package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     /// The maximum number of datagrams per system call.
     static let count = 64
     /// The maximum query size. Longer datagrams are truncated by the kernel and dropped.
@@ -36,7 +36,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     let descriptor: Int32
     private let batch: OpaquePointer
     /// The local address, which may be a wildcard, and port.
-    private let boundAddress: (address: ClientAddress, port: UInt16)
+    private let boundAddress: (address: IPAddress, port: UInt16)
 
     /// Binds a socket that shares its port with the other threads' sockets.
     ///
@@ -60,7 +60,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     private init(_ descriptor: Int32, at address: SocketAddress, answerSize: Int) throws(SystemCallError) {
         sendSize = max(4096, answerSize) + 128
         self.descriptor = descriptor
-        boundAddress = (ClientAddress(address), UInt16(truncatingIfNeeded: Self.port(of: descriptor)))
+        boundAddress = (IPAddress(address), UInt16(truncatingIfNeeded: Self.port(of: descriptor)))
         let wildcard = address.isWildcard
         if wildcard {
             // Responses must come from the address that was queried, which only PKTINFO provides.
@@ -176,9 +176,9 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     func serve(_ worker: UDPWorker) -> SystemCallError? { worker.answer(from: self) }
 
-    func client(_ slot: Int) -> ClientAddress {
+    func client(_ slot: Int) -> IPAddress {
         var length: socklen_t = 0
-        return unsafe ClientAddress(cdatagram_peer(batch, Int32(truncatingIfNeeded: slot), &length).pointee)
+        return unsafe IPAddress(cdatagram_peer(batch, Int32(truncatingIfNeeded: slot), &length).pointee)
     }
 
     func endpoints(_ slot: Int) -> MessageEndpoints { returnPath(slot).endpoints }
@@ -193,7 +193,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     }
 
     /// The return path for a deferred response: the socket, the client's address and the local address that it queried.
-    struct ReturnPath: Sendable {
+    package struct ReturnPath: Sendable {
         /// Nil if no socket is currently available, in which case the response is dropped.
         let socket: DatagramSocket?
         let peer: sockaddr_storage
@@ -219,11 +219,11 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         /// The client and server endpoints.
         var endpoints: MessageEndpoints {
             // Only wildcard sockets receive the destination address.
-            let destination = ClientAddress(local)
+            let destination = IPAddress(local)
             return MessageEndpoints(
-                client: ClientAddress(peer), clientPort: ClientAddress.port(peer),
+                client: IPAddress(peer), clientPort: IPAddress.port(peer),
                 server: destination.bits == 0 ? socket?.boundAddress.address ?? destination : destination,
-                serverPort: socket?.boundAddress.port ?? ClientAddress.port(local))
+                serverPort: socket?.boundAddress.port ?? IPAddress.port(local))
         }
     }
 }
@@ -260,36 +260,24 @@ struct OutgoingDatagrams {
     }
 }
 
-/// An IP address for access lists; IPv4-mapped IPv6 counts as IPv4.
-package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
-    /// The address as a number, with IPv4 in mapped form (RFC 4291 section 2.5.5.2). 0 means no address.
-    let bits: UInt128
-
-    /// Creates an address from 4 or 16 bytes in network order. Any other length gives the empty address.
-    package init(octets: [UInt8]) {
-        let number = octets.reduce(into: UInt128(0)) { $0 = $0 << 8 | UInt128($1) }
-        switch octets.count {
-        case 4: bits = Self.mapped | number
-        case 16: bits = number
-        default: bits = 0
-        }
-    }
-
+extension IPAddress {
+    /// Returns `.unspecified` for any other address family.
     init(_ storage: sockaddr_storage) {
-        bits = unsafe withUnsafeBytes(of: storage) { bytes in
+        self = unsafe withUnsafeBytes(of: storage) { bytes in
             // The address is at offset 4 of `sockaddr_in` and at offset 8 of `sockaddr_in6`.
             switch Int32(storage.ss_family) {
             case AF_INET:
-                unsafe Self.mapped | UInt128(UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self)))
-            case AF_INET6: unsafe UInt128(bigEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt128.self))
-            default: 0
+                unsafe IPAddress(ipv4: UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self)))
+            case AF_INET6:
+                unsafe IPAddress(bits: UInt128(bigEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt128.self)))
+            default: IPAddress.unspecified
             }
         }
     }
 
-    init(_ address: SocketAddress?) {
+    package init(_ address: SocketAddress?) {
         guard let address, address.protocol != .unix else {
-            self.init(octets: [])
+            self = .unspecified
             return
         }
         var storage = sockaddr_storage()
@@ -305,22 +293,16 @@ package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
             unsafe UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 2, as: UInt16.self))
         }
     }
-
-    /// The 4 or 16 address bytes in network order.
-    var octets: [UInt8] {
-        stride(from: isIPv4 ? 24 : 120, through: 0, by: -8).map { UInt8(truncatingIfNeeded: bits >> UInt128($0)) }
-    }
-
-    /// The prefix of IPv4-mapped addresses, `::ffff:0:0/96`.
-    private static let mapped: UInt128 = 0xFFFF << 32
-    var isIPv4: Bool { bits >> 32 == 0xFFFF }
 }
 
 extension MessageEndpoints {
-    init(client: SocketAddress?, server: SocketAddress?) {
+    /// Creates endpoints of which only the client's address is known.
+    package init(from client: IPAddress) { self.init(client: client) }
+
+    package init(client: SocketAddress?, server: SocketAddress?) {
         self.init(
-            client: ClientAddress(client), clientPort: UInt16(clamping: client?.port ?? 0),
-            server: ClientAddress(server), serverPort: UInt16(clamping: server?.port ?? 0))
+            client: IPAddress(client), clientPort: UInt16(clamping: client?.port ?? 0),
+            server: IPAddress(server), serverPort: UInt16(clamping: server?.port ?? 0))
     }
 }
 
@@ -334,14 +316,14 @@ extension SocketAddress {
 
     /// Whether this is `0.0.0.0` or `::`.
     var isWildcard: Bool {
-        let address = ClientAddress(self)
+        let address = IPAddress(self)
         return address.bits == 0 || address.isIPv4 && UInt32(truncatingIfNeeded: address.bits) == 0
     }
 }
 
 extension IPNetwork {
     /// Returns whether a client is in this network. A client without an address is in none.
-    package func contains(_ client: ClientAddress) -> Bool {
+    package func contains(_ client: IPAddress) -> Bool {
         client.isIPv4 == isIPv4 && client.bits != 0 && matchesPrefix(of: client.bits)
     }
 }

@@ -2,7 +2,7 @@ import Glibc
 import Logging
 package import NIOCore
 package import NIOPosix
-import RegistryStore
+package import RegistryStore
 import ServerRuntime
 import Synchronization
 
@@ -34,7 +34,7 @@ package final class TCPCounters: Sendable {
     let tlsQueries = Atomic<Int>(0)
     let httpsQueries = Atomic<Int>(0)
 
-    func countQueries(_ count: Int, over endpoints: MessageEndpoints) {
+    package func countQueries(_ count: Int, over endpoints: MessageEndpoints) {
         switch endpoints.encryption {
         case nil: tcpQueries.wrappingAdd(count, ordering: .relaxed)
         case .tls: tlsQueries.wrappingAdd(count, ordering: .relaxed)
@@ -52,11 +52,11 @@ package final class TCPServer: Sendable {
     package let group: MultiThreadedEventLoopGroup
     /// Applies to the TCP and TLS listeners. Other listeners may share it.
     package let clientLimit = ClientConnectionLimit()
-    let counters = TCPCounters()
+    package let counters = TCPCounters()
     private let engines: [ObjectIdentifier: NIOLoopBound<EngineBox>]
-    private let deferred: DeferredAnswers
-    private let totals: EngineTotals
-    private let clock: RegistryClock
+    package let deferred: DeferredAnswers
+    package let totals: EngineTotals
+    package let clock: RegistryClock
     private let limits: TCPLimits
     /// One liveness signal per event loop.
     let livenessSignals: [LivenessSignal]
@@ -112,12 +112,9 @@ package final class TCPServer: Sendable {
         }
     }
 
-    /// Returns a resolver that uses the current event loop's engine, or nil if the caller is not on a loop of `group`.
-    package func makeResolver() -> MessageResolver? {
-        guard let loop = MultiThreadedEventLoopGroup.currentEventLoop, let engine = engines[ObjectIdentifier(loop)]
-        else { return nil }
-        return MessageResolver(
-            engine: engine.value, deferred: deferred, totals: totals, clock: clock, counters: counters)
+    /// The current event loop's engine, or nil if the caller is not on a loop of `group`.
+    package var currentEngine: EngineBox? {
+        MultiThreadedEventLoopGroup.currentEventLoop.flatMap { engines[ObjectIdentifier($0)]?.value }
     }
 
     /// The number of queries received so far over each connection-oriented transport.

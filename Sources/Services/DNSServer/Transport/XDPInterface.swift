@@ -1,4 +1,5 @@
 import CXDP
+import DNSWire
 import Glibc
 import NIOCore
 import Synchronization
@@ -91,11 +92,11 @@ final class XDPInterface: Sendable {
     /// Updates the program with the interface's current addresses. Called once a second; until then, queries to a new
     /// address take the normal path.
     func refresh() {
-        var own: [ClientAddress] = []
+        var own: [IPAddress] = []
         if ordinary.hasWildcard {
             guard let devices = try? System.enumerateDevices() else { return }
             let index = state.withLock { Int($0.index) }
-            own = devices.filter { $0.interfaceIndex == index }.map { ClientAddress($0.address) }
+            own = devices.filter { $0.interfaceIndex == index }.map { IPAddress($0.address) }
         }
         let wanted = ordinary.endpoints(at: own)
         state.withLock { state in

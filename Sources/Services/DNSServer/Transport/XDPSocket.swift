@@ -1,5 +1,6 @@
 import CDatagram
 import CXDP
+import DNSWire
 import Glibc
 
 /// An AF_XDP socket for one receive queue, with frames in memory shared with the kernel.
@@ -84,13 +85,13 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
         return SentDatagrams()
     }
 
-    func client(_ slot: Int) -> ClientAddress { endpoints(slot).client }
+    func client(_ slot: Int) -> IPAddress { endpoints(slot).client }
 
     func endpoints(_ slot: Int) -> MessageEndpoints {
         let (client, server) = addresses(slot, isMapped: false)
         return MessageEndpoints(
-            client: ClientAddress(client), clientPort: ClientAddress.port(client),
-            server: ClientAddress(server), serverPort: ClientAddress.port(server))
+            client: IPAddress(client), clientPort: IPAddress.port(client),
+            server: IPAddress(server), serverPort: IPAddress.port(server))
     }
 
     private func addresses(_ slot: Int, isMapped: Bool) -> (client: sockaddr_storage, server: sockaddr_storage) {

@@ -5,13 +5,13 @@ import RegistryStore
 ///
 /// Layout: the header (`Offset`), then one `RecordOffset` entry per record. If the flags say so, one lease slot per
 /// record (`ownLeases`) and the extension (`ExtensionOffset`) follow. The body comes next, with TTLs that are not yet
-/// capped by a lease, and then the `SignedTable` or `RoutingTable`, if there is one. A response with one address takes
-/// 56 bytes. A `SoleRegistration` uses other fields after the flags.
+/// capped by a lease, and then the `SignedTable` or `SelectionTable`, if there is one. A response with one address
+/// takes 56 bytes. A `SoleRegistration` uses other fields after the flags.
 ///
 /// SAFETY: `make` computes every offset in the block from the sizes that it allocates. A value is valid while its owner
 /// holds it or, once published, inside the epoch in which it was loaded. Record numbers are below `recordCount`.
 @safe
-struct AnswerBlock {
+package struct AnswerBlock {
     let block: RawBlock
 
     /// Byte offsets of the header fields.
@@ -81,9 +81,10 @@ struct AnswerBlock {
         static let sole: UInt16 = 4096
         /// The response is the `ResponseVariant.dnssec` one.
         static let dnssec: UInt16 = 8192
-        /// A `RoutingTable` selects and orders the answers from `firstRotating` on.
-        static let routed: UInt16 = 16384
-        /// The response has signatures and a `SignedTable`. With `routed`, that table selects one of several responses.
+        /// A `SelectionTable` selects and orders the answers from `firstRotating` on.
+        static let selects: UInt16 = 16384
+        /// The response has signatures and a `SignedTable`. With `selects`, that table selects one of several
+        /// responses.
         static let signed: UInt16 = 32768
     }
     /// The answer limit for UDP clients without EDNS, like Consul's `udp_answer_limit`.
@@ -104,7 +105,7 @@ struct AnswerBlock {
         let slots = Offset.records + count * recordSize
         let extensionStart = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
         let body = extensionStart + (flags & Flag.extended == 0 ? 0 : extensionSize)
-        let table = answer.routing == nil ? signedTable.count : RoutingTable.size(count: answer.rotating.count)
+        let table = answer.selection == nil ? signedTable.count : SelectionTable.size(count: answer.rotating.count)
         let result = unsafe AnswerBlock(block: .allocate(body + bytes + table))
         let block = unsafe result.block
         unsafe block.store(answer.zone.number, at: Offset.zone)
@@ -153,7 +154,7 @@ struct AnswerBlock {
                 UInt16(answer.rotatingAdditionals.lowerBound),
                 at: extensionStart + ExtensionOffset.firstRotatingAdditional)
         }
-        if let plan = answer.routing { result.routing.store(plan) }
+        if let plan = answer.selection { result.selection.store(plan) }
         return result
     }
 
@@ -164,7 +165,7 @@ struct AnswerBlock {
         if answer.cachedSince != nil { flags |= Flag.forwarded }
         if answer.rotating.count > 1 { flags |= Flag.rotatesAnswers }
         if answer.rotatingAdditionals.count > 1 { flags |= Flag.rotatesAdditionals }
-        if answer.routing != nil { flags |= Flag.routed }
+        if answer.selection != nil { flags |= Flag.selects }
         if flags != 0 || answer.validUntil != .max { flags |= Flag.extended }
         if answer.isNoData { flags |= Flag.noData }
         if answer.isPartial { flags |= Flag.partial }
@@ -183,7 +184,7 @@ struct AnswerBlock {
             if layout.isCompactDenial || answer.answerCount == 0 || layout.sets.contains(where: \.rotates) {
                 flags &= ~Flag.plain
             }
-        case .alternatives?: flags |= Flag.signed | Flag.routed
+        case .alternatives?: flags |= Flag.signed | Flag.selects
         case nil: break
         }
         if answer.authoritative { flags |= Flag.authoritative }
@@ -192,7 +193,7 @@ struct AnswerBlock {
     }
 
     /// An upper limit for the size in bytes of the block of a signed answer without alternatives.
-    static func maxSize(of answer: ComposedAnswer) -> Int {
+    package static func maxSize(of answer: ComposedAnswer) -> Int {
         let count = answer.records.count
         return Offset.records + count * (recordSize + slotSize) + extensionSize + answer.body.count
             + SignedTable.size(entries: count)
@@ -204,7 +205,7 @@ struct AnswerBlock {
         if flags & Flag.signed != 0 {
             return bodyOffset + bodyBytes + SignedTable.size(entries: SignedTable(of: self).count)
         }
-        let table = flags & Flag.routed == 0 ? 0 : RoutingTable.size(count: answerCount - firstRotating)
+        let table = flags & Flag.selects == 0 ? 0 : SelectionTable.size(count: answerCount - firstRotating)
         return bodyOffset + bodyBytes + table
     }
 
@@ -227,11 +228,11 @@ struct AnswerBlock {
         unsafe UnsafeRawPointer(block.pointer(at: bodyOffset, count: bodyBytes))
     }
 
-    /// The table after the body. Requires `Flag.routed` without `Flag.signed`.
-    @inline(__always) var routing: RoutingTable {
+    /// The table after the body. Requires `Flag.selects` without `Flag.signed`.
+    @inline(__always) var selection: SelectionTable {
         let count = answerCount &- firstRotating
-        return unsafe RoutingTable(
-            block.slice(at: bodyOffset &+ bodyBytes, count: RoutingTable.size(count: count)), count: count)
+        return unsafe SelectionTable(
+            block.slice(at: bodyOffset &+ bodyBytes, count: SelectionTable.size(count: count)), count: count)
     }
 
     /// Frees an answer that no reader can reach.

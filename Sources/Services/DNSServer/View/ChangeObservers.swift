@@ -1,10 +1,10 @@
 import Synchronization
 
 /// The callbacks that are notified when the route of any name may have changed.
-final class ChangeObservers: Sendable {
+package final class ChangeObservers: Sendable {
     private let callbacks = Mutex<[@Sendable () -> Void]>([])
 
-    func add(_ callback: @escaping @Sendable () -> Void) { callbacks.withLock { $0.append(callback) } }
+    package func add(_ callback: @escaping @Sendable () -> Void) { callbacks.withLock { $0.append(callback) } }
 
     /// Runs the callbacks on the calling thread, which must not hold the view's locks.
     func notify() {

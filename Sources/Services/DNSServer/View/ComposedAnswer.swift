@@ -1,10 +1,10 @@
-import DNSWire
+package import DNSWire
 import RegistryStore
 
 /// Everything in a response after the question section, before it is packed into an `AnswerBlock`.
-struct ComposedAnswer: Sendable {
+package struct ComposedAnswer: Sendable {
     /// A record's position and the inputs for computing its TTL.
-    struct Record: Sendable {
+    package struct Record: Sendable {
         /// Offset of the TTL field in `body`.
         var ttlOffset: Int
         /// The offset of the record's end in `body`.
@@ -26,12 +26,12 @@ struct ComposedAnswer: Sendable {
     var type: RRType
     /// Completes the cache key, together with the name and `type`. A `sole` response is always `plain`.
     var variant = ResponseVariant.plain
-    var rcode: RCODE = .noError
+    package var rcode: RCODE = .noError
     var authoritative = true
     /// Whether the response has the AD flag, for clients that set DO or AD.
-    var isAuthenticated = false
+    package var isAuthenticated = false
     /// Whether this is a NODATA response. The SOA is added when the response is written.
-    var isNoData = false
+    package var isNoData = false
     /// If set, all answers get their shortest TTL, capped at this value. SkyDNS does this for multiple answers.
     /// For NODATA, it caps the SOA's TTL.
     var uniformTTLCap: UInt32?
@@ -40,18 +40,18 @@ struct ComposedAnswer: Sendable {
     /// The additional records that are rotated.
     var rotatingAdditionals = 0..<0
     /// If set, it selects and orders the `rotating` records for each response, and has one candidate for each.
-    var routing: RoutingPlan?
+    var selection: SelectionPlan?
     /// Set if the response has signatures. It replaces the TTL rule, the rotation and the routing plan.
-    var signed: SignedContent?
+    package var signed: SignedContent?
     /// Whether records were omitted, which sets TC.
     var isPartial = false
     /// Whether UDP clients without EDNS get at most `AnswerBlock.maxAnswersWithoutEDNS` answers.
     var limitsAnswerCount = false
-    var answerCount = 0
-    var authorityCount = 0
-    var additionalCount = 0
-    var records: [Record] = []
-    var body: [UInt8] = []
+    package var answerCount = 0
+    package var authorityCount = 0
+    package var additionalCount = 0
+    package var records: [Record] = []
+    package var body: [UInt8] = []
     /// A compact alternative to `records` and `body` for the common case of only A records, up to 4,000.
     var addresses: [Address] = []
     /// An alternative to `records`, `body` and `addresses` that serves both A and SRV queries.
@@ -60,14 +60,16 @@ struct ComposedAnswer: Sendable {
     /// changes.
     var viewStamp: UInt64?
     /// When the response expires, in monotonic milliseconds.
-    var validUntil = Int64.max
+    package var validUntil = Int64.max
     /// For a forwarded response, when its TTLs started counting down, in monotonic milliseconds.
     var cachedSince: Int64?
     /// The number and stamp of the response's zone. See `ZoneTable`.
     var zone: (number: UInt32, stamp: UInt32) = (0, 0)
 
+    package init(type: RRType) { self.type = type }
+
     /// A NODATA answer.
-    static func noData(_ type: RRType) -> ComposedAnswer {
+    package static func noData(_ type: RRType) -> ComposedAnswer {
         var answer = ComposedAnswer(type: type)
         answer.isNoData = true
         return answer

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// While the registry has a gap, missing names of the default namespace get SERVFAIL instead of NXDOMAIN, and existing
+/// While the registry has a gap, the missing names that it may affect get SERVFAIL instead of NXDOMAIN, and existing
 /// names resolve as usual.
 extension DNSView {
     /// The bits of `gaps`.
@@ -12,11 +12,16 @@ extension DNSView {
     /// Sets whether a source of the default namespace has yet to be loaded.
     package func setAwaitsSource(_ awaitsSource: Bool) { set(.unreadSource, to: awaitsSource) }
 
-    /// Sets whether the registry lacks replicated entries that did not fit.
-    package func setLacksEntries(_ lacksEntries: Bool) { set(.rejectedEntries, to: lacksEntries) }
+    /// Sets whether the registry lacks replicated entries that did not fit. They may belong to any namespace.
+    func setLacksEntries(_ isLacking: Bool) {
+        guard isLacking != lacksEntries else { return }
+        set(.rejectedEntries, to: isLacking)
+        // Drops the cached negative responses.
+        if isLacking { changeAuthority(rebuilding: true) { _ in } }
+    }
 
-    /// Whether the registry has a gap of either kind.
-    var awaitsSource: Bool { gaps.load(ordering: .acquiring) != 0 }
+    package var awaitsSource: Bool { gaps.load(ordering: .acquiring) & Gap.unreadSource.rawValue != 0 }
+    package var lacksEntries: Bool { gaps.load(ordering: .acquiring) & Gap.rejectedEntries.rawValue != 0 }
 
     private func set(_ gap: Gap, to isSet: Bool) {
         let (old, new) =

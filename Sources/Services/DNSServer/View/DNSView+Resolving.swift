@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import Synchronization
 
 /// Composes responses that are not cached.
 extension DNSView {
@@ -28,11 +29,11 @@ extension DNSView {
     /// Call this inside an epoch, after checking that `client` may query the domain. `zones` is set to the table that
     /// the reply's zone numbers refer to.
     func resolve(
-        _ question: [UInt8], _ type: RRType, variant: ResponseVariant, client: ClientAddress, deadlines: LeaseDeadlines,
+        _ question: [UInt8], _ type: RRType, variant: ResponseVariant, client: IPAddress, deadlines: LeaseDeadlines,
         now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
         flags: QueryFlags = QueryFlags(), maySign: Bool = false, stubs: StubMatcher? = nil, zones: inout ZoneReader,
-        notes: AnswerNotes? = nil
+        notes: (any LookupObserver)? = nil
     ) -> Reply {
         var isLast = false
         while true {
@@ -47,18 +48,19 @@ extension DNSView {
             lookup.maySign = maySign
             if let notes {
                 notes.begin()
-                (lookup.notes, lookup.caller) = (notes, notes)
+                (lookup.notes, lookup.caller) = (notes, notes.caller)
             }
             // False if the registry is not loaded yet or may be out of date.
             lookup.knowsRegistry = base.hasContent && isRegistryCurrent(now: now)
-            lookup.awaitsSource = awaitsSource
+            (lookup.awaitsSource, lookup.lacksEntries) = (awaitsSource, lacksEntries)
             let resolver = self.resolver(base, stubs: stubs, &lookup)
             if !lookup.knowsRegistry, resolver.isInRegistryDomain(question), lookup.forwardedAnswer == nil,
                 base.zones.hosts?.contains(question) != true
             {
                 return .failure(.notReady)
             }
-            var resolution = resolver.resolveDNSSECQuery(&lookup) ?? resolver.resolve(&lookup)
+            let signer = variant == .dnssec ? base.zones.signing : nil
+            var resolution = signer?.resolve(&lookup, using: resolver) ?? resolver.resolve(&lookup)
             if let priority = lookup.slowPriority { return .slow(Self.isCacheable(type) ? priority : .low) }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
             if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {
@@ -66,15 +68,13 @@ extension DNSView {
                 continue
             }
             if resolver.isUnreliableNegative(resolution, &lookup) { return .failure(.invalidData) }
-            if case .nxdomain = resolution, resolver.mayBeInUnreadSource(question, lookup) {
-                return .failure(.notReady)
-            }
+            if resolver.mayDenyUnknownEntry(resolution, &lookup) { return .failure(.notReady) }
             if lookup.awaitsProvider, case .answer(let answer, _) = resolution, answer.rcode == .servFail {
                 return .failure(.notReady)
             }
             if resolution.isNegative { resolver.limitNegativeTTL(of: question, types: [type], &lookup) }
-            if variant == .dnssec {
-                resolution = resolver.addingProof(to: resolution, &lookup)
+            if let signer {
+                resolution = signer.addingProof(to: resolution, &lookup, using: resolver)
                 if let priority = lookup.slowPriority { return .slow(priority) }
             }
             switch lookup.missingSignature {
@@ -95,18 +95,18 @@ extension DNSView {
     }
 
     /// Creates a resolver for the snapshot `base`, and sets `lookup.node`.
-    func resolver(_ base: Base, stubs: StubMatcher? = nil, _ lookup: inout Lookup) -> Resolver {
+    package func resolver(_ base: Base, stubs: StubMatcher? = nil, _ lookup: inout Lookup) -> Resolver {
         lookup.node = table.find(lookup.question)
         let configuration = configuration
         return Resolver(
             view: self, zones: base.zones, configuration: configuration, domains: domains, names: names,
-            router: Router(zones: base.zones, table: table, stubs: stubs, configuration: configuration),
+            router: RouteSelector(zones: base.zones, table: table, stubs: stubs, configuration: configuration),
             hasPolicies: base.hasPolicies, changes: base.changes)
     }
 
     /// Packs a response, and publishes it if it is cacheable and its inputs have not changed since `base`.
     func reply(
-        _ answer: ComposedAnswer, _ location: Resolver.NameLocation?, zone: Int?, _ lookup: Lookup, _ base: Base
+        _ answer: ComposedAnswer, _ location: NameLocation?, zone: Int?, _ lookup: Lookup, _ base: Base
     ) -> Reply {
         var answer = answer
         answer.variant = lookup.variant
@@ -125,7 +125,7 @@ extension DNSView {
     }
 
     /// Returns the type under which a response is cached at `location`, or nil if it is not cached.
-    private static func cacheType(_ lookup: Lookup, at location: Resolver.NameLocation) -> RRType? {
+    private static func cacheType(_ lookup: Lookup, at location: NameLocation) -> RRType? {
         guard location.isWildcard else { return isCacheable(lookup.type) ? lookup.type : nil }
         return WildcardPattern.cacheType(lookup)
     }
@@ -138,5 +138,19 @@ extension DNSView {
             true
         default: false
         }
+    }
+
+    /// Runs `body` inside an epoch, for a caller that has no engine. Calls take turns. Returns nil if there is no free
+    /// reader slot.
+    package func withEpoch<Result>(_ body: () -> Result?) -> Result? {
+        var result: Result?
+        spareReader.withLock { reader in
+            if reader == nil { reader = epochs.register() }
+            guard let reader else { return }
+            epochs.enter(reader)
+            defer { epochs.leave(reader) }
+            result = body()
+        }
+        return result
     }
 }

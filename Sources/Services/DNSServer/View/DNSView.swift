@@ -1,6 +1,7 @@
+import Basics
 package import DNSWire
 package import RegistryStore
-import Synchronization
+package import Synchronization
 
 /// The DNS server's index of the registry and the zone files. DNS threads read it without locks.
 ///
@@ -9,21 +10,21 @@ import Synchronization
 /// to publish. New zones are built separately, so the lock is held only to swap the zone table.
 @safe
 package final class DNSView: RegistryObserver, Sendable {
-    let table: NameTable
+    package let table: NameTable
     let epochs: Epochs
     let synthesizedNames: SynthesizedNames
     let providedResponses: ProvidedResponses?
     let unavailableNames: UnavailableNames
-    let withheld: Mutex<WithheldInstances> = Mutex(WithheldInstances())
-    let domains: Domains
+    package let withheld: Mutex<WithheldInstances> = Mutex(WithheldInstances())
+    package let domains: Domains
     /// The aliases for the name configured with `--local`.
     let localAliases: Set<[UInt8]>
-    let entryNames: EntryNames
+    package let entryNames: EntryNames
     /// Notified after the zones, the hosts files or the configuration have changed.
-    let routeObservers = ChangeObservers()
-    let kubernetesServices = KubernetesServices()
+    package let routeObservers = ChangeObservers()
+    package let kubernetesServices = KubernetesServices()
     /// Lock-free access to the registered names.
-    let names: RegisteredNames
+    package let names: RegisteredNames
     /// Maps each domain to its tenant number. Nil if there are no client restrictions.
     private let guardedNames: FixedNames?
     /// The hash slots of `guardedNames`.
@@ -41,24 +42,25 @@ package final class DNSView: RegistryObserver, Sendable {
     private let complete = Atomic<Bool>(true)
     private let currentUntil = Atomic<Int64>(.max)
     /// Held while the zones are replaced.
-    private let parts: Mutex<Parts>
+    let parts: Mutex<Parts>
     private let current: Mutex<ViewConfiguration>
     /// The number of configuration changes. See `configurationCount`.
     private let configurations = Atomic<UInt64>(0)
     private let dynamicRecordsExist = Atomic<Bool>(false)
-    /// The slot in `epochs` that `contents(at:deadlines:)` uses, once it has been called.
-    let updateReader = Mutex<Int?>(nil)
-    let clock: RegistryClock
+    private let dynamicWildcardsExist = Atomic<Bool>(false)
+    /// The slot in `epochs` that `withEpoch` uses, once it has been called.
+    let spareReader = Mutex<Int?>(nil)
+    package let clock: RegistryClock
 
     /// The inputs of the zone table, and the old tables that readers may still be using.
-    private struct Parts {
+    struct Parts {
         /// The built-in zones, served unless a file has the same apex: the registry domains with SkyDNS's SOA, and
         /// `localhost`.
         var own: [ServedZone]
         var files: [ServedZone] = []
-        var hosts: HostsTable?
+        var hosts: (any HostsLookup)?
         var authority = AuthoritySettings()
-        var signing: OnlineSigning?
+        var signing: (any ResponseSigner)?
         /// Replaced zone tables, each with the epoch in which it was retired.
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
     }
@@ -76,7 +78,8 @@ package final class DNSView: RegistryObserver, Sendable {
         let memory = AnswerMemory(limit: responseBytes)
         let table = NameTable(seed: seed, answers: memory)
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
-        providedResponses = configuration.providedDomain.map { ProvidedResponses($0, seed: seed, answers: memory) }
+        let provided = configuration.providedDomains
+        providedResponses = provided.isEmpty ? nil : ProvidedResponses(provided, seed: seed, answers: memory)
         unavailableNames = UnavailableNames(seed: seed, answers: memory)
         let domains = configuration.domains
         let others =
@@ -168,11 +171,14 @@ package final class DNSView: RegistryObserver, Sendable {
     private func noteChange(_ state: inout ViewState) {
         state.changes &+= 1
         dynamicRecordsExist.store(!state.tree.dynamic.isEmpty, ordering: .releasing)
+        dynamicWildcardsExist.store(state.tree.dynamic.wildcardCount > 0, ordering: .releasing)
         changes.store(state.changes, ordering: .releasing)
     }
 
     /// Builds the served form of a parsed zone. Takes time linear in its size, without blocking readers or writers.
-    package func prepare(_ zone: Zone) -> ServedZone {
+    ///
+    /// - Parameter signatures: See `ServedZone.signatures`.
+    package func prepare(_ zone: Zone, signatures: (any Sendable)? = nil) -> ServedZone {
         let soa = zone.soa
         let authority = ServedZone.Authority(
             apex: zone.origin.wire, mname: soa.mname, rname: soa.rname, serial: soa.serial,
@@ -181,7 +187,7 @@ package final class DNSView: RegistryObserver, Sendable {
             scheme: configuration.nameScheme(of: zone.origin.wire))
         let server = authority.defaultNameServer(
             if: !zone.rrsets.contains { $0.type == .ns && $0.owner == zone.origin })
-        return ServedZone(authority, zone.rrsets, others: permanentNames + server, table: table)
+        return ServedZone(authority, zone.rrsets, others: permanentNames + server, signatures: signatures, table: table)
     }
 
     /// Builds a placeholder for a zone whose file cannot be read. Registered names resolve, and all others get
@@ -195,30 +201,18 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Replaces the zones from files without affecting registrations. If several have the same apex, the first is
     /// served.
-    package func setZones(_ zones: [ServedZone]) {
-        parts.withLock { parts in
-            parts.files = zones
-            serve(&parts)
-        }
-        routeObservers.notify()
-        releaseZones()
-    }
+    package func setZones(_ zones: [ServedZone]) { changeRoutes(rebuilding: false) { $0.files = zones } }
 
     /// Replaces the names from hosts files. It invalidates all cached responses, because an alias can lead to any name.
-    package func setHosts(_ hosts: HostsTable?) {
-        parts.withLock { parts in
-            parts.hosts = hosts
-            serve(&parts, rebuilding: true)
-        }
-        routeObservers.notify()
-        releaseZones()
-    }
+    package func setHosts(_ hosts: (any HostsLookup)?) { changeRoutes(rebuilding: true) { $0.hosts = hosts } }
 
     /// Replaces the signed zones and their keys, and invalidates all cached responses.
-    func setSigning(_ signing: OnlineSigning) {
+    package func setSigning(_ signing: any ResponseSigner) { changeRoutes(rebuilding: true) { $0.signing = signing } }
+
+    private func changeRoutes(rebuilding: Bool, _ change: (inout Parts) -> Void) {
         parts.withLock { parts in
-            parts.signing = signing
-            serve(&parts, rebuilding: true)
+            change(&parts)
+            serve(&parts, rebuilding: rebuilding)
         }
         routeObservers.notify()
         releaseZones()
@@ -243,7 +237,7 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// Changes the SOA and NS settings. Only a change of the SOA overrides can do without `rebuilding`.
-    func changeAuthority(rebuilding: Bool, _ change: (inout AuthoritySettings) -> Void) {
+    package func changeAuthority(rebuilding: Bool, _ change: (inout AuthoritySettings) -> Void) {
         parts.withLock { parts in
             change(&parts.authority)
             if rebuilding {
@@ -291,22 +285,6 @@ package final class DNSView: RegistryObserver, Sendable {
         withExtendedLifetime(released) {}
     }
 
-    /// Returns a name that has both a CNAME in `zone` and a registration, if there is one.
-    package func conflict(of zone: ServedZone) -> OwnerName? {
-        let aliases = zone.aliases
-        for start in stride(from: 0, to: aliases.count, by: Self.namesPerLock) {
-            let part = aliases[start..<min(start + Self.namesPerLock, aliases.count)]
-            let found = state.withLock { state in
-                part.first { name in state.tree.exactNode(of: name).map { !state.tree[$0].leaf.isEmpty } ?? false }
-            }
-            if let found { return try? OwnerName(wire: found) }
-        }
-        return nil
-    }
-
-    /// The number of names checked per acquisition of the lock.
-    private static let namesPerLock = 256
-
     /// Declares the registry current until the given time, in monotonic milliseconds. The default is forever.
     /// Thread-safe.
     ///
@@ -316,7 +294,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour. Call this
     /// before the view observes the registry.
-    func restoreReservations(from registry: Registry) {
+    package func restoreReservations(from registry: Registry) {
         for (entry, time) in registry.removals(since: clock.monotonicMilliseconds() - ReservedNames.retention) {
             for reservation in entryNames.reservations(of: entry) {
                 state.withLock { state in
@@ -362,7 +340,14 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// Reads the state under the lock. `body` must be quick.
-    func read<Result: Sendable>(_ body: (borrowing ViewState) -> Result) -> Result { state.withLock { body($0) } }
+    package func read<Result: Sendable>(_ body: (borrowing ViewState) -> Result) -> Result {
+        state.withLock { body($0) }
+    }
+
+    /// The same, but returns nil if the lock is busy and the caller may not wait.
+    func read<Result: Sendable>(mayWait: Bool, _ body: (borrowing ViewState) -> Result) -> Result? {
+        state.withLock(mayWait: mayWait) { body($0) }
+    }
 
     /// The numbers of names in the tree, retired blocks and entries in `MemberCache`.
     package var counts: (names: Int, retired: Int, known: Int) {
@@ -370,33 +355,15 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// The numbers of services that have a routing policy and that are failing open.
-    package var routingCounts: (policies: Int, failingOpen: Int) {
+    package var policyCounts: (policies: Int, failingOpen: Int) {
         state.withLock { ($0.tree.policies.count, $0.failing.openCount) }
     }
 
+    /// The number of dynamic records in the view.
+    package var dynamicRecordCount: Int { read { $0.tree.dynamic.recordCount } }
+
     /// The size of the cached responses in bytes, and the number evicted.
     package var answerMemory: (octets: Int, dropped: Int) { (table.answers.usedBytes, table.answers.droppedCount) }
-
-    /// Returns the violated invariants of the tree, for tests.
-    func invariantViolations() -> [String] { state.withLock { $0.tree.invariantViolations() } }
-
-    /// The size of the cached responses, computed by walking them all. For tests.
-    var countedAnswerBytes: Int {
-        parts.withLock { parts in
-            state.withLock { state in
-                var total = 0
-                for table in [table, synthesizedNames.table, providedResponses?.table] {
-                    table?.forEach { total += $0.responseBytes }
-                }
-                // A built-in zone retains its responses while a file replaces it.
-                let served = state.zones.zones.compactMap { $0 }
-                for zone in served + parts.own.filter({ own in !served.contains { $0 === own } }) {
-                    zone.names.forEach { total += $0.responseBytes }
-                }
-                return total
-            }
-        }
-    }
 
     /// Sets whether the registry has been loaded. Until then, registry domains get SERVFAIL instead of a wrong
     /// NXDOMAIN.
@@ -407,10 +374,13 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     func updateComplete() {
-        state.withLock { _ in complete.store(isFilled && !awaitsSource, ordering: .releasing) }
+        state.withLock { _ in complete.store(isFilled && !awaitsSource && !lacksEntries, ordering: .releasing) }
     }
 
     var hasDynamicRecords: Bool { dynamicRecordsExist.load(ordering: .acquiring) }
+
+    @inline(__always)
+    package var hasDynamicWildcards: Bool { dynamicWildcardsExist.load(ordering: .acquiring) }
 
     /// Whether a name that is missing from the view is known not to exist.
     @inline(__always)
@@ -423,7 +393,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// A version number that changes with `configuration`.
     @inline(__always)
-    var configurationCount: UInt64 { configurations.load(ordering: .acquiring) }
+    package var configurationCount: UInt64 { configurations.load(ordering: .acquiring) }
 
     /// The number of changes that were visible in the DNS.
     @inline(__always)
@@ -431,7 +401,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Whether the registry is known to be current. See `markCurrent(until:)`.
     @inline(__always)
-    func isRegistryCurrent(now: Int64) -> Bool { now <= currentUntil.load(ordering: .relaxed) }
+    package func isRegistryCurrent(now: Int64) -> Bool { now <= currentUntil.load(ordering: .relaxed) }
 
     /// Whether the registry has been loaded.
     @inline(__always)
@@ -446,15 +416,15 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// A snapshot of the view at the start of a lookup.
-    struct Base: Sendable {
-        let zones: ZoneTable
-        let hasContent: Bool
+    package struct Base: Sendable {
+        package let zones: ZoneTable
+        package let hasContent: Bool
         /// The view's change count.
         let changes: UInt64
         let hasPolicies: Bool
     }
 
-    var base: Base {
+    package var base: Base {
         state.withLock {
             Base(
                 zones: $0.zones, hasContent: $0.hasContent, changes: $0.changes, hasPolicies: !$0.tree.policies.isEmpty)
@@ -463,7 +433,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Reads the tree under the lock. This blocks writers, so `body` should use only the limited operations in
     /// `ViewTree+Reads`.
-    func readTree<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
+    package func readTree<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
         state.withLock { state in
             state.tree.steps = 0
             defer { state.maxReadSteps = max(state.maxReadSteps, state.tree.steps) }
@@ -475,14 +445,14 @@ package final class DNSView: RegistryObserver, Sendable {
     var maxReadSteps: Int { state.withLock { $0.maxReadSteps } }
 
     /// Returns the instances with an address. `isWhole` is false if they are only a sample.
-    func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
+    package func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
         state.withLock { $0.entries(at: address) }
     }
 
     /// Publishes a response. See `ViewState.publish`.
     ///
     /// A name in a hosts file never has a cached response, so the hot path need not search the hosts files on a hit.
-    func publish(_ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: Base) -> Bool {
+    func publish(_ answer: AnswerBlock, _ lookup: Lookup, at location: NameLocation, _ base: Base) -> Bool {
         guard base.zones.hosts?.contains(lookup.question) != true else { return false }
         return state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
     }

@@ -6,7 +6,7 @@ import RegistryStore
 /// registered. Two kinds are *marked*: names that are too long, and those that differ from a valid label only by
 /// uppercase letters (their SRV targets are lowercase, while an etcd key's keep their case). A marked label is the DNS
 /// label followed by the original, padded to more than 63 bytes so that it cannot collide with a query or a key.
-enum TreeLabel {
+package enum TreeLabel {
     /// Separates the DNS label from the original. It never occurs in a label.
     private static let separator: UInt8 = 0
     /// The padding byte. It never occurs in UTF-8.
@@ -14,7 +14,7 @@ enum TreeLabel {
     /// Longer originals are replaced by their digest, because a label's length must fit in one byte.
     private static let maxOriginalLength = 190
 
-    static func make(_ original: String) -> [UInt8] {
+    package static func make(_ original: String) -> [UInt8] {
         let text = Array(original.utf8)
         if KeyLayout.isLabel(text[...]) { return text }
         var label = KeyLayout.dnsLabel(original)
@@ -28,45 +28,46 @@ enum TreeLabel {
     static func isMarked(_ label: ArraySlice<UInt8>) -> Bool { label.count > 63 }
 
     /// Returns the original text of a label for display, or its digest if it was very long.
-    static func original(_ label: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+    package static func original(_ label: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         guard isMarked(label) else { return label }
         return label.drop { $0 != separator }.dropFirst().prefix { $0 != filler }
     }
 
     /// Returns the DNS label for a tree label.
-    static func plain(_ label: ArraySlice<UInt8>) -> [UInt8] {
+    package static func plain(_ label: ArraySlice<UInt8>) -> [UInt8] {
         if isMarked(label) { return Array(label.prefix { $0 != separator }) }
         return KeyLayout.isLabel(label) ? Array(label) : KeyLayout.dnsLabel(String(decoding: label, as: UTF8.self))
     }
 
     /// Returns the DNS label without Punycode (IDNA A-labels): `gr-e` for `größe`.
-    static func ascii(_ label: ArraySlice<UInt8>) -> [UInt8] {
+    package static func ascii(_ label: ArraySlice<UInt8>) -> [UInt8] {
         isMarked(label) ? plain(label) : KeyLayout.asciiLabel(TreeName.folded(Array(label)))
     }
 
     /// Returns the label in host name form: letters, digits and inner hyphens (RFC 1123 section 2.1).
-    static func host(_ label: ArraySlice<UInt8>) -> [UInt8] {
+    package static func host(_ label: ArraySlice<UInt8>) -> [UInt8] {
         let hyphen = UInt8(ascii: "-")
-        var host = plain(label).map { $0 == UInt8(ascii: "_") ? hyphen : $0 }[...]
-        while host.first == hyphen { host.removeFirst() }
+        var host: [UInt8] = plain(label)
+        for index in host.indices where host[index] == UInt8(ascii: "_") { host[index] = hyphen }
         while host.last == hyphen { host.removeLast() }
-        return host.isEmpty ? [UInt8(ascii: "x")] : Array(host)
+        host.removeFirst(host.firstIndex { $0 != hyphen } ?? 0)
+        return host.isEmpty ? [UInt8(ascii: "x")] : host
     }
 }
 
 /// Matches service names against one tree label. Results are memoized, because most members of a name share a service.
-struct ServiceLabel {
+package struct ServiceLabel {
     private let label: ArraySlice<UInt8>
     private var known: [[UInt8]: Bool] = [:]
 
     /// Uses the first label of `name`. Returns nil for the root.
-    init?(_ name: [UInt8]) {
+    package init?(_ name: [UInt8]) {
         guard let label = TreeName.labels(of: name).first else { return nil }
         self.label = label
     }
 
     /// Whether this is the tree label of `service`.
-    mutating func isOf(_ service: String) -> Bool {
+    package mutating func isOf(_ service: String) -> Bool {
         guard TreeLabel.isMarked(label) else { return label.elementsEqual(service.utf8) }
         let original = Array(service.utf8)
         if let isOf = known[original] { return isOf }
@@ -77,11 +78,11 @@ struct ServiceLabel {
 }
 
 /// Derives queryable names and host names from tree names that are not valid as such.
-struct DerivedNames {
+package struct DerivedNames {
     /// The domains, whose own labels are never changed.
     let domains: Domains
 
-    enum Kind {
+    package enum Kind {
         /// A valid host name.
         case host
         /// A valid host name with uppercase letters, which a lowercased query cannot match.
@@ -96,7 +97,7 @@ struct DerivedNames {
         return name.count - TreeName.labels(of: name).suffix(2).reduce(1) { $0 + 1 + $1.count }
     }
 
-    func kind(of name: [UInt8]) -> Kind {
+    package func kind(of name: [UInt8]) -> Kind {
         let end = end(name)
         var kind = Kind.host
         var start = 0
@@ -126,7 +127,7 @@ struct DerivedNames {
     }
 
     /// Returns the name with DNS labels in place of the originals, or nil if it is too long.
-    func plain(_ name: [UInt8]) -> [UInt8]? { changed(name, TreeLabel.plain) }
+    package func plain(_ name: [UInt8]) -> [UInt8]? { changed(name, TreeLabel.plain) }
 
     /// Returns the name for clients without A-label support. Nil if the name is ASCII already or a label would have no
     /// characters left.
@@ -140,8 +141,11 @@ struct DerivedNames {
 
     /// The names derived from a name. If several nodes claim the same name, the lowest rank wins: the DNS labels of
     /// original names (0), the lower-case form of an etcd key (1), the host name (2), the form without A-labels (3).
-    func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] {
-        let (plain, host) = (self.plain(name), self.host(name))
+    func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] { claimed(by: name, host: host(name)) }
+
+    /// The same, for a caller that already has `host(name)`.
+    func claimed(by name: [UInt8], host: [UInt8]?) -> [(rank: UInt8, name: [UInt8])] {
+        let plain: [UInt8]? = self.plain(name)
         var claimed: [(rank: UInt8, name: [UInt8])] = []
         if let plain, plain != name { claimed.append((kind(of: name) == .uppercase ? 1 : 0, plain)) }
         if let host, host != name, host != plain { claimed.append((2, host)) }
@@ -152,9 +156,21 @@ struct DerivedNames {
 
     /// Applies `change` to each label before `end(_:)`. Returns nil if the result is not a valid name.
     private func changed(_ name: [UInt8], _ change: (ArraySlice<UInt8>) -> [UInt8]) -> [UInt8]? {
-        let rest = Array(name[end(name)...])
-        let count = TreeName.labelCount(name) - TreeName.labelCount(rest)
-        return TreeName.make(labels: TreeName.labels(of: name).prefix(count).map(change), under: rest)
+        let end: Int = end(name)
+        var result: [UInt8] = []
+        result.reserveCapacity(name.count)
+        var start: Int = 0
+        while start < end {
+            let next: Int = start + 1 + Int(name[start])
+            guard next <= end, case let label = change(name[start + 1..<next]), (1...63).contains(label.count) else {
+                return nil
+            }
+            result.append(UInt8(label.count))
+            result += label
+            start = next
+        }
+        result += name[end...]
+        return result.count <= TreeName.maxBytes ? result : nil
     }
 
     /// Returns a unique fallback host name, below the closest ancestor that is a valid host name.

@@ -26,19 +26,19 @@ package struct Tenant: Sendable {
 ///
 /// A name belongs to the tenant of its closest enclosing domain. Only the default namespace has names outside all
 /// domains, like keys in SkyDNS. They are reachable through zone files and aliases.
-final class Domains: Sendable {
+package final class Domains: Sendable {
     /// The tenant number of the default namespace.
-    static let defaultTenant = 0
+    package static let defaultTenant = 0
 
-    let tenants: [Tenant]
+    package let tenants: [Tenant]
     /// Whether no tenant has client restrictions.
-    let isOpenToAll: Bool
+    package let isOpenToAll: Bool
     /// For each tenant, whether it is unrestricted. This is fixed because the shape of the tree depends on it.
     private let isUnrestricted: [Bool]
     private let lists: Mutex<ClientLists>
     private let owners: DomainOwners
     /// Whether there is only one, unrestricted tenant, so that ownership checks can be skipped.
-    private let isShared: Bool
+    package let isShared: Bool
 
     /// - Parameter tenants: The tenants, starting with the default namespace. Namespaces and domains must be unique.
     init(_ tenants: [Tenant]) {
@@ -54,10 +54,12 @@ final class Domains: Sendable {
     // MARK: Clients
 
     /// The current client restrictions of all tenants.
-    var clients: ClientLists { lists.withLock { $0 } }
+    package var clients: ClientLists { lists.withLock { $0 } }
 
     /// Whether all clients may query a tenant's domains.
-    func isOpen(_ tenant: Int) -> Bool { isUnrestricted.indices.contains(tenant) ? isUnrestricted[tenant] : true }
+    package func isOpen(_ tenant: Int) -> Bool {
+        isUnrestricted.indices.contains(tenant) ? isUnrestricted[tenant] : true
+    }
 
     /// Updates the client networks. The update is ignored if it would switch a tenant between restricted and
     /// unrestricted.
@@ -68,27 +70,27 @@ final class Domains: Sendable {
     }
 
     /// Returns a namespace's tenant number, or nil if it has no domain.
-    func number(of namespace: Namespace) -> Int? { owners.number(of: namespace) }
+    package func number(of namespace: Namespace) -> Int? { owners.number(of: namespace) }
 
     // MARK: Names
 
     /// Returns the tenant whose domain contains `name`.
-    func owner(of name: [UInt8]) -> Int? { owners.closest(name)?.owner }
+    package func owner(of name: [UInt8]) -> Int? { owners.closest(name)?.owner }
 
     /// Returns the offset of the domain within a name, or nil if the name is outside all domains.
-    func domainOffset(_ name: [UInt8]) -> Int? { owners.closest(name)?.start }
+    package func domainOffset(_ name: [UInt8]) -> Int? { owners.closest(name)?.start }
 
-    func isDomain(_ name: [UInt8]) -> Bool { owners.closest(name)?.start == 0 }
+    package func isDomain(_ name: [UInt8]) -> Bool { owners.closest(name)?.start == 0 }
 
     /// Returns the tenant whose names a response for `name` may show. Nil if the name is outside all domains and the
     /// default namespace is restricted.
-    func tenant(ofQuestion name: [UInt8]) -> Int? {
+    package func tenant(ofQuestion name: [UInt8]) -> Int? {
         if isShared { return Self.defaultTenant }
         return owner(of: name) ?? (isOpen(Self.defaultTenant) ? Self.defaultTenant : nil)
     }
 
     /// Whether a response for `tenant` may include data for the target `name`.
-    func mayShow(_ name: [UInt8], _ tenant: Int?) -> Bool {
+    package func mayShow(_ name: [UInt8], _ tenant: Int?) -> Bool {
         if isShared { return true }
         return owner(of: name).map { $0 == tenant } ?? true
     }
@@ -131,7 +133,7 @@ final class Domains: Sendable {
 /// The client networks that may query each tenant's domains.
 ///
 /// All networks are in one flat array to minimize reference counting, and each thread has its own copy.
-struct ClientLists: Sendable {
+package struct ClientLists: Sendable {
     private let networks: [IPNetwork]
     /// For each tenant, the end index of its networks.
     private let ends: [Int]
@@ -162,7 +164,7 @@ struct ClientLists: Sendable {
         return (tenant == 0 ? 0 : ends[tenant - 1])..<ends[tenant]
     }
 
-    func allow(_ client: ClientAddress, _ tenant: Int) -> Bool {
+    package func allow(_ client: IPAddress, _ tenant: Int) -> Bool {
         let range = range(tenant)
         var position = range.lowerBound
         while position < range.upperBound {

@@ -1,5 +1,4 @@
 import RegistryStore
-import SourceAttributes
 
 extension Change {
     /// Whether both entries have the same DNS records while they are served, apart from their leases. Examples are an

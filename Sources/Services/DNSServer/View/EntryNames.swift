@@ -1,15 +1,17 @@
 import DNSWire
-import RegistryStore
-import SourceAttributes
+package import RegistryStore
 
 /// Computes an entry's names in the tree. `ViewTree` adds the derived names that clients query.
-struct EntryNames {
+package struct EntryNames {
     let layout: KeyLayout
     let domains: Domains
 
+    /// The most names that are compared one by one. More are put into a set.
+    static let maxSearchedNames = 32
+
     /// Returns the names at which an entry is a leaf, or none if it does not resolve without fail-open. Names in
     /// another tenant's domain are excluded.
-    func names(of entry: Entry) -> [[UInt8]] {
+    package func names(of entry: Entry) -> [[UInt8]] {
         entry.isAnswered ? possibleNames(of: entry) : []
     }
 
@@ -20,13 +22,16 @@ struct EntryNames {
     }
 
     /// Returns the names that an entry would have if it were served.
-    func possibleNames(of entry: Entry) -> [[UInt8]] {
+    package func possibleNames(of entry: Entry) -> [[UInt8]] {
         guard let tenant = domains.number(of: entry.namespace) else { return [] }
         var names: [[UInt8]] = []
         if let instance = entry.instance {
             let domain = domains.tenants[tenant].domain.wire
+            // An instance can have thousands of tags, but for the usual few a search is faster than a set.
+            var known: Set<[UInt8]>? = instance.tags.count > Self.maxSearchedNames ? [] : nil
             func add(_ name: [UInt8]?) {
-                if let name, domains.mayHave(tenant, name), !names.contains(name) { names.append(name) }
+                guard let name, domains.mayHave(tenant, name) else { return }
+                if known?.insert(name).inserted ?? !names.contains(name) { names.append(name) }
             }
             let (id, service) = (instance.id, instance.service)
             add(name(id, service, nil, under: domain))
@@ -61,7 +66,7 @@ struct EntryNames {
 
     /// Returns `ID.SERVICE[.QUALIFIER].DOMAIN`, where the qualifier is a tag or a Kubernetes namespace. Nil when the
     /// name would be too long for the DNS.
-    private func name(_ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8]) -> [UInt8]? {
+    func name(_ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8]) -> [UInt8]? {
         if let name = plainName(id, service, qualifier, under: domain) { return name }
         let labels = [id, service, qualifier].compactMap { $0.map(TreeLabel.make) }
         if let name = TreeName.make(labels: labels, under: domain) { return name }
@@ -94,7 +99,7 @@ struct EntryNames {
 
     /// Returns the address whose reverse name points to this entry while it is served. Only instances have one, not
     /// plain keys.
-    func possibleAddress(of entry: Entry) -> ServiceHost? {
+    package func possibleAddress(of entry: Entry) -> ServiceHost? {
         guard entry.instance != nil, domains.number(of: entry.namespace) != nil, let host = entry.host else {
             return nil
         }
@@ -106,17 +111,17 @@ struct EntryNames {
 }
 
 /// Converts reverse names to addresses and networks.
-enum ReverseName {
+package enum ReverseName {
     private static let inAddr: [UInt8] = Array("\u{07}in-addr\u{04}arpa\u{00}".utf8)
     private static let ip6: [UInt8] = Array("\u{03}ip6\u{04}arpa\u{00}".utf8)
 
     /// Whether a lowercased name is at or below `in-addr.arpa` or `ip6.arpa`.
-    static func isReverse(_ name: [UInt8]) -> Bool {
+    package static func isReverse(_ name: [UInt8]) -> Bool {
         TreeName.isSubdomain(name, of: inAddr) || TreeName.isSubdomain(name, of: ip6)
     }
 
     /// Whether reverse names can exist at or below a lowercased name.
-    static func mayEnclose(_ name: [UInt8]) -> Bool {
+    package static func mayEnclose(_ name: [UInt8]) -> Bool {
         isReverse(name) || TreeName.isSubdomain(inAddr, of: name)
     }
 
@@ -128,7 +133,7 @@ enum ReverseName {
     }
 
     /// The address of a complete reverse name (RFC 1035 section 3.5, RFC 3596 section 2.5); nil for others.
-    static func address(_ name: [UInt8]) -> ServiceHost? {
+    package static func address(_ name: [UInt8]) -> ServiceHost? {
         guard let network = network(name), network.prefixLength == network.octets.count * 8 else { return nil }
         let octets = network.octets
         // A complete name has 4 (IPv4) or 32 (IPv6) address labels, plus the two of the `arpa` suffix.

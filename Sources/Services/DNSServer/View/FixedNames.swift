@@ -9,7 +9,7 @@ import Glibc
 /// - Readers reach the blocks through a `ZoneTable` that the epochs keep alive, so `deinit` runs when no reader is
 ///   left.
 @safe
-final class FixedNames: @unchecked Sendable {
+package final class FixedNames: @unchecked Sendable {
     /// The hash slots, in the format of `NameTable`.
     let slots: RawBlock
     private let nodes: RawBlock
@@ -32,10 +32,10 @@ final class FixedNames: @unchecked Sendable {
     }
 
     /// Finds a lowercased name, using the hash function of `table`.
-    func find(_ name: [UInt8], _ table: NameTable) -> NameNode? { unsafe table.find(name, in: slots) }
+    package func find(_ name: [UInt8], _ table: NameTable) -> NameNode? { unsafe table.find(name, in: slots) }
 
     /// Calls `body` for each name in insertion order.
-    func forEach(_ body: (NameNode) -> Void) {
+    package func forEach(_ body: (NameNode) -> Void) {
         var offset = 0
         while let (node, next) = name(at: offset) {
             body(node)

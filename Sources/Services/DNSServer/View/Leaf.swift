@@ -1,13 +1,13 @@
-import RegistryStore
+package import RegistryStore
 
 /// The registrations at exactly one name or address, sorted by key. The smallest key wins among duplicates. An address
 /// can have entries of several tenants.
-enum Leaf {
+package enum Leaf: Sendable {
     case none
     case one(Entry)
     case many([Entry])
 
-    var entries: [Entry] {
+    package var entries: [Entry] {
         switch self {
         case .none: []
         case .one(let entry): [entry]
@@ -23,7 +23,7 @@ enum Leaf {
         }
     }
 
-    var isEmpty: Bool {
+    package var isEmpty: Bool {
         if case .none = self { return true }
         return false
     }

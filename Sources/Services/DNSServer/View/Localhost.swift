@@ -1,10 +1,10 @@
 import DNSWire
 
 /// The built-in data for `localhost`, its subdomains and its reverse names, served to all clients (RFC 6761 §6.3).
-enum Localhost {
-    static let name = Array("\u{09}localhost\u{00}".utf8)
+package enum Localhost {
+    package static let name = Array("\u{09}localhost\u{00}".utf8)
     /// The reverse names of 127.0.0.1 and ::1.
-    static let reverseNames = [
+    package static let reverseNames = [
         Array("\u{01}1\u{01}0\u{01}0\u{03}127\u{07}in-addr\u{04}arpa\u{00}".utf8),
         Array(("\u{01}1" + String(repeating: "\u{01}0", count: 31) + "\u{03}ip6\u{04}arpa\u{00}").utf8),
     ]

@@ -12,7 +12,7 @@ import Synchronization
 /// SAFETY: a published response is owned by the list of its name, then by the retired blocks, and is then freed. Every
 /// function here that unlinks a response transfers its ownership in the same step.
 @safe
-struct NameNode: Equatable {
+package struct NameNode: Equatable {
     let block: RawBlock
 
     /// Byte offsets of the fields.
@@ -70,7 +70,7 @@ struct NameNode: Equatable {
 
     @inline(__always) var address: UInt { unsafe block.address }
 
-    static func == (left: NameNode, right: NameNode) -> Bool { left.address == right.address }
+    package static func == (left: NameNode, right: NameNode) -> Bool { left.address == right.address }
 
     static func make(name: [UInt8], hash: UInt64, number: UInt32) -> NameNode {
         let node = unsafe NameNode(block: .allocate(size(name.count)))
@@ -122,7 +122,7 @@ struct NameNode: Equatable {
     /// The name's index in its owner: the tree or the zone.
     @inline(__always) var number: UInt32 { unsafe block.load(Offset.number, as: UInt32.self) }
     @inline(__always) var flags: UInt16 { unsafe block.load(Offset.flags, as: UInt16.self) }
-    @inline(__always) var nameLength: Int { unsafe Int(block.load(Offset.nameLength, as: UInt16.self)) }
+    @inline(__always) package var nameLength: Int { unsafe Int(block.load(Offset.nameLength, as: UInt16.self)) }
     /// The number of name bytes stored in this node.
     @inline(__always) private var ownLength: Int { isShort ? nameLength &- suffix.nameLength : nameLength }
 
@@ -131,7 +131,7 @@ struct NameNode: Equatable {
         unsafe UnsafeRawPointer(block.pointer(at: Offset.name, count: ownLength))
     }
 
-    var name: [UInt8] {
+    package var name: [UInt8] {
         guard isShort else { return unsafe block.bytes(Offset.name, nameLength) }
         var name: [UInt8] = []
         name.reserveCapacity(nameLength)
@@ -164,7 +164,7 @@ struct NameNode: Equatable {
             && NameHash.same(name + own, suffix.ownBytes, suffix.nameLength)
     }
     /// Whether the first label is `*`.
-    var isWildcard: Bool {
+    package var isWildcard: Bool {
         unsafe block.load(Offset.name, as: UInt8.self) == 1 && block.load(Offset.name + 1, as: UInt8.self) == 0x2A
     }
 

@@ -1,9 +1,8 @@
 import DNSWire
-import RegistryStore
-import SourceAttributes
+package import RegistryStore
 
 /// Why an entry is at a name of the tree.
-enum NameRole {
+package enum NameRole {
     /// `ID.SERVICE.DOMAIN`, or the name that an etcd key spells.
     case own
     /// `ID.SERVICE.TAG.DOMAIN`
@@ -50,7 +49,7 @@ extension EntryNames {
     /// Returns why an entry is at a name.
     ///
     /// - Parameter name: one of the entry's names; evaluated only if the entry can have more than one role.
-    func role(of entry: Entry, at name: @autoclosure () -> [UInt8]) -> NameRole {
+    package func role(of entry: Entry, at name: @autoclosure () -> [UInt8]) -> NameRole {
         guard let instance = entry.instance, !instance.tags.isEmpty || instance.extra != nil,
             let tenant = domains.number(of: entry.namespace)
         else { return .own }

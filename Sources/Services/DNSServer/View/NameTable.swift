@@ -7,10 +7,10 @@ import Synchronization
 /// SAFETY: growing publishes a new slot array and retires the old one through the epochs; nodes are retired likewise.
 /// User-space addresses fit in 48 bits on the platforms regdns supports (x86-64 and AArch64 Linux without LVA hints).
 @safe
-final class NameTable: @unchecked Sendable {
+package final class NameTable: @unchecked Sendable {
     /// The address of the slot array. Its first word is the mask, followed by the slots.
     private let array: Atomic<UInt>
-    let seed: UInt64
+    package let seed: UInt64
     /// The memory accounting for responses in this table and in the zones that share its hashes.
     let answers: AnswerMemory
     // Used only by the writer.
@@ -117,7 +117,7 @@ final class NameTable: @unchecked Sendable {
         }
     }
 
-    func find(_ name: [UInt8]) -> NameNode? { unsafe find(name, in: current) }
+    package func find(_ name: [UInt8]) -> NameNode? { unsafe find(name, in: current) }
 
     /// Finds a name in a slot array that was built with this table's hashes.
     func find(_ name: [UInt8], in array: RawBlock) -> NameNode? {

@@ -11,8 +11,8 @@ struct NamedChange {
     let wasServed, isServed: Bool
     /// Whether cached responses at the entry's names stay valid, unless its lease has changed.
     let hasSameRecords: Bool
-    /// See `Change.affectsRouting`.
-    let affectsRouting: Bool
+    /// See `Change.affectsPolicies`.
+    let affectsPolicies: Bool
     /// Set if the entry is a dynamic record. Such an entry has no names in the tree.
     let dynamic: DynamicChange?
     /// The names that the previous and the current entry reserve; both are empty if they are known to be equal.
@@ -29,7 +29,7 @@ struct NamedChange {
         self.change = change
         self.wasServed = wasServed
         self.isServed = isServed
-        affectsRouting = change.affectsRouting
+        affectsPolicies = change.affectsPolicies
         dynamic = change.isDynamic ? DynamicChange(change, names.domains) : nil
         hasSameRecords = wasServed == isServed && change.hasSameRecordData
         let isSameKey = change.previous.map(Self.isPlainKey) == true && change.current.map(Self.isPlainKey) == true

@@ -1,6 +1,5 @@
 import DNSWire
 import RegistryStore
-import SourceAttributes
 
 /// A registration with just an IPv4 address, a port and SRV parameters, which is alone at its name.
 struct PlainMember: Hashable, Sendable {

@@ -1,7 +1,7 @@
 /// Looks up registered names. Use it inside an epoch or under the view's lock.
-struct RegisteredNames: Sendable {
+package struct RegisteredNames: Sendable {
     let table: NameTable
-    let derivedNames: DerivedNames
+    package let derivedNames: DerivedNames
 
     /// Prepares a name for insertion into the tree. Thread-safe.
     func make(_ name: [UInt8]) -> NewName {
@@ -9,10 +9,10 @@ struct RegisteredNames: Sendable {
     }
 
     /// Returns the node for a name, whether exact or derived.
-    func node(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isPlaceholder ? nil : $0 } }
+    package func node(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isPlaceholder ? nil : $0 } }
 
     /// Returns the node that has exactly this name, ignoring derived names.
-    func exactNode(of name: [UInt8]) -> NameNode? { node(of: name).flatMap { $0.isDerived ? nil : $0 } }
+    package func exactNode(of name: [UInt8]) -> NameNode? { node(of: name).flatMap { $0.isDerived ? nil : $0 } }
 
     /// Whether `name` resolves to the same tree node as `exactNode`.
     private func pointsAt(_ name: [UInt8], to exactNode: NameNode) -> Bool {

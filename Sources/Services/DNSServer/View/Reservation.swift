@@ -1,10 +1,9 @@
 import DNSWire
 import RegistryStore
-import SourceAttributes
 
 /// A name of the tree that belongs to a service or to a Kubernetes namespace, so that a tag cannot take it over.
-struct Reservation: Hashable, Sendable {
-    enum Kind {
+package struct Reservation: Hashable, Sendable {
+    package enum Kind {
         /// `SERVICE.DOMAIN`
         case service
         /// `NAMESPACE.DOMAIN` or `SERVICE.NAMESPACE.DOMAIN`
@@ -17,7 +16,7 @@ struct Reservation: Hashable, Sendable {
     /// registry can have millions of services.
     let id: Int
 
-    init(_ kind: Kind, _ name: [UInt8]) {
+    package init(_ kind: Kind, _ name: [UInt8]) {
         self.kind = kind
         self.name = name
         var hasher = Hasher()
@@ -26,7 +25,7 @@ struct Reservation: Hashable, Sendable {
         id = hasher.finalize()
     }
 
-    func hash(into hasher: inout Hasher) { hasher.combine(id) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(id) }
 }
 
 extension EntryNames {

@@ -4,7 +4,7 @@ import DequeModule
 ///
 /// A tag cannot take over a reserved name (see `Reservation`). A name without instances is called *retained*.
 /// The caller passes the time, in monotonic milliseconds.
-struct ReservedNames {
+package struct ReservedNames {
     /// How long a name stays reserved without instances, in milliseconds.
     static let retention: Int64 = 3_600_000
     /// The default limit on names without instances, per tenant. At the limit the oldest is released early.
@@ -42,7 +42,7 @@ struct ReservedNames {
     }
 
     private let derivedNames: DerivedNames
-    let limit: Int
+    package let limit: Int
     /// The number of entries that hold each reservation, by its ID; 0 while it is retained.
     private var holders: [Int: UInt32] = [:]
     /// The names derived from reserved names (`redis` from `REDIS`), each with the number of those.
@@ -52,6 +52,8 @@ struct ReservedNames {
     private var lastSerial: UInt64 = 0
     /// Names that were released early because of the limit.
     private(set) var evictions = 0
+    /// All names for which `covers` is true. Nil unless the view is a replica, which must enumerate them.
+    package var listed: Set<[UInt8]>?
 
     init(derivedNames: DerivedNames, limit: Int = maxRetained) {
         self.derivedNames = derivedNames
@@ -66,10 +68,17 @@ struct ReservedNames {
     func contains(_ reservation: Reservation) -> Bool { holders[reservation.id] != nil }
 
     /// Whether exactly this name is reserved by an entry that still exists.
-    func isHeld(_ reservation: Reservation) -> Bool { holders[reservation.id] ?? 0 > 0 }
+    package func isHeld(_ reservation: Reservation) -> Bool { holders[reservation.id] ?? 0 > 0 }
 
     /// Whether this name is reserved, or is derived from a reserved name.
     func covers(_ reservation: Reservation) -> Bool { contains(reservation) || derived[reservation.id] != nil }
+
+    /// Whether a reservation of any kind covers a name.
+    func covers(_ name: [UInt8], includingRetained: Bool = true) -> Bool {
+        [Reservation(.service, name), Reservation(.namespace, name)].contains {
+            includingRetained ? covers($0) : isHeld($0) || derived[$0.id] != nil
+        }
+    }
 
     /// Adds `count` holders. Returns the names that were not reserved before.
     mutating func hold(_ reservation: Reservation, count: UInt32 = 1) -> [[UInt8]] {
@@ -79,7 +88,9 @@ struct ReservedNames {
         guard before == nil else { return [] }
         let others = derivedNames(of: reservation)
         for other in others { derived[other.id, default: 0] += 1 }
-        return [reservation.name] + others.map(\.name)
+        let names = [reservation.name] + others.map(\.name)
+        listed?.formUnion(names)
+        return names
     }
 
     /// Removes a holder; after the last one the name is retained. Returns the names that were evicted for it.
@@ -120,7 +131,9 @@ struct ReservedNames {
         holders[reservation.id] = nil
         let others = derivedNames(of: reservation)
         for other in others { derived[other.id] = derived[other.id].flatMap { $0 > 1 ? $0 - 1 : nil } }
-        return [reservation.name] + others.map(\.name)
+        let names = [reservation.name] + others.map(\.name)
+        for name in names where listed != nil && !covers(name) { listed?.remove(name) }
+        return names
     }
 
     private func derivedNames(of reservation: Reservation) -> [Reservation] {

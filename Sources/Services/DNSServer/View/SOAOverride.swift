@@ -11,15 +11,3 @@ package struct SOAOverride: Hashable, Sendable {
         self.expire = expire
     }
 }
-
-extension Zone.SOA {
-    /// Returns the SOA as queries see it under an override.
-    package func applying(_ override: SOAOverride) -> Zone.SOA {
-        var soa = self
-        soa.serial = override.serial
-        soa.refresh = override.refresh ?? refresh
-        soa.retry = override.retry ?? retry
-        soa.expire = override.expire ?? expire
-        return soa
-    }
-}

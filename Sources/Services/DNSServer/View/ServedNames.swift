@@ -24,8 +24,25 @@ package struct ServedNames: Sendable {
         text(view.read { $0.servedNames(ofService: service, in: namespace) })
     }
 
+    /// Changes whenever any name may have changed. It takes no lock.
+    package var version: UInt64 { view.changeCount }
+
+    /// Returns true only if each entry resolves as `SERVICE.DOMAIN`, or its namespace has no domain. It is much faster
+    /// than listing their names.
+    ///
+    /// - Parameter mayWait: If false, the result is also false when a lock is busy.
+    package func areUsual(for entries: [Entry], mayWait: Bool) -> Bool {
+        view.read(mayWait: mayWait) { state in
+            var confirmed: (service: String, name: [UInt8]) = ("", [])
+            for entry in entries where !state.hasUsualName(entry, confirmed: &confirmed) { return false }
+            return true
+        } ?? false
+    }
+
+    /// Formats the names, and omits the repeated ones.
     private func text(_ names: [[UInt8]]) -> [String] {
-        names.compactMap { try? OwnerName(wire: $0).textWithoutFinalDot }
+        var known: Set<[UInt8]> = []
+        return names.filter { known.insert($0).inserted }.compactMap { try? OwnerName(wire: $0).textWithoutFinalDot }
     }
 }
 
@@ -44,6 +61,25 @@ extension ViewState {
             add(name, to: &found)
         }
         return found
+    }
+
+    /// - Parameter confirmed: The last service that was found to resolve, with its name in the tree.
+    fileprivate func hasUsualName(_ entry: Entry, confirmed: inout (service: String, name: [UInt8])) -> Bool {
+        guard let tenant = names.domains.number(of: entry.namespace) else { return true }
+        guard serves(entry), entry.derivedIdentity == nil, let instance = entry.instance,
+            let name = names.name(instance.id, instance.service, nil, under: names.domains.tenants[tenant].domain.wire),
+            let index = tree.exactNode(of: name), tree[index].leaf.contains(entry),
+            let above = TreeName.parent(of: name)
+        else { return false }
+        if above == confirmed.name, instance.service == confirmed.service { return true }
+        var found: [[UInt8]] = []
+        if !names.domains.isDomain(above) { add(above, to: &found) }
+        let prefix: String = instance.service.lowercased() + "."
+        guard found.contains(where: { (try? OwnerName(wire: $0).textWithoutFinalDot.hasPrefix(prefix)) == true }) else {
+            return false
+        }
+        confirmed = (instance.service, above)
+        return true
     }
 
     fileprivate func servedNames(ofService service: String, in namespace: Namespace) -> [[UInt8]] {
@@ -72,6 +108,6 @@ extension ViewState {
     }
 
     private func add(queried name: [UInt8], to found: inout [[UInt8]]) {
-        if zones.number(of: name, tree.table) != nil, !found.contains(name) { found.append(name) }
+        if zones.number(of: name, tree.table) != nil { found.append(name) }
     }
 }

@@ -1,48 +1,50 @@
-import DNSWire
+package import DNSWire
 
 /// An immutable, indexed zone as the view serves it. Reloading a file builds a new one.
 package final class ServedZone: Sendable {
     /// The zone's SOA data and its kind.
-    struct Authority: Sendable {
-        let apex: [UInt8]
-        let mname: [UInt8]
-        let rname: [UInt8]
+    package struct Authority: Sendable {
+        package let apex: [UInt8]
+        package let mname: [UInt8]
+        package let rname: [UInt8]
         /// Nil means the current hour in Unix time, as in SkyDNS.
-        let serial: UInt32?
+        package var serial: UInt32?
         /// The SOA's REFRESH, RETRY, EXPIRE and MINIMUM, in seconds.
-        let timers: (UInt32, UInt32, UInt32, UInt32)
+        package var timers: (UInt32, UInt32, UInt32, UInt32)
         /// The SOA's TTL in the answer section. `negativeTTL` applies in the authority section.
-        let ttl: UInt32
-        let negativeTTL: UInt32
+        package let ttl: UInt32
+        package let negativeTTL: UInt32
         /// Whether this is a registry domain, as opposed to a zone served only from a file.
-        let isDomain: Bool
+        package let isDomain: Bool
         /// The rules by which names that the zone does not define are synthesized, if there are any.
-        var scheme: (any NameScheme)?
+        package var scheme: (any NameScheme)?
         /// False if the zone file could not be read, so that only the registrations are known.
-        var isKnown = true
+        package var isKnown = true
 
         /// Whether the zone can have names that neither its file nor the tree has.
         var hasOtherNames: Bool { !isKnown || scheme != nil || ReverseName.mayEnclose(apex) }
     }
 
     /// The records of one name and type.
-    struct RecordSet: Sendable {
-        let type: RRType
-        let ttl: UInt32
+    package struct RecordSet: Sendable {
+        package let type: RRType
+        package let ttl: UInt32
         /// The index of the set's first record in the zone.
         fileprivate let first: Int
-        let count: Int
+        package let count: Int
         /// The index of the name's next set. A linked list suffices because names have few types.
         fileprivate var next: Int
     }
 
-    let authority: Authority
+    package let authority: Authority
     let template: NegativeTemplate
-    let names: FixedNames
+    package let names: FixedNames
     /// Whether there are delegations or DNAMEs.
-    let hasCuts: Bool
-    /// Nil unless the zone's file was signed offline. A registry domain never is, because its names change.
-    package let presigned: PresignedZone?
+    package let hasCuts: Bool
+    /// Whether the zone's file was signed offline. A registry domain never is, because its names change.
+    package let isPresigned: Bool
+    /// What the `ResponseSigner` needs to serve a pre-signed zone. Nil for other zones.
+    package let signatures: (any Sendable)?
     /// The index of each name's first set, by name number.
     private let firstSets: [Int]
     private let sets: [RecordSet]
@@ -56,13 +58,17 @@ package final class ServedZone: Sendable {
     ///   - rrsets: All records except the SOA.
     ///   - others: Names that exist without records of their own.
     ///   - table: The view's table, whose hash function is used.
-    init(_ authority: Authority, _ rrsets: [Zone.RRset] = [], others: [[UInt8]] = [], table: NameTable) {
+    init(
+        _ authority: Authority, _ rrsets: [Zone.RRset] = [], others: [[UInt8]] = [], signatures: (any Sendable)? = nil,
+        table: NameTable
+    ) {
         self.authority = authority
         template = NegativeTemplate.make(
             apex: authority.apex, mname: authority.mname, rname: authority.rname, serial: authority.serial,
             timers: authority.timers, ttl: authority.negativeTTL)
-        presigned = authority.isDomain || authority.scheme != nil ? nil : PresignedZone(rrsets, apex: authority.apex)
-        let others = presigned == nil ? others : []
+        isPresigned = signatures != nil && !authority.isDomain && authority.scheme == nil
+        self.signatures = isPresigned ? signatures : nil
+        let others = isPresigned ? [] : others
         var builder = FixedNames.Builder(table: table, expected: rrsets.count + 1)
         var firstSets: [Int] = []
         var sets: [RecordSet] = []
@@ -125,7 +131,7 @@ package final class ServedZone: Sendable {
                 names.find(Array(node.name[2...]), table)?.set(flag: NameNode.Flag.hasWildcard)
             }
             let zoneNode = ZoneNode(zone: self, node: node)
-            if hasOtherNames || (presigned != nil && zoneNode.isHashedOwner) { node.set(flag: NameNode.Flag.unknown) }
+            if hasOtherNames || (isPresigned && zoneNode.isHashedOwner) { node.set(flag: NameNode.Flag.unknown) }
             guard hasCuts else { return }
             // Flag a DNAME's owner too, because it is the closest encloser of the names below it.
             if enclosers(of: zoneNode, table).contains(where: { $0.isCut(forLength: .max) }) {
@@ -144,13 +150,13 @@ package final class ServedZone: Sendable {
     // MARK: Reading
 
     /// Finds a lowercased name in this zone. The owners of NSEC3 records are only in `names`.
-    func find(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
+    package func find(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
         guard let found = names.find(name, table).map({ ZoneNode(zone: self, node: $0) }) else { return nil }
-        return presigned != nil && found.isHashedOwner ? nil : found
+        return isPresigned && found.isHashedOwner ? nil : found
     }
 
     /// Returns the longest name in this zone that is at or above `name`.
-    func closestEncloser(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
+    package func closestEncloser(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
         var rest = name
         while rest.count >= authority.apex.count {
             if let found = find(rest, table) { return found }
@@ -162,7 +168,7 @@ package final class ServedZone: Sendable {
 
     /// Returns the delegation at or above a lowercased name, or the DNAME above it. The highest one wins, because data
     /// below a cut is occluded.
-    func cut(above name: [UInt8], _ table: NameTable) -> ZoneNode? {
+    package func cut(above name: [UInt8], _ table: NameTable) -> ZoneNode? {
         guard hasCuts, let zoneNode = closestEncloser(name, table), zoneNode.node.flags & NameNode.Flag.delegated != 0
         else {
             return nil
@@ -171,7 +177,7 @@ package final class ServedZone: Sendable {
     }
 
     /// The names with a CNAME.
-    var aliases: [[UInt8]] {
+    package var aliases: [[UInt8]] {
         guard sets.contains(where: { $0.type == .cname }) else { return [] }
         var found: [[UInt8]] = []
         names.forEach { if ZoneNode(zone: self, node: $0)[.cname] != nil { found.append($0.name) } }
@@ -188,41 +194,56 @@ package final class ServedZone: Sendable {
     }
 
     /// Returns the RDATA of record `number` of a set.
-    func rdata(_ set: RecordSet, _ number: Int) -> [UInt8] {
+    package func rdata(_ set: RecordSet, _ number: Int) -> [UInt8] {
         let position = set.first + number
         return Array(octets[(position == 0 ? 0 : ends[position - 1])..<ends[position]])
     }
 }
 
 /// An owner name in a zone file.
-struct ZoneNode {
-    let zone: ServedZone
-    let node: NameNode
+package struct ZoneNode {
+    package let zone: ServedZone
+    package let node: NameNode
+
+    package init(zone: ServedZone, node: NameNode) { (self.zone, self.node) = (zone, node) }
 
     /// The name's RRset of a type.
-    subscript(type: RRType) -> ServedZone.RecordSet? { zone.recordSet(node.number) { $0.type == type } }
+    package subscript(type: RRType) -> ServedZone.RecordSet? { zone.recordSet(node.number) { $0.type == type } }
 
-    var isApex: Bool { node.nameLength == zone.authority.apex.count }
+    package var isApex: Bool { node.nameLength == zone.authority.apex.count }
 
     /// Whether the name has NS records and is not the apex.
-    var isDelegation: Bool { !isApex && self[.ns] != nil }
+    package var isDelegation: Bool { !isApex && self[.ns] != nil }
 
     /// Whether this name delegates or redirects a name of `length` bytes at or below it.
     func isCut(forLength length: Int) -> Bool { isDelegation || (node.nameLength < length && self[.dname] != nil) }
 
     /// False for an empty non-terminal.
-    var hasRecords: Bool { isApex || zone.recordSet(node.number) { _ in true } != nil }
+    package var hasRecords: Bool { isApex || zone.recordSet(node.number) { _ in true } != nil }
 
     /// The types of its RRsets.
-    var types: [RRType] { recordSets.map(\.type) }
+    package var types: [RRType] { recordSets.map(\.type) }
 
     /// All its RRsets. Signatures form one set for each type that they cover.
-    var recordSets: [ServedZone.RecordSet] {
+    package var recordSets: [ServedZone.RecordSet] {
         var sets: [ServedZone.RecordSet] = []
         _ = zone.recordSet(node.number) { set in
             sets.append(set)
             return false
         }
         return sets
+    }
+
+    /// Whether the name exists only as the owner of an NSEC3 record. It is then treated as nonexistent (RFC 5155
+    /// §7.2.8).
+    var isHashedOwner: Bool { self[.nsec3] != nil && types.allSatisfy { $0 == .nsec3 || $0 == .rrsig } }
+
+    /// Returns the name's records of one type under `owner`.
+    package func records(_ type: RRType, owner: [UInt8]) -> [PlainRecord] {
+        recordSets.filter { $0.type == type }.flatMap { set in
+            (0..<set.count).map {
+                PlainRecord(owner: owner, type: type, ttl: set.ttl, data: .bytes(zone.rdata(set, $0)))
+            }
+        }
     }
 }

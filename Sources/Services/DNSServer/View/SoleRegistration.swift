@@ -71,17 +71,3 @@ extension ViewTree {
         return .make(sole, zone: (UInt32(truncatingIfNeeded: before.zone), before.zoneStamp))
     }
 }
-
-extension Resolver {
-    /// Returns a `SoleRegistration` response if the name has exactly one plain registration of its own, and nil
-    /// otherwise.
-    func soleAnswer(_ members: [PlainMember], at location: NameLocation) -> ComposedAnswer? {
-        guard members.count == 1, let member = members.first, !location.isWildcard, let name = location.node,
-            name.isHost,
-            member.isAt(name)
-        else { return nil }
-        var answer = ComposedAnswer(type: .a)
-        answer.sole = SoleRegistration(member, nameLength: name.nameLength, configuration.defaults)
-        return answer
-    }
-}

@@ -1,4 +1,4 @@
-import DNSWire
+package import DNSWire
 import NIOCore
 package import RegistryStore
 import Synchronization
@@ -39,7 +39,7 @@ package final class StubMatcher: RegistryObserver, Sendable {
     }
 
     /// The apexes of all tenants' stub zones.
-    var zoneNames: Set<OwnerName> { state.withLock { Set($0.servers.values.flatMap(\.keys)) } }
+    package var zoneNames: Set<OwnerName> { state.withLock { Set($0.servers.values.flatMap(\.keys)) } }
 
     /// Whether there is any stub zone.
     @inline(__always)
@@ -47,19 +47,19 @@ package final class StubMatcher: RegistryObserver, Sendable {
 
     /// Returns the closest stub zone for a lowercased name. The client must already be allowed to query the name's
     /// domain.
-    func zone(for name: [UInt8], client: ClientAddress) -> StubZone? {
+    func zone(for name: [UInt8], client: IPAddress) -> StubZone? {
         zone(for: name, includingDefault: domains.clients.allow(client, Domains.defaultTenant))
     }
 
     /// Returns the closest stub zone for a tenant that requests an explanation.
-    func zone(for name: [UInt8], notes: AnswerNotes) -> StubZone? {
-        zone(for: name, includingDefault: notes.mayQuery(Domains.defaultTenant))
+    package func zone(for name: [UInt8], caller: Caller) -> StubZone? {
+        zone(for: name, includingDefault: caller.mayQuery(Domains.defaultTenant, in: domains))
     }
 
     /// Returns the closest stub zone for a lowercased name.
     ///
     /// - Parameter includingDefault: Whether the default namespace's stub zones apply outside all domains.
-    func zone(for name: [UInt8], includingDefault: @autoclosure () -> Bool) -> StubZone? {
+    package func zone(for name: [UInt8], includingDefault: @autoclosure () -> Bool) -> StubZone? {
         guard isActive else { return nil }
         let owner = domains.owner(of: name)
         guard owner != nil || includingDefault(), let ownerName = try? OwnerName(wire: name) else { return nil }
@@ -120,17 +120,7 @@ package final class StubMatcher: RegistryObserver, Sendable {
 
     private static func address(_ registration: Registration) -> SocketAddress? {
         let port = registration.port == 0 ? 53 : registration.port
-        guard (1...65_535).contains(port) else { return nil }
-        switch registration.host {
-        case .ipv4(let address):
-            let octets = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: address >> $0) }
-            return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: octets), port: port)
-        case .ipv6(let high, let low):
-            let octets = [high, low].flatMap { half in
-                stride(from: 56, through: 0, by: -8).map { UInt8(truncatingIfNeeded: half >> UInt64($0)) }
-            }
-            return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: octets), port: port)
-        case .name, .none: return nil
-        }
+        guard (1...65_535).contains(port), let address = registration.host.recordData else { return nil }
+        return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: address.uncompressed), port: port)
     }
 }

@@ -1,14 +1,16 @@
-import RegistryStore
+package import RegistryStore
 import Synchronization
 
 /// The names of a tree whose records may have changed. Only the tree of a `ViewReplica` has such a log.
-struct TreeChangeLog: Sendable {
+package struct TreeChangeLog: Sendable {
     /// Exact and derived names, including those that no longer exist.
-    var names: Set<[UInt8]> = []
+    package var names: Set<[UInt8]> = []
     /// The entries that were removed or replaced. Their addresses may have lost a PTR record.
-    var removed: [Entry] = []
+    package var removed: [Entry] = []
 
-    var isEmpty: Bool { names.isEmpty }
+    package init() {}
+
+    package var isEmpty: Bool { names.isEmpty }
 }
 
 extension ViewTree {
@@ -21,21 +23,23 @@ extension ViewTree {
 }
 
 /// The Kubernetes services whose names a view has reserved. They are not in the registry, so a replica copies them.
-final class KubernetesServices: Sendable {
-    struct Service: Hashable {
-        let name: String
-        let namespace: String
+package final class KubernetesServices: Sendable {
+    package struct Service: Hashable {
+        package let name: String
+        package let namespace: String
     }
 
-    struct State {
-        var services: Set<Service> = []
+    package struct State {
+        package var services: Set<Service> = []
         /// The number of changes.
-        var version = 0
+        package var version = 0
+
+        package init() {}
     }
 
     private let current = Mutex(State())
 
-    var state: State { current.withLock { $0 } }
+    package var state: State { current.withLock { $0 } }
 
     func set(_ name: String, namespace: String, exists: Bool) {
         let service = Service(name: name, namespace: namespace)

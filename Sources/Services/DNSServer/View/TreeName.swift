@@ -3,12 +3,12 @@
 /// Keys keep their case and may contain bytes that are invalid in host names, so the tree compares bytes and query
 /// names are lowercased first. Names with labels longer than 63 bytes are internal (`TreeLabel`) and must not be
 /// lowercased or written to a response.
-enum TreeName {
-    static let root: [UInt8] = [0]
-    static let maxBytes = 255
+package enum TreeName {
+    package static let root: [UInt8] = [0]
+    package static let maxBytes = 255
 
     /// Builds a name from labels, leaf first. Returns nil if a label is empty, or if a label or the name is too long.
-    static func make(labels: [[UInt8]]) -> [UInt8]? {
+    package static func make(labels: [[UInt8]]) -> [UInt8]? {
         var name: [UInt8] = []
         for label in labels {
             guard (1...63).contains(label.count) else { return nil }
@@ -20,7 +20,7 @@ enum TreeName {
     }
 
     /// Prepends `labels` to an existing name. Returns nil if the result is invalid.
-    static func make(labels: [[UInt8]], under parent: [UInt8]) -> [UInt8]? {
+    package static func make(labels: [[UInt8]], under parent: [UInt8]) -> [UInt8]? {
         let count = labels.reduce(parent.count) { $0 + 1 + $1.count }
         guard count <= maxBytes, labels.allSatisfy({ (1...63).contains($0.count) }) else { return nil }
         var name: [UInt8] = []
@@ -34,18 +34,18 @@ enum TreeName {
     }
 
     /// Prepends internal tree labels (`TreeLabel`), which may be up to 255 bytes long.
-    static func join(_ labels: [[UInt8]], under parent: [UInt8]) -> [UInt8] {
+    package static func join(_ labels: [[UInt8]], under parent: [UInt8]) -> [UInt8] {
         labels.flatMap { [UInt8(truncatingIfNeeded: $0.count)] + $0 } + parent
     }
 
     /// The name without its first label; nil for the root.
-    static func parent(of name: [UInt8]) -> [UInt8]? {
+    package static func parent(of name: [UInt8]) -> [UInt8]? {
         guard let first = name.first, first != 0, 1 + Int(first) < name.count else { return nil }
         return Array(name[(1 + Int(first))...])
     }
 
     /// Labels, leaf first.
-    static func labels(of name: [UInt8]) -> [ArraySlice<UInt8>] {
+    package static func labels(of name: [UInt8]) -> [ArraySlice<UInt8>] {
         var labels: [ArraySlice<UInt8>] = []
         var position = 0
         while position < name.count, name[position] != 0, position + 1 + Int(name[position]) <= name.count {
@@ -55,7 +55,7 @@ enum TreeName {
         return labels
     }
 
-    static func labelCount(_ name: [UInt8]) -> Int {
+    package static func labelCount(_ name: [UInt8]) -> Int {
         var count = 0
         var position = 0
         while position < name.count, name[position] != 0 {
@@ -66,7 +66,7 @@ enum TreeName {
     }
 
     /// Whether `name` is `ancestor` or below it. Both in the same letter case.
-    static func isSubdomain(_ name: [UInt8], of ancestor: [UInt8]) -> Bool {
+    package static func isSubdomain(_ name: [UInt8], of ancestor: [UInt8]) -> Bool {
         var position = 0
         while position < name.count {
             let left = name.count - position
@@ -78,10 +78,10 @@ enum TreeName {
     }
 
     /// Lowercases the ASCII letters of a name.
-    static func folded(_ name: [UInt8]) -> [UInt8] { name.map { (65...90).contains($0) ? $0 | 0x20 : $0 } }
+    package static func folded(_ name: [UInt8]) -> [UInt8] { name.map { (65...90).contains($0) ? $0 | 0x20 : $0 } }
 
     /// Whether the last label is numeric, which indicates a mistyped address such as 127.0.0.257.
-    static func endsInNumber(_ name: [UInt8]) -> Bool {
+    package static func endsInNumber(_ name: [UInt8]) -> Bool {
         labels(of: name).last?.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ?? false
     }
 
@@ -96,10 +96,18 @@ enum TreeName {
 
     /// Parses a host name as SkyDNS does: optional trailing dot, case preserved, no escapes. Returns nil if it is not a
     /// valid name.
-    static func make(text: String) -> [UInt8]? {
+    package static func make(text: String) -> [UInt8]? {
         var bytes = Array(text.utf8)
         if bytes.last == UInt8(ascii: ".") { bytes.removeLast() }
         if bytes.isEmpty { return root }
         return make(labels: bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).map(Array.init))
+    }
+
+    /// The label `*` with its length byte.
+    package static let wildcardLabel: [UInt8] = [1, UInt8(ascii: "*")]
+
+    /// Whether any label of a name is `*`.
+    package static func hasWildcardLabel(_ name: [UInt8]) -> Bool {
+        name.contains(UInt8(ascii: "*")) && labels(of: name).contains { $0.elementsEqual("*".utf8) }
     }
 }

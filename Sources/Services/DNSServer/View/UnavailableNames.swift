@@ -4,9 +4,9 @@ import Synchronization
 
 /// The names that would return an instance if it were not failing or drained. Negative responses for them get a short
 /// TTL, so that resolvers notice a recovery quickly. Readers use the table lock-free.
-final class UnavailableNames: Sendable {
+package final class UnavailableNames: Sendable {
     /// The longest TTL of a negative response for such a name, in seconds.
-    static let maxNegativeTTL: UInt32 = 5
+    package static let maxNegativeTTL: UInt32 = 5
 
     /// The names in their queryable forms. It uses the same hashes as the view's table.
     let table: NameTable
@@ -93,7 +93,7 @@ final class UnavailableNames: Sendable {
             if let previous { changed += count(previous, sign: -1, &tree) }
             for name in changed {
                 if !staysServed { tree.table.find(name)?.dropAnswers(&tree.retired, tree.epochs) }
-                let zone: ServedZone? = zones.number(of: name, tree.table).flatMap { zones.zones[$0] }
+                let zone: ServedZone? = zones.zone(containing: name, tree.table)
                 zone?.find(name, tree.table)?.node.dropAnswers(&tree.retired, tree.epochs)
             }
             guard !changed.isEmpty, !staysServed else { return false }

@@ -23,12 +23,14 @@ package struct ViewConfiguration: Sendable {
     package var roundRobin = true
     /// Whether a name returns the etcd keys of its whole subtree, as in SkyDNS, or only its own.
     package var subtreeAnswers = true
+    /// Whether a registration with a host name returns the host's records instead of a CNAME.
+    package var flattensAliases = false
     /// The names that the PTR records of instances point to.
     package var ptrNames = PTRNames.instance
     /// The domains whose names are synthesized by a `NameScheme`.
     private(set) var nameSchemes: [any NameScheme] = []
-    /// The name scheme whose records come from another module, if there is one.
-    var providedDomain: ProvidedDomain?
+    /// Those of them whose records come from a `RecordProvider`.
+    private(set) var providedDomains: [ProvidedDomain] = []
     /// Whether any external names are forwarded, which sets RA in responses.
     package var forwards = true
     /// Which names are forwarded, and for which clients.
@@ -52,7 +54,7 @@ package enum PTRNames: String, Sendable {
 }
 
 /// The default TTL and priority for registrations that have none.
-struct RecordDefaults {
+package struct RecordDefaults {
     let ttl: UInt32
     let priority: Int
 
@@ -63,11 +65,11 @@ struct RecordDefaults {
         return deadlineSlot == LeaseDeadlines.none ? ttl : UInt32(Int32.max)
     }
 
-    func priority(_ stored: Int) -> Int { stored == 0 ? priority : stored }
+    package func priority(_ stored: Int) -> Int { stored == 0 ? priority : stored }
 }
 
 extension ViewConfiguration {
-    var defaults: RecordDefaults { RecordDefaults(ttl: ttl, priority: priority) }
+    package var defaults: RecordDefaults { RecordDefaults(ttl: ttl, priority: priority) }
 
     /// Copies the settings that can change at run time. Domains and synthesized names cannot.
     mutating func take(_ other: ViewConfiguration) {
@@ -78,6 +80,7 @@ extension ViewConfiguration {
         ndots = other.ndots
         roundRobin = other.roundRobin
         subtreeAnswers = other.subtreeAnswers
+        flattensAliases = other.flattensAliases
         ptrNames = other.ptrNames
         forwards = other.forwards
         forwarding = other.forwarding
@@ -91,13 +94,14 @@ extension ViewConfiguration {
     }
 
     /// Serves a scheme's names, and adds its domain to the default namespace.
-    mutating func add(_ scheme: any NameScheme) {
+    mutating func serve(_ scheme: any NameScheme) {
+        if let provided = scheme as? ProvidedDomain { providedDomains.append(provided) }
         nameSchemes.append(scheme)
         if !tenant.domains.contains(scheme.name) { tenant.otherDomains.append(scheme.name) }
     }
 
     /// Returns the scheme that serves a domain, given in wire format.
-    func nameScheme(of domain: [UInt8]) -> (any NameScheme)? { nameSchemes.first { $0.name.wire == domain } }
+    package func nameScheme(of domain: [UInt8]) -> (any NameScheme)? { nameSchemes.first { $0.name.wire == domain } }
 
     /// The mapping of names to tenants.
     var domains: Domains { Domains(tenants) }
@@ -112,11 +116,8 @@ extension ViewConfiguration {
             authority.scheme = scheme
             return authority
         }
-        let server = TreeName.make(labels: [Array("ns".utf8), Array("dns".utf8)], under: domain)
-        let mail = hostmaster?.wire ?? TreeName.make(labels: [Array("hostmaster".utf8)], under: domain)
         return ServedZone.Authority(
-            apex: domain, mname: server ?? domain, rname: mail ?? domain, serial: nil,
-            timers: (28_800, 7_200, 604_800, minTTL), ttl: ttl, negativeTTL: minTTL, isDomain: true)
+            apex: domain, mailbox: hostmaster?.wire, timers: (28_800, 7_200, 604_800, minTTL), ttl: ttl, isDomain: true)
     }
 
     /// `local.dns.<domain>`, the host-local alias, below each domain of the default namespace.

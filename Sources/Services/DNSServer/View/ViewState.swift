@@ -3,8 +3,8 @@ import DNSWire
 import RegistryStore
 
 /// Everything the view's lock protects: the tree of registrations, the zones, the reverse index.
-struct ViewState {
-    var tree: ViewTree
+package struct ViewState {
+    package var tree: ViewTree
     /// The current zone table, which is replaced as a whole.
     var zones: ZoneTable
     let names: EntryNames
@@ -17,6 +17,7 @@ struct ViewState {
     /// Whether the registry has been loaded.
     var hasContent = true
     var failing = FailingInstances()
+    private(set) var updateSerials = UpdateSerials()
     /// Nil in a replica, which sends no negative responses.
     private(set) var unavailable: UnavailableNames.Index?
     /// The services whose fail-open threshold must be evaluated at the end of the current batch.
@@ -106,7 +107,7 @@ struct ViewState {
         let parts = PrefetchingSequence(count: partCount) { number in
             var part: [(entry: Entry, name: NewName)] = []
             var reservations: [Reservation: UInt32] = [:]
-            var routing: [Change] = []
+            var indexed: [Change] = []
             let changes = changes.span
             let start = number * Self.namesPerPart
             let end = Swift.min(start + Self.namesPerPart, changes.count)
@@ -114,18 +115,18 @@ struct ViewState {
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
                 if !entry.isAnswered, changes[index].isIndexedByKey || entry.isUnavailable {
-                    routing.append(changes[index])
+                    indexed.append(changes[index])
                     continue
                 }
                 for name in names.names(of: entry) { part.append((entry, registeredNames.make(name))) }
                 for reservation in names.reservations(of: entry) { reservations[reservation, default: 0] += 1 }
             }
-            return (part, reservations, routing)
+            return (part, reservations, indexed)
         }
         var hasRoom = false
-        var routing: [Change] = []
+        var indexed: [Change] = []
         for (part, reservations, more) in parts {
-            routing += more
+            indexed += more
             for (reservation, count) in reservations {
                 let changed = tree.reserved.hold(reservation, count: count)
                 _ = tree.reservationsDidChange(changed)
@@ -137,7 +138,7 @@ struct ViewState {
             BackgroundResult.free(part)
         }
         reverse = byAddress.take()
-        for change in routing { _ = apply(NamedChange(change, names)) }
+        for change in indexed { _ = apply(NamedChange(change, names)) }
         if !failing.isEmpty { unsettled.formUnion(tree.policies.keys) }
         _ = finishBatch()
         return true
@@ -145,24 +146,38 @@ struct ViewState {
 
     /// Applies one change and returns whether it is visible in the DNS.
     private mutating func apply(_ named: NamedChange) -> Bool {
-        if let dynamic = named.dynamic { return tree.apply(dynamic) }
-        let isVisible = named.affectsRouting ? applyRouting(named) : applyRecords(named)
+        if let dynamic = named.dynamic { return apply(dynamic) }
+        let isVisible = named.affectsPolicies ? applyPolicyChange(named) : applyRecords(named)
         noteForFailOpen(named.change)
         let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true
         return unavailable?.apply(named, staysServed: staysServed, &tree, zones) == true || isVisible
+    }
+
+    private mutating func apply(_ change: DynamicChange) -> Bool {
+        guard tree.apply(change) else { return false }
+        if let name = (change.current ?? change.previous)?.owner.wire,
+            let zone = zones.zone(containing: name, tree.table)
+        {
+            updateSerials.noteChange(inZone: zone.authority.apex, unixSeconds: clock.unixMilliseconds() / 1000)
+        }
+        return true
     }
 
     /// Updates the tree, the reverse index and the reservations, and returns whether that is visible in the DNS.
     mutating func applyRecords(_ named: NamedChange) -> Bool {
         let change = named.change
         guard !named.hasSameRecords else { return replaceEqual(named) }
+        let hasMany = min(named.before.count, named.after.count) > EntryNames.maxSearchedNames
+        let retained: Set<[UInt8]>? = hasMany ? Set(named.before).intersection(named.after) : nil
         if let previous = change.previous {
-            for name in named.before where !named.after.contains(name) { tree.remove(previous, at: name) }
+            for name in named.before where !(retained?.contains(name) ?? named.after.contains(name)) {
+                tree.remove(previous, at: name)
+            }
             if let address = named.addressBefore { reverse.change(address) { _ = $0.remove(previous) } }
         }
         if let current = change.current {
             for name in named.after {
-                if let previous = change.previous, named.before.contains(name) {
+                if let previous = change.previous, retained?.contains(name) ?? named.before.contains(name) {
                     tree.replace(previous, by: current, at: name, retainsResponses: false)
                 } else {
                     tree.insert(current, at: tree.names.make(name))
@@ -217,7 +232,7 @@ struct ViewState {
     /// It is stored at the query name's tree node or placeholder, or else its zone file node. A wildcard response is
     /// stored at the base node, and a synthesized one in `synthesizedNames`.
     mutating func publish(
-        _ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: DNSView.Base,
+        _ answer: AnswerBlock, _ lookup: Lookup, at location: NameLocation, _ base: DNSView.Base,
         _ synthesizedNames: SynthesizedNames
     ) -> Bool {
         guard zones === base.zones, tree.table.find(lookup.question) == lookup.node else { return false }

@@ -5,17 +5,17 @@
 /// has its own `NameNode` in the table, which points to the claimant's node.
 extension ViewTree {
     /// The nodes that claim one derived name.
-    struct Claim {
+    package struct Claim {
         /// The claimants, best first.
-        fileprivate(set) var claimants: [Claimant] = []
+        package fileprivate(set) var claimants: [Claimant] = []
         /// The table entry for the derived name, or nil while a node has exactly that name.
         fileprivate(set) var derivedNode: NameNode?
     }
 
-    struct Claimant {
+    package struct Claimant {
         /// See `DerivedNames.claimed(by:)`.
         let rank: UInt8
-        let index: Index
+        package let index: Index
     }
 
     /// Returns the child of `parent` with the given exact or derived label.
@@ -35,8 +35,11 @@ extension ViewTree {
     /// Claims all names derived from a node's name.
     mutating func claimNames(of index: Index) {
         let name = name(of: index)
-        for (rank, derived) in derivedNames.claimed(by: name) { claim(derived, Claimant(rank: rank, index: index)) }
-        ensureHostName(of: index, name)
+        let host: [UInt8]? = derivedNames.host(name)
+        for (rank, derived) in derivedNames.claimed(by: name, host: host) {
+            claim(derived, Claimant(rank: rank, index: index))
+        }
+        ensureHostName(of: index, host: host)
     }
 
     /// Releases everything that `claimNames` claimed.
@@ -50,9 +53,9 @@ extension ViewTree {
 
     /// Gives a node a fallback host name if another node has its regular one, so that SRV and PTR targets resolve to
     /// it. The fallback is permanent because clients may have cached it.
-    private mutating func ensureHostName(of index: Index, _ name: [UInt8]) {
-        guard !hasFallbackName(index), let host = derivedNames.host(name), self.index(of: host) != index,
-            let fallbackName = derivedNames.fallbackName(name)
+    private mutating func ensureHostName(of index: Index, host: [UInt8]?) {
+        guard !hasFallbackName(index), let host, self.index(of: host) != index,
+            let fallbackName = derivedNames.fallbackName(name(of: index))
         else { return }
         setFallbackName(of: index, true)
         claim(fallbackName, Claimant(rank: 0, index: index))
@@ -115,6 +118,6 @@ extension ViewTree {
         let owner = last.number
         unassign(last)
         guard owner != leaving else { return }
-        ensureHostName(of: owner, self.name(of: owner))
+        ensureHostName(of: owner, host: derivedNames.host(self.name(of: owner)))
     }
 }

@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// Decides which registrations a name returns with `--subtree-answers false`.
 ///
@@ -6,7 +6,7 @@ import RegistryStore
 /// service or tag, are the name's own. All other keys belong only to the names that they spell.
 extension ViewTree {
     /// Whether the entry at `index` belongs to the name at `top`, which is at or above it.
-    func isOwn(_ entry: Entry, at index: Index, of top: Index) -> Bool {
+    package func isOwn(_ entry: Entry, at index: Index, of top: Index) -> Bool {
         if index == top { return true }
         let parent = parent(of: index)
         guard parent == top else {

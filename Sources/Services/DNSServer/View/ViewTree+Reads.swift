@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// Tree reads for composing responses. They block writers, so each visits a limited number of names and leaves all
 /// other work to its caller.
@@ -9,21 +9,21 @@ extension ViewTree {
     /// The maximum number of names visited by one read.
     static let maxNamesPerRead = 16_384
     /// The same limit below a name that hides a tag's entries, which are skipped cheaply.
-    static let maxNamesPerReadWithHidden = 16 * maxNamesPerRead
+    package static let maxNamesPerReadWithHidden = 16 * maxNamesPerRead
     /// The number of registrations in a sample, enough to fill a 65,535-byte message with addresses.
-    static let sampleMembers = 4096
+    package static let sampleMembers = 4096
     /// Sets above this size are answered from a sample.
-    static let maxUnsampledMembers = 1000
+    package static let maxUnsampledMembers = 1000
 
     /// An entry at a name.
-    struct Found: Sendable {
-        let entry: Entry
+    package struct Found: Sendable {
+        package let entry: Entry
         let name: NameNode
     }
 
     /// The result of a limited read, which may be incomplete.
-    struct Part<Element: Sendable>: Sendable {
-        var elements: [Element] = []
+    package struct Part<Element: Sendable>: Sendable {
+        package var elements: [Element] = []
         var isWhole = true
         /// Whether the set is large. Its response is then recomposed after a short time, even if it is complete.
         var isLarge = false
@@ -43,7 +43,7 @@ extension ViewTree {
     func hasMembers(_ node: NameNode) -> Bool { index(of: node).map { members(of: $0) > 0 } ?? false }
 
     /// The number of registrations that a name returns.
-    func memberCount(of node: NameNode) -> Int { scope(of: node).map { memberCount(in: $0) } ?? 0 }
+    package func memberCount(of node: NameNode) -> Int { scope(of: node).map { memberCount(in: $0) } ?? 0 }
 
     /// Whether any registration below a name has an explicit SRV weight.
     func hasExplicitWeights(below node: NameNode) -> Bool {
@@ -60,7 +60,7 @@ extension ViewTree {
     /// For a large set, or one that is spread over very many names, this is a sample; the next one continues after it.
     ///
     /// - Parameter ownOnly: Whether to omit the registrations that belong to the names below it.
-    mutating func members(below node: NameNode, ownOnly: Bool = false) -> Part<Found>? {
+    package mutating func members(below node: NameNode, ownOnly: Bool = false) -> Part<Found>? {
         // The name may belong to another node by now.
         guard var scope = scope(of: node) ?? table.find(node.name).flatMap({ self.scope(of: $0) }) else { return nil }
         scope.isOwnOnly = ownOnly
@@ -135,7 +135,7 @@ extension ViewTree {
     }
 
     /// An estimate of the steps that a walk below a node takes. It also visits the entries that the name hides.
-    func walkCost(below node: NameNode) -> Int {
+    package func walkCost(below node: NameNode) -> Int {
         guard let index = index(of: node) else { return 0 }
         return max(members(of: index), members(of: scope(of: node, at: index).top))
     }
@@ -144,9 +144,9 @@ extension ViewTree {
     func isRestricted(_ node: NameNode) -> Bool { scope(of: node).map { $0.hidden != .nothing } ?? false }
 
     /// Returns the tree name at the root of a name's scope (`Scope.top`).
-    func ownName(of node: NameNode) -> [UInt8]? { scope(of: node).map { name(of: $0.top) } }
+    package func ownName(of node: NameNode) -> [UInt8]? { scope(of: node).map { name(of: $0.top) } }
 
-    func isLeaf(_ node: NameNode) -> Bool { index(of: node).map { firstChild(of: $0) == Self.none } ?? false }
+    package func isLeaf(_ node: NameNode) -> Bool { index(of: node).map { firstChild(of: $0) == Self.none } ?? false }
 
     /// Returns the registrations at a node, or none if it has children.
     func entries(atLeaf node: NameNode) -> [Entry] {
@@ -155,7 +155,7 @@ extension ViewTree {
     }
 
     /// Returns a node's children, up to the limit.
-    mutating func children(of node: NameNode) -> Part<NameNode> {
+    package mutating func children(of node: NameNode) -> Part<NameNode> {
         var part = Part<NameNode>()
         var child = index(of: node).map { firstChild(of: $0) } ?? Self.none
         while child != Self.none, part.elements.count < Self.maxNamesPerRead {

@@ -5,26 +5,26 @@ import RegistryStore
 /// etcd keys in a name's subtree.
 extension ViewTree {
     /// The entries that a name returns.
-    struct Scope: Sendable {
+    package struct Scope: Sendable {
         /// The root of their subtree. It differs from the name's own node if a tag has the exact spelling of a name
         /// that is derived from a service's: the tag `redis` and the service `REDIS`.
-        let top: Index
-        var hidden = Hidden.nothing
+        package let top: Index
+        package var hidden = Hidden.nothing
         /// Whether changes outside the name's own subtree can change the result.
-        var dependsOnOthers = false
+        package var dependsOnOthers = false
         /// Whether the scope is limited to the entries that belong to `top` itself. See `isOwn(_:at:of:)`.
         var isOwnOnly = false
     }
 
     /// The entries of a subtree that a name does not return.
-    enum Hidden: Sendable {
+    package enum Hidden: Sendable {
         case nothing
         case tags
         case tagsAndNamespaces
         /// The name is only derived from the subtree's, and a service without healthy instances has reserved it.
         case everything
 
-        func includes(_ role: NameRole) -> Bool {
+        package func includes(_ role: NameRole) -> Bool {
             switch self {
             case .nothing: false
             case .tags: role == .tag
@@ -61,7 +61,7 @@ extension ViewTree {
     }
 
     /// Nil if the name has been removed.
-    func scope(of node: NameNode) -> Scope? { index(of: node).map { scope(of: node, at: $0) } }
+    package func scope(of node: NameNode) -> Scope? { index(of: node).map { scope(of: node, at: $0) } }
 
     /// The number of entries in a scope.
     func memberCount(in scope: Scope) -> Int {
@@ -81,7 +81,9 @@ extension ViewTree {
 
     /// Invalidates the responses for names that have become reserved or free. Returns whether any is affected.
     mutating func reservationsDidChange(_ names: [[UInt8]]) -> Bool {
-        var isVisible = false
+        changeLog?.names.formUnion(names)
+        // A wildcard does not cover a reserved name.
+        var isVisible = !names.isEmpty && dynamic.wildcardCount > 0
         for name in names {
             guard let node = self.names.node(of: name), node.isDerived || counts(below: node.number).qualified > 0
             else {

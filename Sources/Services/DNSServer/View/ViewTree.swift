@@ -1,5 +1,5 @@
 import DNSWire
-import RegistryStore
+package import RegistryStore
 
 /// The tree of registered names, with the registrations at each and the table that readers use. Requires the view's
 /// lock.
@@ -11,20 +11,20 @@ import RegistryStore
 /// (`Domains.cuts`).
 ///
 /// A node is live from `add` until `prune`. A free slot has no published name, so it cannot be read or freed twice.
-/// `invariantViolations()` checks the invariants that hold between changes.
-struct ViewTree {
-    typealias Index = UInt32
+/// `ViewInvariants.swift` in the tests checks the invariants that hold between changes.
+package struct ViewTree {
+    package typealias Index = UInt32
     /// The index that stands for no node.
     static let none = Index.max
     /// The index of the main root.
     static let root: Index = 0
 
     /// One name in the tree. It is packed into 32 bytes because most registrations have two.
-    struct Node {
+    package struct Node {
         /// The low 48 bits are the published node's address (see `NameTable`), or 0 for a free slot. The rest are the
         /// high bits of `changed`.
         private var word: UInt
-        fileprivate(set) var leaf = Leaf.none
+        package fileprivate(set) var leaf = Leaf.none
         /// The low 32 bits of `changed`.
         private var lowChanged: UInt32 = 0
         /// The parent's index or, with `branchMark` set, the index of the node's `Branch`, which then holds the parent.
@@ -41,7 +41,7 @@ struct ViewTree {
         }
 
         /// The `NameNode` that lock-free readers find in the table, or nil for a free slot.
-        var published: NameNode? {
+        package var published: NameNode? {
             let address = word & ((1 << Self.addressBits) - 1)
             // SAFETY: a node is retired only after its slot in the tree has been cleared.
             return unsafe address == 0 ? nil : NameNode(address: address)
@@ -57,7 +57,7 @@ struct ViewTree {
         }
 
         /// The index of the node's `Branch`, or `none` if it has none.
-        fileprivate var branch: Index {
+        var branch: Index {
             up & ViewTree.branchMark == 0 || up == ViewTree.none ? ViewTree.none : up ^ ViewTree.branchMark
         }
     }
@@ -80,8 +80,8 @@ struct ViewTree {
         var derivedNodes: [NameNode] = []
     }
 
-    private var nodes: [Node] = []
-    private var free: [Index] = []
+    private(set) var nodes: [Node] = []
+    private(set) var free: [Index] = []
     private var branches: [Branch] = []
     private var freeBranches: [Index] = []
     /// Nodes that lost their last registration. See `removeEmptied`.
@@ -98,18 +98,18 @@ struct ViewTree {
     /// The cached member lists of large services.
     var memberCache = MemberCache()
     /// The claims on each derived name.
-    var claims: [[UInt8]: Claim] = [:]
-    var reserved: ReservedNames
-    var dynamic = DynamicNames()
+    package var claims: [[UInt8]: Claim] = [:]
+    package var reserved: ReservedNames
+    package var dynamic = DynamicNames()
     /// Nil unless this is the tree of a `ViewReplica`.
-    var changeLog: TreeChangeLog?
+    package var changeLog: TreeChangeLog?
     /// The routing policies (`ViewTree+Policies`).
-    var policies: [ServiceKey: RoutingPolicy] = [:]
+    package var policies: [ServiceKey: RoutingPolicy] = [:]
     /// The services whose responses must be invalidated at the end of the current batch.
     var changedPolicies: Set<ServiceKey> = []
     /// Whether any entry has ever been inserted at the name that its key spells.
     private(set) var hasKeyNames = false
-    let entryNames: EntryNames
+    package let entryNames: EntryNames
     /// Lock-free access to the names.
     let names: RegisteredNames
     let epochs: Epochs
@@ -131,30 +131,32 @@ struct ViewTree {
         }
     }
 
-    var derivedNames: DerivedNames { names.derivedNames }
+    package var derivedNames: DerivedNames { names.derivedNames }
     var table: NameTable { names.table }
 
     /// The number of node slots, including free ones.
-    var slotCount: Int { nodes.count }
+    package var slotCount: Int { nodes.count }
 
     /// Names in the trees, the roots included.
     var nameCount: Int { nodes.count - free.count }
 
+    /// The number of `Branch` values in use.
+    var branchCount: Int { branches.count - freeBranches.count }
     /// The nodes that have children.
     var parents: [Index] { branches.compactMap { $0.firstChild == Self.none ? nil : parent(of: $0.firstChild) } }
 
     /// Returns the node for an exact or derived name.
-    func index(of name: [UInt8]) -> Index? { names.node(of: name)?.number }
+    package func index(of name: [UInt8]) -> Index? { names.node(of: name)?.number }
 
     /// Returns the node that has exactly this name, ignoring derived names.
-    func exactNode(of name: [UInt8]) -> Index? {
+    package func exactNode(of name: [UInt8]) -> Index? {
         guard let found = table.find(name), nodes[Int(found.number)].published == found else { return nil }
         return found.number
     }
 
-    func name(of index: Index) -> [UInt8] { nodes[Int(index)].published?.name ?? [] }
+    package func name(of index: Index) -> [UInt8] { nodes[Int(index)].published?.name ?? [] }
 
-    subscript(index: Index) -> Node { nodes[Int(index)] }
+    package subscript(index: Index) -> Node { nodes[Int(index)] }
 
     /// Returns the number of registrations at and below a node.
     func members(of index: Index) -> Int {
@@ -393,7 +395,7 @@ struct ViewTree {
     // MARK: Walking
 
     /// The next node in pre-order below `top`, nil at the end.
-    func successor(of index: Index, below top: Index, skippingChildren: Bool = false) -> Index? {
+    package func successor(of index: Index, below top: Index, skippingChildren: Bool = false) -> Index? {
         let child = skippingChildren ? Self.none : firstChild(of: index)
         if child != Self.none { return child }
         var at = index
@@ -407,46 +409,9 @@ struct ViewTree {
 }
 
 extension ViewTree {
-    /// Checks every node and returns the violated invariants.
-    func invariantViolations() -> [String] {
-        let freeSlots = Set(free)
-        var invariantViolations: [String] = freeSlots.count == free.count ? [] : ["a slot is on the free list twice"]
-        var live = 0
-        for (slot, node) in nodes.enumerated() {
-            let index = Index(slot)
-            guard node.published != nil else {
-                if !freeSlots.contains(index) { invariantViolations.append("slot \(slot) is neither free nor live") }
-                continue
-            }
-            live += 1
-            if freeSlots.contains(index) { invariantViolations.append("slot \(slot) is both free and live") }
-            if let violation = violation(at: index) { invariantViolations.append(violation) }
-            var members = node.leaf.count
-            var counts = MemberCounts()
-            var child = firstChild(of: index)
-            var steps = 0
-            while child != Self.none, steps <= nodes.count {
-                members += self.members(of: child)
-                counts.add(self.counts(below: child))
-                for entry in self[child].leaf.entries { counts.add(entryNames.counts(of: entry, at: name(of: child))) }
-                (child, steps) = (nodes[Int(child)].next, steps + 1)
-            }
-            if counts != self.counts(below: index) {
-                invariantViolations.append("node \(slot) has wrong member counts")
-            }
-            if members != self.members(of: index) {
-                invariantViolations.append("slot \(slot) has \(members) members, not \(self.members(of: index))")
-            }
-        }
-        if nodes.count(where: { $0.branch != Self.none }) + freeBranches.count != branches.count {
-            invariantViolations.append("a branch has no owner or two owners")
-        }
-        if live != nameCount { invariantViolations.append("\(live) live slots, not \(nameCount)") }
-        return invariantViolations + dynamicInvariantViolations()
-    }
 
     /// Returns the first violated invariant of a node and its links, if any.
-    private func violation(at index: Index) -> String? {
+    func violation(at index: Index) -> String? {
         let node = nodes[Int(index)]
         guard let published = node.published else { return "slot \(index) is free but in use" }
         guard published.number == index, table.find(published.name) == published else {
@@ -485,7 +450,7 @@ extension ViewTree {
         return at != Self.none && !name.isShort
     }
 
-    func isAt(_ index: Index, orBelow top: Index) -> Bool {
+    package func isAt(_ index: Index, orBelow top: Index) -> Bool {
         var at = index
         while at != Self.none && at != top { at = parent(of: at) }
         return at == top

@@ -20,7 +20,7 @@ extension DNSView {
 
 /// Replaces the entries of withheld instances by critical copies before the view sees them, so that the rest of the
 /// view needs no special case. It changes only under the store's lock.
-struct WithheldInstances {
+package struct WithheldInstances {
     private static let failure: CheckResult = CheckResult(
         id: "local", type: "local", state: .critical,
         output: "this node sees the instance failing and cannot write to the store", since: 0)
@@ -30,7 +30,7 @@ struct WithheldInstances {
     private var copies: [EntryKey: (stored: Entry, copy: Entry)] = [:]
 
     /// Returns the entry that the view has for an entry of the registry.
-    func viewed(_ entry: Entry) -> Entry { copies[EntryKey(entry.namespace, entry.key)]?.copy ?? entry }
+    package func viewed(_ entry: Entry) -> Entry { copies[EntryKey(entry.namespace, entry.key)]?.copy ?? entry }
 
     /// Replaces the set, and returns the changes that the view must apply.
     ///

@@ -8,17 +8,21 @@ struct ZoneReader {
     let block: RawBlock
 
     private enum Offset {
-        /// `UInt64`.
+        /// `UInt32`.
         static var zoneCount: Int { 0 }
+        /// `Bool` each.
+        static var hasSignedZones: Int { 4 }
+        static var forwardsOnlyZones: Int { 5 }
         /// `UInt`: the address of the hash slots of all apexes.
         static var apexes: Int { 8 }
         /// A set of 256 bits: the lengths that apexes have.
         static var apexLengths: Int { 16 }
-        /// `UInt`: the address of the `HostsTable`, which the zone table retains; 0 if there is none.
+        /// `HostsReference`, whose first word is 0 if there are no hosts files.
         static var hosts: Int { 48 }
-        /// `Bool`.
-        static var hasSignedZones: Int { 56 }
     }
+
+    /// Refers to the hosts files, which the zone table retains.
+    @unsafe private struct HostsReference: BitwiseCopyable { unowned(unsafe) let hosts: (any HostsLookup)? }
 
     private enum EntryOffset {
         /// `UInt`: the address of the zone's `NegativeTemplate`; 0 if no zone has this number.
@@ -37,13 +41,14 @@ struct ZoneReader {
     private static let entrySize = 32
 
     static func make(
-        _ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames, hosts: HostsTable?,
-        isSigned: (ServedZone) -> Bool
+        _ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames, hosts: (any HostsLookup)?,
+        forwardsOnlyZones: Bool, isSigned: (ServedZone) -> Bool
     ) -> ZoneReader {
         let reader = unsafe ZoneReader(block: .allocate(headerSize + zones.count * entrySize))
-        unsafe reader.block.store(UInt64(zones.count), at: Offset.zoneCount)
+        unsafe reader.block.store(UInt32(zones.count), at: Offset.zoneCount)
         unsafe reader.block.store(apexes.slots.address, at: Offset.apexes)
-        if let hosts { unsafe reader.block.store(UInt(bitPattern: ObjectIdentifier(hosts)), at: Offset.hosts) }
+        if let hosts { unsafe reader.block.store(HostsReference(hosts: hosts), at: Offset.hosts) }
+        unsafe reader.block.store(forwardsOnlyZones, at: Offset.forwardsOnlyZones)
         apexes.forEach { apex in
             let length = apex.nameLength & 255
             let lengths = unsafe reader.block.load(Offset.apexLengths + length / 8, as: UInt8.self)
@@ -82,7 +87,7 @@ struct ZoneReader {
     /// Returns the offset of a zone's entry, or nil if the zone number is out of range.
     @inline(__always)
     private func position(_ zone: Int) -> Int? {
-        guard unsafe zone >= 0 && zone < Int(truncatingIfNeeded: block.load(Offset.zoneCount, as: UInt64.self)) else {
+        guard unsafe zone >= 0 && zone < Int(truncatingIfNeeded: block.load(Offset.zoneCount, as: UInt32.self)) else {
             return nil
         }
         return Self.headerSize &+ zone &* Self.entrySize
@@ -112,18 +117,16 @@ struct ZoneReader {
 
     /// The names from hosts files, or nil if there are none.
     @inline(__always)
-    var hosts: Unmanaged<HostsTable>? {
-        guard let address = unsafe UnsafeRawPointer(bitPattern: block.load(Offset.hosts, as: UInt.self)) else {
-            return nil
-        }
-        return unsafe Unmanaged.fromOpaque(address)
-    }
+    var hosts: (any HostsLookup)? { unsafe block.load(Offset.hosts, as: HostsReference.self).hosts }
 
     @inline(__always)
     var hasHosts: Bool { unsafe block.load(Offset.hosts, as: UInt.self) != 0 }
 
     @inline(__always)
     var hasSignedZones: Bool { unsafe block.load(Offset.hasSignedZones, as: Bool.self) }
+
+    /// Whether there are no default upstreams.
+    var forwardsOnlyZones: Bool { unsafe block.load(Offset.forwardsOnlyZones, as: Bool.self) }
 
     /// Whether responses from a zone have signatures.
     @inline(__always)

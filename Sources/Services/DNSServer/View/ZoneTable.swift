@@ -6,20 +6,20 @@
 ///
 /// A forward zone inside one of our zones takes its names away from that zone, just as a child zone does. If
 /// the zone delegates those names, it keeps them, so that clients without recursion still get the referral.
-final class ZoneTable: Sendable {
+package final class ZoneTable: Sendable {
     /// The number that marks the apex of such a forward zone in `ZoneReader.apexes`.
     static var forwardZone: UInt32 { .max }
     /// The number that marks the names between our apex and that of a forward zone. Real zones have lower numbers.
     static var aboveForwardZone: UInt32 { .max - 1 }
 
     /// The zones by number.
-    let zones: [ServedZone?]
-    /// The names from hosts files, which override those of the zones. Nil without `--hosts`.
-    let hosts: HostsTable?
+    package let zones: [ServedZone?]
+    /// The hosts files, which override the zones, and the blocklists. Nil if there are none.
+    package let hosts: (any HostsLookup)?
     /// Nil if the server has no signer.
-    let signing: OnlineSigning?
-    let hasPresignedZones: Bool
-    let authoritySettings: AuthoritySettings
+    package let signing: (any ResponseSigner)?
+    package let hasPresignedZones: Bool
+    package let authoritySettings: AuthoritySettings
     let reader: ZoneReader
     /// The negative response templates of the zones that have an SOA override.
     private let overriddenTemplates: [NegativeTemplate]
@@ -36,8 +36,9 @@ final class ZoneTable: Sendable {
     ///
     /// - Parameter isNew: Whether to invalidate the responses of all zones.
     init(
-        _ served: [ServedZone], hosts: HostsTable? = nil, forwarding: ForwardingRules = ForwardingRules(),
-        signing: OnlineSigning? = nil, authority: AuthoritySettings = AuthoritySettings(), after previous: ZoneTable?,
+        _ served: [ServedZone], hosts: (any HostsLookup)? = nil, forwarding: ForwardingRules = ForwardingRules(),
+        signing: (any ResponseSigner)? = nil, authority: AuthoritySettings = AuthoritySettings(),
+        after previous: ZoneTable?,
         names: NameTable, rebuilding isNew: Bool = false
     ) {
         var lastStamp = previous?.lastStamp ?? 0
@@ -90,13 +91,15 @@ final class ZoneTable: Sendable {
         self.lastStamp = lastStamp
         enclosers = Self.enclosers(of: served.map(\.authority.apex) + forwarding.zones)
         boundaries = Self.boundaries(apexes, zones, forwarding, names)
-        reader = ZoneReader.make(zones, stamps, boundaries, hosts: hosts) {
-            $0.presigned != nil || signing?.onlineZone($0) != nil
+        reader = ZoneReader.make(
+            zones, stamps, boundaries, hosts: hosts, forwardsOnlyZones: forwarding.isLimitedToZones
+        ) {
+            $0.isPresigned || signing?.signsOnline($0) == true
         }
-        hasPresignedZones = served.contains { $0.presigned != nil }
+        hasPresignedZones = served.contains { $0.isPresigned }
         var authority = authority
         // The signature of such a zone's SOA covers its serial.
-        for zone in served where zone.presigned != nil { authority.soaOverrides[zone.authority.apex] = nil }
+        for zone in served where zone.isPresigned { authority.soaOverrides[zone.authority.apex] = nil }
         authoritySettings = authority
         overriddenTemplates = reader.overrideTemplates(of: zones, with: authority.soaOverrides)
     }
@@ -139,7 +142,7 @@ final class ZoneTable: Sendable {
     }
 
     /// Whether a zone lies below a lowercased name, which means that the name exists.
-    func isAboveZone(_ name: [UInt8]) -> Bool { enclosers.contains(name) }
+    package func isAboveZone(_ name: [UInt8]) -> Bool { enclosers.contains(name) }
 
     /// Whether a lowercased name is in one of our zones and has a forward zone below it.
     func isAboveForwardZone(_ name: [UInt8], _ names: NameTable) -> Bool {
@@ -147,7 +150,7 @@ final class ZoneTable: Sendable {
     }
 
     /// Returns the number of the closest zone that contains a lowercased name, unless a forward zone is closer.
-    func number(of name: [UInt8], _ names: NameTable) -> Int? {
+    package func number(of name: [UInt8], _ names: NameTable) -> Int? {
         var start = 0
         while start < name.count {
             if reader.mayHaveApex(ofLength: name.count - start),
@@ -160,8 +163,13 @@ final class ZoneTable: Sendable {
         return nil
     }
 
+    /// Like `number(of:_:)`, but returns the zone.
+    package func zone(containing name: [UInt8], _ names: NameTable) -> ServedZone? {
+        number(of: name, names).flatMap { zones[$0] }
+    }
+
     /// Whether responses from a zone have signatures.
-    func isSigned(_ number: Int) -> Bool { reader.isSigned(number) }
+    package func isSigned(_ number: Int) -> Bool { reader.isSigned(number) }
 
     /// Returns the current stamp of a zone.
     func stamp(_ number: Int) -> UInt32 { stamps[number] }

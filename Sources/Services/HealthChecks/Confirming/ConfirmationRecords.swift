@@ -57,8 +57,7 @@ extension ConfirmationRequest {
     /// Returns nil if the value is malformed.
     init?(_ value: [UInt8]) {
         guard let json = try? JSONValue.parse(value), let serial = json.member("serial")?.int64Value else { return nil }
-        func strings(_ name: String) -> [String] { json.member(name)?.arrayValue?.compactMap(\.stringValue) ?? [] }
-        self.init(serial: serial, witnesses: strings("witnesses"), instances: strings("instances"))
+        self.init(serial: serial, witnesses: json.strings("witnesses"), instances: json.strings("instances"))
     }
 }
 

@@ -59,7 +59,7 @@ extension CheckReport {
             let state = json.member("state")?.stringValue.flatMap(HealthState.init)
         else { return nil }
         self.init(
-            state: state, output: json.member("output")?.stringValue ?? "",
+            state: state, output: json.text("output"),
             pendingSince: json.member("pending_since")?.int64Value)
     }
 }

@@ -125,14 +125,6 @@ final class HealthInbox: RegistryObserver {
     }
 }
 
-extension ServiceHost {
-    /// The host as the key of a drain spells it.
-    var folded: ServiceHost {
-        guard case .name(let name) = self else { return canonical }
-        return .name(name.lowercased())
-    }
-}
-
 extension Registry {
     /// Passes the entries of a namespace to `body` in chunks, and lets other tasks run between them.
     func scan(_ namespace: Namespace, _ body: ([Entry]) -> Void) async {

@@ -96,7 +96,7 @@ package struct HealthMonitor {
                 await registry.scan(namespace) { keys.formUnion($0.map { EntryKey(namespace, $0.key) }) }
             }
         }
-        for key in keys.filter({ $0.namespace.kind == .health }) { expand(record: key, into: &keys, scans: &scans) }
+        for key in keys.filter({ $0.namespace.kind == .health }) { expand(record: key, into: &keys) }
         for namespace in scans {
             await registry.scan(namespace) { [inbox = service.inbox] in
                 keys.formUnion(inbox.relevant(among: $0).map { EntryKey(namespace, $0.key) })
@@ -112,7 +112,7 @@ package struct HealthMonitor {
     }
 
     /// Adds the instances that a record in the health namespace affects.
-    private mutating func expand(record key: EntryKey, into keys: inout Set<EntryKey>, scans: inout Set<Namespace>) {
+    private mutating func expand(record key: EntryKey, into keys: inout Set<EntryKey>) {
         if let confirmation = ConfirmationKey(key) {
             let instances = read(confirmation)
             urgent.formUnion(instances)
@@ -131,11 +131,12 @@ package struct HealthMonitor {
         }
         let exists = registry.entry(namespace: key.namespace, key: key.key) != nil
         if exists { drainRecords.insert(key) } else { drainRecords.remove(key) }
-        // Set this first, so that the inbox queues every change that the lookup or the scan below misses.
+        // Set this first, so that the inbox queues every change that the lookup below misses.
         service.inbox.setDrained(exists, target, in: namespace)
         switch target {
         case .instance(let id): if let drained = instance(id) { keys.insert(drained) }
-        case .host: scans.insert(namespace)
+        case .host(let host):
+            keys.formUnion(registry.instances(on: host, in: namespace).map { EntryKey(namespace, $0.key) })
         }
     }
 

@@ -6,20 +6,32 @@ import Synchronization
 
 /// Counts and logs what `HealthMonitor` observes and writes.
 final class HealthStatistics: Sendable {
-    private struct State {
+    private struct State: MetricSet {
+        static let metricPrefix: String = "regdns_health_"
+
         var instances: [HealthState: Int] = [:]
         var transitions: [HealthState: Int] = [:]
-        var drains = 0
+        @Metric(.gauge("drains", "Instance and host drains.")) var drains = 0
+        @Metric(.gauge("confirmations", "Instances whose connection failure is waiting for other nodes' probes."))
         var inquiries = 0
+        @Metric(
+            .counter(
+                "confirmation_overflows",
+                "Connection failures that no other node was asked about, because too many requests were open."))
         var inquiryOverflows = 0
+        @Metric(
+            .gauge("checks_unreachable", "Instances whose checks moved away because this node cannot connect to them."))
         var unreachable = 0
+        @Metric(.counter("takeovers", "Instances whose checks this node took over from another node."))
         var takeovers = 0
+        @Metric(.counter("write_failures", "Health and presence writes that failed and are retried."))
         var writeFailures = 0
         /// The last failed write, until a later one succeeds.
         var lastFailure: (reason: String, at: Int64)?
         var failureLoggedAt: Int64?
         /// The current second of the log's rate limit, and the transitions logged in it.
         var logWindow: (second: Int64, lines: Int) = (0, 0)
+        @Metric(.counter("transitions_unlogged", "Health transitions that the log's rate limit omitted."))
         var unloggedTotal = 0
         var unloggedSinceLastLine = 0
     }
@@ -140,36 +152,13 @@ final class HealthStatistics: Sendable {
 
     func metrics() -> [MetricFamily] {
         let state = state.withLock { $0 }
-        func samples(_ counts: [HealthState: Int]) -> [MetricSample] {
-            HealthState.allCases.map { MetricSample(counts[$0] ?? 0, labels: [("state", $0.rawValue)]) }
-        }
-        return [
-            MetricFamily(
-                "regdns_health_instances", .gauge, help: "Checked or drained instances, by health state.",
-                samples: samples(state.instances)),
-            MetricFamily(
-                "regdns_health_transitions_total", .counter,
-                help: "Changes of an instance's health state, by new state.", samples: samples(state.transitions)),
-            .counter(
-                "regdns_health_transitions_unlogged_total", "Health transitions that the log's rate limit omitted.",
-                state.unloggedTotal),
+        return state.families() + [
             .gauge(
-                "regdns_health_checks_unreachable",
-                "Instances whose checks moved away because this node cannot connect to them.", state.unreachable),
-            .gauge(
-                "regdns_health_confirmations", "Instances whose connection failure is waiting for other nodes' probes.",
-                state.inquiries),
+                "regdns_health_instances", "Checked or drained instances, by health state.", by: "state",
+                HealthState.labeled(state.instances)),
             .counter(
-                "regdns_health_confirmation_overflows_total",
-                "Connection failures that no other node was asked about, because too many requests were open.",
-                state.inquiryOverflows),
-            .gauge("regdns_health_drains", "Instance and host drains.", state.drains),
-            .counter(
-                "regdns_health_takeovers_total", "Instances whose checks this node took over from another node.",
-                state.takeovers),
-            .counter(
-                "regdns_health_write_failures_total", "Health and presence writes that failed and are retried.",
-                state.writeFailures),
+                "regdns_health_transitions_total", "Changes of an instance's health state, by new state.", by: "state",
+                HealthState.labeled(state.transitions)),
         ]
     }
 }

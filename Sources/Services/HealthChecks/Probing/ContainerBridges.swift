@@ -1,3 +1,4 @@
+import DNSWire
 import NIOCore
 import RegistryStore
 
@@ -20,7 +21,7 @@ package struct ContainerBridges {
 
     /// - Parameter now: The monotonic time.
     mutating func contains(_ host: ServiceHost, now: Int64) -> Bool {
-        guard let number = host.canonical.addressNumber else { return false }
+        guard let number = host.address?.bits else { return false }
         if listedAt.map({ now - $0 >= Self.refreshMilliseconds }) ?? true { (networks, listedAt) = (list(), now) }
         return networks.contains { (number ^ $0.address) & $0.mask == 0 }
     }
@@ -33,7 +34,7 @@ package struct ContainerBridges {
 
     static func ofThisMachine() -> [Network] {
         func number(_ address: SocketAddress?) -> UInt128? {
-            address?.ipAddress.flatMap { ServiceHost(text: $0).addressNumber }
+            address?.ipAddress.flatMap { IPAddress(text: $0)?.bits }
         }
         return ((try? System.enumerateDevices()) ?? []).filter { isBridge($0.name) }.compactMap { device in
             guard let address = number(device.address), let mask = number(device.netmask) else { return nil }

@@ -1,3 +1,4 @@
+import DNSWire
 import NIOCore
 import RegistryStore
 
@@ -23,24 +24,9 @@ extension ServiceHost {
         return .name((name.hasSuffix(".") ? String(name.dropLast()) : name).lowercased())
     }
 
-    /// The address as a number, with IPv4 in mapped form. Nil for a name.
-    var addressNumber: UInt128? {
-        switch self {
-        case .ipv4(let address): 0xffff << 32 | UInt128(address)
-        case .ipv6(let high, let low): UInt128(high) << 64 | UInt128(low)
-        case .name, .none: nil
-        }
-    }
-
     /// Returns the address to connect to, or nil for a name.
     func socketAddress(port: Int) -> SocketAddress? {
-        var bytes = ByteBuffer()
-        switch canonical {
-        case .ipv4(let address): bytes.writeInteger(address)
-        case .ipv6(let high, let low): bytes.writeMultipleIntegers(high, low)
-        case .name, .none: return nil
-        }
-        guard 1...65_535 ~= port else { return nil }
-        return try? SocketAddress(packedIPAddress: bytes, port: port)
+        guard let address, 1...65_535 ~= port else { return nil }
+        return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: address.octets), port: port)
     }
 }

@@ -80,7 +80,7 @@ package struct TargetPolicy: Hashable, Sendable {
         if host.isLoopback {
             return refusal(of: .ipv6(0, 1), for: target).flatMap { _ in refusal(of: .ipv4(0x7f00_0001), for: target) }
         }
-        let hasOwnAddress = ([target.instanceHost] + target.otherOwnHosts).contains { $0.addressNumber != nil }
+        let hasOwnAddress = ([target.instanceHost] + target.otherOwnHosts).contains { $0.address != nil }
         let mayResolveToAllowedAddress = hasOwnAddress || target.hasLocalRegistrant || !allowedNetworks.isEmpty
         return target.owns(host) || mayResolveToAllowedAddress ? nil : .foreign
     }
@@ -92,7 +92,7 @@ package struct TargetPolicy: Hashable, Sendable {
     }
 
     private func isInAllowedNetwork(_ address: ServiceHost) -> Bool {
-        guard !allowedNetworks.isEmpty, let number = address.addressNumber else { return false }
+        guard !allowedNetworks.isEmpty, let number = address.address?.bits else { return false }
         let isIPv4 = number >> 32 == 0xffff
         // Loopback must be named explicitly: `0.0.0.0/0` should not expose the server's own operator endpoints.
         let minPrefixLength = address.isLoopback ? (isIPv4 ? 8 : 128) : 0

@@ -1,3 +1,5 @@
+import Basics
+
 /// Shares a fixed number of slots between groups, such as namespaces, whose items may hold a slot for a long time.
 ///
 /// A group gets another slot only while it holds fewer slots than are free (dynamic thresholds; Choudhury and Hahne,
@@ -31,7 +33,7 @@ final class FairQueue<GroupKey: Hashable, Item> {
     fileprivate final class Group: HeapElement {
         let key: GroupKey
         var heapIndex: Int?
-        var waiting = IndexedHeap<Ticket>()
+        var waiting = Heap<Ticket>()
         var runningCount = 0
         /// The round of the item that started last.
         var round: Int
@@ -53,7 +55,7 @@ final class FairQueue<GroupKey: Hashable, Item> {
     private(set) var waitingCount = 0
     /// The groups that have waiting or running items.
     private var groups: [GroupKey: Group] = [:]
-    private var waitingGroups = IndexedHeap<Group>()
+    private var waitingGroups = Heap<Group>()
     private var sequence = 0
 
     init(slots: Int) { self.slots = max(1, slots) }

@@ -72,7 +72,7 @@ struct ScheduleCore {
     }
 
     private var tenants: [Namespace: Tenant] = [:]
-    private var deadlines = IndexedHeap<ScheduledCheck>()
+    private var deadlines = Heap<ScheduledCheck>()
     private let queue: Queue
     private var running: [Int: ScheduledCheck] = [:]
     private var lastProbeID = 0

@@ -8,7 +8,7 @@ extension HealthService {
     /// Returns an instance by ID, or throws `notFound`.
     func instance(_ id: String, in namespace: Namespace) async throws(RegistryError) -> Entry {
         if let entry = registry.entry(namespace: namespace, id: id) { return entry }
-        try await writer.seek(namespace: namespace, id: id)
+        try await writer.fetchMissing(namespace: namespace, id: id)
         guard let entry = registry.entry(namespace: namespace, id: id) else { throw .notFound(key: Array(id.utf8)) }
         return entry
     }

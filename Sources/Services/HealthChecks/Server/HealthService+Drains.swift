@@ -74,12 +74,10 @@ extension HealthService {
     private func applyDrains(
         to target: DrainRecord.Target, in namespace: Namespace
     ) async throws(RegistryError) {
-        var keys: [[UInt8]] = []
+        let keys: [[UInt8]]
         switch target {
         case .instance(let id): keys = registry.entry(namespace: namespace, id: id).map { [$0.key] } ?? []
-        case .host(let host):
-            let host = host.folded
-            await registry.scan(namespace) { keys += $0.filter { $0.host?.folded == host }.map(\.key) }
+        case .host(let host): keys = registry.instances(on: host, in: namespace).map(\.key)
         }
         try await amend(keys, in: namespace) { entry, health in health.drain = registry.drain(for: entry) }
     }

@@ -1,5 +1,5 @@
 import DNSServer
-import KubernetesSource
+import DNSWire
 
 /// The Services, EndpointSlices and namespaces of a cluster, indexed by name and address. It does no I/O.
 ///
@@ -41,7 +41,7 @@ struct ClusterIndex: Sendable {
     }
 
     /// Returns the Services that have an address as their cluster IP or in one of their slices.
-    func services(with address: ClusterAddress) -> [ServiceRecords] { addressOwners[address].compactMap(records(of:)) }
+    func services(with address: IPAddress) -> [ServiceRecords] { addressOwners[address].compactMap(records(of:)) }
 
     /// Whether a namespace is known to exist.
     func hasNamespace(_ name: String) -> Bool { namespaces?.contains(name) == true || serviceCounts[name] != nil }
@@ -115,7 +115,7 @@ struct ClusterIndex: Sendable {
         changedScopes.insert(ChangeScope(name))
     }
 
-    private mutating func replaceAddresses(_ old: [ClusterAddress], by new: [ClusterAddress], of service: ObjectName) {
+    private mutating func replaceAddresses(_ old: [IPAddress], by new: [IPAddress], of service: ObjectName) {
         for address in old { addressOwners.remove(service, from: address) }
         for address in new { addressOwners.add(service, to: address) }
         changedScopes.formUnion((old + new).lazy.map { ChangeScope($0) })

@@ -1,6 +1,5 @@
 import DNSServer
 import DNSWire
-import KubernetesSource
 import RegistryStore
 import Synchronization
 
@@ -67,17 +66,20 @@ final class ClusterRecords: RecordProvider {
         let namespace = labels[labels.count - 2]
         guard read({ $0.mayHaveNamespace(namespace) }) else { return .missing(labelCount: 2) }
         guard let label = labels.dropLast(2).last else { return .records([]) }
-        guard let address = ClusterAddress(dashed: label) else { return .missing(labelCount: 3) }
+        guard let address = IPAddress(dashed: label) else { return .missing(labelCount: 3) }
         guard labels.count == 3 else { return .missing(labelCount: 4) }
         return .records(address.type == type ? [.address(address.host)] : [])
     }
 
     func pointers(to host: ServiceHost) -> (targets: [OwnerName], scope: ChangeScope)? {
-        guard isLoaded, let address = ClusterAddress(host), address.host == host else { return nil }
+        guard isLoaded, let address = host.address, address.host == host else { return nil }
         let services = read { $0.services(with: address) }
         // A cluster IP may also be an endpoint of another service, but it points only to its own.
         var targets = services.filter { $0.service.clusterIPs.contains(address) }.compactMap { $0.name(in: domain) }
-        if targets.isEmpty { targets = services.flatMap { $0.endpointNames(with: address, in: domain) } }
+        // A pod with a host name points only to that, even if other services select it too (specification, §2.4.3).
+        for hasHostname in [true, false] where targets.isEmpty {
+            targets = services.flatMap { $0.endpointNames(with: address, hasHostname: hasHostname, in: domain) }
+        }
         return targets.isEmpty ? nil : (targets, ChangeScope(address))
     }
 

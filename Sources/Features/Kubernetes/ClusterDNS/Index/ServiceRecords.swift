@@ -1,6 +1,6 @@
 import DNSServer
 import DNSWire
-import KubernetesSource
+import RegistryStore
 
 /// Computes the records at and below the name of one Service, `SERVICE.NAMESPACE.svc.DOMAIN`.
 ///
@@ -17,7 +17,7 @@ struct ServiceRecords: Sendable {
     private struct Target {
         /// Nil for the service's own name.
         let endpoint: EndpointSlice.Endpoint?
-        let address: ClusterAddress
+        let address: IPAddress
         var ports: [ClusterPort]
     }
 
@@ -35,7 +35,7 @@ struct ServiceRecords: Sendable {
         }
         guard let last = labels.last else { return records(of: serviceTargets, type: type, in: domain) }
         guard let transport = ClusterPort.Transport(label: last) else {
-            let address = ClusterAddress(dashed: last)
+            let address = IPAddress(dashed: last)
             let targets = endpointTargets { $0.hostname.isEmpty ? $0.address == address : $0.hostname == last }
             if targets.isEmpty { return missing(depth: 1) }
             return labels.count == 1 ? records(of: targets, type: type, in: domain) : missing(depth: 2)
@@ -49,13 +49,14 @@ struct ServiceRecords: Sendable {
         return labels.count == 2 ? records(of: targets, type: type, in: domain) : missing(depth: 3)
     }
 
-    /// Returns the names of the endpoints that have an address.
-    func endpointNames(with address: ClusterAddress, in domain: OwnerName) -> [OwnerName] {
+    /// Returns the names of the endpoints that have an address, either those with a host name or those without.
+    func endpointNames(with address: IPAddress, hasHostname: Bool, in domain: OwnerName) -> [OwnerName] {
         switch service.kind {
         case .externalName, .unresolvable: return []
         case .clusterIP, .headless:
             guard let name = name(in: domain) else { return [] }
-            return endpointTargets { $0.address == address }.compactMap { Self.name(of: $0, below: name) }
+            return endpointTargets { $0.address == address && $0.hostname.isEmpty != hasHostname }
+                .compactMap { Self.name(of: $0, below: name) }
         }
     }
 
@@ -123,7 +124,7 @@ struct ServiceRecords: Sendable {
         }
         guard let serviceName = name(in: domain) else { return .records([]) }
         // A dual-stack target appears once for each family, and its records are merged into one.
-        var addresses: [OwnerName: [ClusterAddress]] = [:]
+        var addresses: [OwnerName: [IPAddress]] = [:]
         var ports: [OwnerName: [UInt16]] = [:]
         var pairs: [(target: OwnerName, port: UInt16)] = []
         for target in targets {

@@ -1,5 +1,4 @@
 import JSON
-import KubernetesSource
 
 /// A port of a Service or an EndpointSlice.
 struct ClusterPort: Hashable, Sendable {

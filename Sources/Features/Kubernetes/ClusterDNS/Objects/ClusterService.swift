@@ -1,12 +1,11 @@
 import DNSWire
 import JSON
-import KubernetesSource
 
 /// The parts of a Service that affect DNS names.
 struct ClusterService: Hashable, Sendable {
     enum Kind: Hashable, Sendable {
         /// One cluster IP for each address family. NodePort and LoadBalancer services have them too.
-        case clusterIP([ClusterAddress])
+        case clusterIP([IPAddress])
         case headless
         case externalName(OwnerName)
         /// The service has no records, for example because its `externalName` is not a host name.
@@ -19,7 +18,7 @@ struct ClusterService: Hashable, Sendable {
     /// Whether endpoints that are not ready have records too.
     var publishesNotReady = false
 
-    var clusterIPs: [ClusterAddress] { if case .clusterIP(let addresses) = kind { addresses } else { [] } }
+    var clusterIPs: [IPAddress] { if case .clusterIP(let addresses) = kind { addresses } else { [] } }
 }
 
 extension ClusterService {
@@ -57,7 +56,7 @@ extension ClusterService {
         var kind: Kind {
             if type == "ExternalName" {
                 // The API server accepts an IPv4 address here, but it is not a valid CNAME target.
-                guard !externalName.isEmpty, ClusterAddress(text: externalName) == nil,
+                guard !externalName.isEmpty, IPAddress(text: externalName) == nil,
                     let target = try? OwnerName(externalName)
                 else { return .unresolvable }
                 return .externalName(target)
@@ -65,7 +64,7 @@ extension ClusterService {
             // API servers without dual-stack support set only `clusterIP`.
             let texts = clusterIPs.isEmpty ? [clusterIP] : clusterIPs
             if texts.first == "None" { return .headless }
-            let addresses = texts.compactMap(ClusterAddress.init(text:))
+            let addresses = texts.compactMap(IPAddress.init(text:))
             return addresses.isEmpty ? .unresolvable : .clusterIP(addresses)
         }
     }

@@ -1,10 +1,10 @@
+import DNSWire
 import JSON
-import KubernetesSource
 
 /// The parts of an EndpointSlice that affect DNS names.
 struct EndpointSlice: Hashable, Sendable {
     struct Endpoint: Hashable, Sendable {
-        let address: ClusterAddress
+        let address: IPAddress
         /// Lowercased, and empty if the endpoint has none.
         var hostname = ""
         var isReady = true
@@ -40,13 +40,13 @@ extension EndpointSlice {
 
     /// Reads one element of `endpoints`, and returns an endpoint for each of its IP addresses.
     private static func endpoints(_ reader: inout JSONReader) throws(JSONError) -> [Endpoint] {
-        var addresses: [ClusterAddress] = []
+        var addresses: [IPAddress] = []
         var (hostname, isReady) = ("", true)
         try reader.forEachField { (field, reader) throws(JSONError) in
             switch field {
             case "addresses":
                 try reader.forEachElement { (reader) throws(JSONError) in
-                    if let address = ClusterAddress(text: try reader.text()) { addresses.append(address) }
+                    if let address = IPAddress(text: try reader.text()) { addresses.append(address) }
                 }
             case "hostname": hostname = try reader.text().lowercased()
             case "conditions":

@@ -1,5 +1,4 @@
 import JSON
-import KubernetesSource
 
 /// The parts of an object's metadata that affect DNS names. Names are lowercased.
 struct ObjectMetadata: Sendable {

@@ -1,5 +1,4 @@
 import JSON
-import KubernetesSource
 import RegistryStore
 
 /// Feeds the mirror from the API server.

@@ -1,6 +1,5 @@
 import DNSServer
 import DNSWire
-import KubernetesSource
 import Logging
 import Synchronization
 

@@ -1,7 +1,5 @@
-import Catalogs
-import DNSServer
 import DNSWire
-import KubernetesSource
+import Discovery
 package import Settings
 
 /// The values of `KubernetesDNSSettings`, and the connection settings that it shares with `--catalog-kubernetes`.
@@ -17,14 +15,14 @@ package struct KubernetesDNSConfiguration: Sendable {
 
     /// Returns nil unless `--kubernetes-dns` is set.
     package init?(_ values: SettingValues) throws(UserError) {
-        guard let domain = try DNSConfiguration(values).kubernetesDomain else { return nil }
+        guard let domain = try KubernetesDNSSettings.domain(values) else { return nil }
         self.domain = domain
         ttl = UInt32(values.value(KubernetesDNSSettings.ttl) ?? 5)
         namespaces = try KubernetesSettings.watchedNamespaces(values)
-        if let text = CatalogSettings.text(KubernetesDNSSettings.server, values) {
+        if let text = SourceSettings.text(KubernetesDNSSettings.server, values) {
             access = try KubernetesAccess(text, setting: KubernetesDNSSettings.server.spec, values)
             connectionWarnings = access.warnings
-        } else if let text = CatalogSettings.text(KubernetesSettings.server, values) {
+        } else if let text = SourceSettings.text(KubernetesSettings.server, values) {
             access = try KubernetesAccess(text, setting: KubernetesSettings.server.spec, values)
             connectionWarnings = []
         } else {
@@ -34,7 +32,7 @@ package struct KubernetesDNSConfiguration: Sendable {
     }
 
     private static func inClusterAccess(_ values: SettingValues) throws(UserError) -> KubernetesAccess {
-        let setting = DNSSettings.kubernetesDomain.spec
+        let setting = KubernetesDNSSettings.domain.spec
         do {
             return try KubernetesAccess("in-cluster", setting: setting, values)
         } catch {

@@ -1,6 +1,5 @@
 package import DNSServer
 import DNSWire
-import KubernetesSource
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
@@ -24,10 +23,8 @@ package final class KubernetesDNSPart: Service, ServerPart {
         if let configuration { servers.continuation.yield(configuration.access) }
     }
 
-    /// Adds the cluster domain to the configuration of a view. Call `attach(to:)` once that view exists.
-    package func addDomain(to configuration: inout ViewConfiguration) {
-        if let mirror { configuration.serve(mirror.domain) }
-    }
+    /// The cluster domain, or nil if it is off. Call `attach(to:)` once the view that serves it exists.
+    var domain: ProvidedDomain? { mirror?.domain }
 
     package func attach(to view: DNSView) { self.view.withLock { $0 = view } }
 

@@ -1,0 +1,95 @@
+package import APISupport
+package import DNSServer
+package import DNSWire
+package import HealthChecks
+package import Logging
+package import NIOCore
+package import RegistryService
+package import RegistryStore
+package import ServerRuntime
+package import Settings
+
+/// The validated settings of the shared services, and what features tell each other about their own.
+package struct ServerPlan: Sendable {
+    /// The name of this machine.
+    package let hostName: String
+    package let http: HTTPConfiguration
+    package let dns: DNSConfiguration
+    package let registry: RegistryConfiguration
+    package let health: HealthConfiguration
+    package let store: StoreKind
+    package let runtime: RuntimeConfiguration
+
+    // MARK: Set by features
+
+    /// All DNS domains that are served without a zone file.
+    package var servedDomains: [OwnerName]
+    /// Those of them that name registered instances, which may be the host of a request to this node.
+    package var registryDomains: [OwnerName]
+    /// Whether clients need no credentials, so that they all share one namespace.
+    package var isOpen: Bool = true
+    /// The addresses on which the registry can be changed, by the name of their setting.
+    package var apiListeners: [(setting: String, endpoints: [SocketEndpoint])]
+    /// The host names that this node tells clients to use.
+    package var advertisedHosts: [String] = []
+    /// The IP address in `--advertise`.
+    package var advertisedAddress: String?
+    /// The IP address that gossip binds. Nil for a standalone node.
+    package var gossipAddress: String?
+    /// Completes the log message "registrations are stored …".
+    package var storageLocation: String
+    /// Reads the settings that the nodes of an external store share.
+    package var storedSettings: StoredSettingsReader?
+    package var isForwardingOff: Bool = true
+    /// Returns the DNS servers that resolve the names in settings, such as those of seeds.
+    package var resolvers: @Sendable () -> [SocketAddress] = { [] }
+    /// Returns the apexes of the zone files that some settings name. It reads the files.
+    package var zoneFileApexes: @Sendable (SettingValues) -> Set<OwnerName> = { _ in [] }
+    /// The settings that a feature reads although the one that declares them may be off.
+    package var borrowedSettings: [SettingSpec] = []
+    /// Returns what `check-config` shows in place of secret values, by setting name.
+    package var secretFingerprints: @Sendable () async throws(UserError) -> [String: String] = { [:] }
+    /// Adds keys to every log line.
+    package var logMetadata: Logger.MetadataProvider?
+    /// The most sockets that features open to other servers, given the memory.
+    package var maxOutgoingSockets: [@Sendable (MemoryPlan) -> Int] = []
+    /// The shares of the memory limit that only features use. A feature that is on removes its own.
+    package var unusedMemory: Set<MemoryShare> = [
+        .journal, .sync, .etcdKeyspace, .kubernetesDNS, .dohBuffers, .transferJournal,
+    ]
+    /// What the APIs declare about their entries in the store.
+    package var apiProfiles: [APIProfile] = []
+    /// The copies of the registry that features hold.
+    package var registryCopies: Set<MemoryPlan.RegistryCopy> = []
+
+    package init(_ values: SettingValues, hostName: String) throws(UserError) {
+        self.hostName = hostName
+        http = try HTTPConfiguration(values)
+        dns = try DNSConfiguration(values)
+        registryDomains = dns.tenants.all.flatMap(\.domains)
+        servedDomains = registryDomains
+        registry = try RegistryConfiguration(values)
+        health = HealthConfiguration(values)
+        store = StoreKind(values)
+        runtime = try RuntimeConfiguration(values, hostName: hostName)
+        apiListeners = [(HTTPSettings.http.spec.name, http.endpoints)]
+        storageLocation = store.isExternal ? "in \(store.noun)" : "in memory only (lost on restart)"
+    }
+
+    /// The division of the memory limit among the features that are on.
+    package var memory: MemoryPlan {
+        MemoryPlan(limit: runtime.memoryLimit.bytes, unused: unusedMemory, copies: registryCopies)
+    }
+}
+
+/// Reads one key of an external store before the server starts.
+package struct StoredSettingsReader: Sendable {
+    package let key: [UInt8]
+    /// Returns nil if the key does not exist, and throws if the store is unreachable.
+    package let read: @Sendable () async throws -> [UInt8]?
+
+    package init(key: [UInt8], read: @escaping @Sendable () async throws -> [UInt8]?) {
+        self.key = key
+        self.read = read
+    }
+}

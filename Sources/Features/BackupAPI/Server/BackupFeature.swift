@@ -1,0 +1,23 @@
+package import CommandSupport
+package import FeatureAPI
+package import Settings
+
+/// Serves export, import, backup and restore.
+package struct BackupFeature: Feature {
+    package static let subcommands: Subcommands = [
+        .data: [BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self]
+    ]
+
+    package init(_ values: SettingValues, plan: inout ServerPlan) {}
+
+    package func start(_ server: Server, _ services: SharedServices) {
+        BackupAPI(
+            registry: server.registry, writer: services.writer, health: services.health, leases: server.leases,
+            clock: server.clock, isOpen: server.plan.isOpen, sections: server.backupSections,
+            externalKeys: server.externalKeys
+        ).addRoutes(to: &server.http.routes)
+        // Room for the largest value of the store, even if JSON has to escape every byte.
+        server.http.bodyLimits[BackupAPI.importPath] = 10 << 20
+        server.http.bodyLimits[BackupAPI.restorePath] = RestoreOperation.bodyLimit
+    }
+}

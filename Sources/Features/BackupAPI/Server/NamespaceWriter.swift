@@ -1,0 +1,128 @@
+import APISupport
+import DNSWire
+import FeatureAPI
+import HTTPServer
+import HealthChecks
+import RegistryStore
+
+/// Writes the entries of a file to one namespace as ordinary writes, which replicate with new versions.
+///
+/// This file has the validation that imports and restores share.
+struct NamespaceWriter: Sendable {
+    static let failure: APIError = APIError(.badRequest, "Failed to import the entry", detail: "")
+
+    let api: BackupAPI
+    let tenant: Namespace
+    /// Whether the client connected from this machine.
+    let isLocalClient: Bool
+    var isDryRun: Bool = false
+
+    var registry: Registry { api.registry }
+    private var health: HealthService { api.health }
+
+    /// Explains `RestoredInstance.requiresNode`.
+    ///
+    /// - Parameter command: `restore` or `import`.
+    static func reason(requiring node: String?, command: String) -> String {
+        let name = node.map { "node \($0.prefix(256))" } ?? "the instance's node"
+        return "only \(name) may run its check of a local address; run the \(command) on that node through its "
+            + "loopback address"
+    }
+
+    /// Returns the section of the API that registered an instance. Throws if this build cannot validate the instance.
+    func section(of instance: InstanceAttributes) throws(APIError) -> (any BackupSection)? {
+        guard let owner = StoredAPI.owner(ofOrigin: instance.origin) else { return nil }
+        // Only the API knows which of its fields are further names of a service, which a token's scope must cover.
+        if ScopedAccess.current != nil, !registry.limits.apis.contains(where: { $0.origin == owner.origin }) {
+            throw .notInThisBuild(owner)
+        }
+        return try api.section(of: owner)
+    }
+
+    /// Returns the section of the API that a key belongs to.
+    func section(of key: SavedEntry.Key) throws(APIError) -> (any BackupSection)? {
+        if let section = try api.section(of: .owner(ofKey: key.key)) { return section }
+        guard key.consul == nil else { throw Self.failure.with(detail: "consul: expected a key below /consul/kv/") }
+        return nil
+    }
+
+    /// Adds the checks of a file's entry to its registration. Their targets are validated like those of a registration.
+    ///
+    /// A file cannot authorize a probe of loopback. Such a check needs a local client of the node that the entry names,
+    /// unless the instance already has the same checks at the same address.
+    func admit(_ entry: SavedEntry, as registration: Registration) throws(APIError) -> RestoredInstance {
+        let checks = entry.checks
+        guard !checks.isEmpty, let instance = registration.instance else { return .write(registration) }
+        if let owner = StoredAPI.owner(ofOrigin: instance.origin), owner.recordKind != nil {
+            throw Self.failure.with(
+                detail: "checks: expected none, because a \(owner.name) service has its checks in details")
+        }
+        let probesLoopback = registration.hasLoopbackTarget(among: checks)
+        // An older file names no node, but the instance's address may identify one.
+        let node =
+            entry.checkNode
+            ?? (probesLoopback ? api.sections.values.compactMap { $0.otherNode(at: registration.host) }.first : nil)
+        let isHere = node.map(isThisNode) ?? true
+        if let current = registry.entry(namespace: tenant, id: instance.id), current.storedValue == nil,
+            let stored = current.health, stored.localRegistrant != nil || probesLoopback, stored.checks == checks,
+            current.host == registration.host.canonical, current.registration?.port == registration.port
+        {
+            // A local client can bring the checks back to their node. Without a name, it can replace a failed node.
+            let hasFailed = stored.results.contains { $0.type == CheckResult.nodeType }
+            let moves = hasFailed || entry.checkNode != nil && stored.node != health.membership.localNode
+            if !(moves && isLocalClient && isHere) { return .write(registration.withHealth(stored)) }
+        }
+        guard isHere else { return .requiresNode(node) }
+        do throws(RegistryError) {
+            let admitted = try health.admit(checks, for: registration, in: tenant, isLocalClient: isLocalClient)
+            let warning = "the file does not name the node of its loopback check, so this node runs it"
+            return .write(admitted, warning: probesLoopback && node == nil ? warning : nil)
+        } catch {
+            if !isLocalClient, (try? health.admit(checks, for: registration, in: tenant, isLocalClient: true)) != nil {
+                return .requiresNode(node)
+            }
+            throw APIError(error, failing: Self.failure.message)
+        }
+    }
+
+    /// Returns whether the name is this node's, or was before it restarted on its data directory.
+    private func isThisNode(_ name: String) -> Bool {
+        name == health.membership.localNode
+            || name == registry.formerNode && health.membership.state(of: name) == .formerSelf
+    }
+
+    func write(_ record: DrainRecord) async throws(APIError) {
+        do throws(RegistryError) {
+            let since = record.drain.since > 0 ? record.drain.since : nil
+            try await health.storeDrain(record.target, reason: record.drain.reason, since: since, in: tenant)
+        } catch {
+            throw APIError(error, failing: Self.failure.message)
+        }
+    }
+
+    /// Returns the write of a routing policy. A dry run does not check the limit on their number.
+    func put(_ policy: RoutingPolicy, of service: String) throws(APIError) -> Intent {
+        try policy.put(of: service, in: tenant, registry, limit: isDryRun ? nil : RoutingPolicy.maxPerNamespace)
+    }
+
+    /// Returns the write of a dynamic record. Throws if its name has too many records.
+    func put(_ record: DynamicRecord) throws(APIError) -> Intent {
+        let (namespace, keys) = (tenant.with(.records), DynamicRecord.keyRange(of: record.owner))
+        let count = registry.range(namespace: namespace, lower: keys.lower, upper: keys.upper, limit: 1).totalCount
+        guard
+            isDryRun || count < DynamicRecord.maxPerName || registry.entry(namespace: namespace, key: record.key) != nil
+        else {
+            throw APIError(
+                .forbidden, Self.failure.message,
+                detail: "\(record.owner) has reached its limit of \(DynamicRecord.maxPerName) records")
+        }
+        return record.put(in: tenant)
+    }
+}
+
+extension Registration {
+    /// Returns whether any of the checks would probe a loopback address for this instance.
+    func hasLoopbackTarget(among checks: [HealthCheck]) -> Bool {
+        checks.contains { ProbeTarget(check: $0, instanceHost: host, instancePort: port).needsLocalRegistrant }
+    }
+}

@@ -1,0 +1,26 @@
+import APISupport
+import DNSServer
+package import FeatureAPI
+import HTTPServer
+import ServerRuntime
+package import Settings
+
+/// Serves the dashboard, which calls the routes of the features before it in-process.
+package struct DashboardFeature: Feature {
+    package init(_ values: SettingValues, plan: inout ServerPlan) {}
+
+    package func start(_ server: Server, _ services: SharedServices) {
+        let served = ServedNames(services.dns.view)
+        let revisions = RevisionSampler(registry: server.registry)
+        let dashboard = DashboardAPI(
+            registry: server.registry, api: InternalDispatcher(server.http.routes),
+            statusEditors: server.http.statusEditors, dialect: DashboardDialect(requiresTokens: !server.plan.isOpen),
+            serviceNames: { served.of(service: $0, in: $1) }, times: revisions.times,
+            traffic: { [rate = services.queryRate] in rate.history },
+            externalKeys: { [keys = server.externalKeys] () async throws(APIError) in try await keys()?.registry },
+            maxIndexBytes: server.context.memory.bytes(for: .consulResponses) / 2)
+        dashboard.addRoutes(to: &server.http.routes)
+        server.add(revisions)
+        server.add(dashboard.indexMemory)
+    }
+}

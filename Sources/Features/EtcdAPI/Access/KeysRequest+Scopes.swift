@@ -1,0 +1,73 @@
+import APISupport
+import JSON
+import RegistryStore
+
+/// Applies a scoped token to v2 requests.
+extension KeysRequest {
+    /// Throws unless the token allows the request.
+    func check(_ parameters: KeysParameters, _ access: ScopedAccess) throws(V2Error) {
+        let below = KeyRange(prefix: key + [UInt8(ascii: "/")])
+        let file = KeyRange(key: key, end: [])
+        do throws(RegistryError) {
+            switch method {
+            case "POST":
+                // The key is an index, which becomes the instance's last label.
+                try access.checkWrite(key: below.lower + Array("0".utf8), value: parameters.value)
+            case "PUT", "DELETE":
+                let isDirectory: Bool = isNonEmptyDirectory(below) || parameters.directory
+                // The prefix `/a/` covers the directory `/a`, but not a file with that name.
+                if !isDirectory || keyspace.registry.entry(namespace: keyspace.namespace, key: key) != nil {
+                    try access.checkWrite(key: key, value: method == "PUT" ? parameters.value : nil)
+                } else {
+                    try access.checkWrite(below)
+                }
+                if !access.serviceKeys.contains(key) { try access.checkWrite(below) }
+            default:
+                try access.checkRead(below)
+                if keyspace.registry.entry(namespace: keyspace.namespace, key: key) != nil {
+                    try access.checkRead(file)
+                }
+            }
+        } catch {
+            throw keyspace.v2Error(error)
+        }
+    }
+
+    private func isNonEmptyDirectory(_ below: KeyRange) -> Bool {
+        keyspace.registry.range(namespace: keyspace.namespace, lower: below.lower, upper: below.upper, limit: 0)
+            .totalCount > 0
+    }
+}
+
+extension EtcdResponse {
+    /// Returns a v2 response without the values that the token may not see.
+    func filtered(by access: ScopedAccess) -> EtcdResponse {
+        guard status < 300 else { return self }
+        var response = self
+        if !body.isEmpty { response.body = Self.filtered(body, access) }
+        response.events = events.map { events in
+            EtcdEventStream(
+                next: { await events.next().map { Self.filtered($0, access) } }, cancel: events.cancel,
+                end: { events.end })
+        }
+        return response
+    }
+
+    private static func filtered(_ document: [UInt8], _ access: ScopedAccess) -> [UInt8] {
+        ((try? JSONValue.parse(document)).map { filtered($0, access).serialized() } ?? []) + [UInt8(ascii: "\n")]
+    }
+
+    private static func filtered(_ json: JSONValue, _ access: ScopedAccess) -> JSONValue {
+        if let nodes = json.arrayValue { return .array(nodes.map { filtered($0, access) }) }
+        guard case .object(let fields) = json else { return json }
+        let key: [UInt8] = Array(json.text("key").utf8)
+        return .object(
+            fields.map { name, value in
+                guard name == "value", let text = value.stringValue else { return (name, filtered(value, access)) }
+                // A watch on a directory also reports a file that takes its name.
+                let isReadable: Bool = access.serviceKeys.contains(key) || access.scope.includes(key: key)
+                let visible: [UInt8] = isReadable ? access.visible(Array(text.utf8), of: key) : []
+                return (name, .string(String(decoding: visible, as: UTF8.self)))
+            })
+    }
+}

@@ -1,0 +1,18 @@
+import Metrics
+
+/// The store's counters since startup.
+final class RedisCounters: Sendable, MetricSet {
+    static let metricPrefix: String = "regdns_store_"
+
+    let connects = AtomicCounter("connects", "Connections established to Redis.")
+    let losses = AtomicCounter("losses", "Connections to Redis that failed or were lost.")
+    let scans = AtomicCounter("scans", "Full scans of the keys in Redis.")
+    let events = AtomicCounter("events", "Keyspace events received from Redis.")
+    let writes = AtomicCounter("writes", "Writes to Redis, excluding lease renewals.")
+    let failedWrites = AtomicCounter("failed_writes", "Writes to Redis that failed or were refused.")
+    let renewals = AtomicCounter("renewals", "Lease renewals written to Redis.")
+    let restoredWrites = AtomicCounter(
+        "restored_writes", "Concurrent changes that a lease renewal overwrote and this node wrote back.")
+    let abortedWrites = AtomicCounter("aborted_writes", "Compare-and-set attempts that a concurrent write aborted.")
+    let droppedWrites = AtomicCounter("dropped_writes", "Compare-and-set writes refused because too many were waiting.")
+}

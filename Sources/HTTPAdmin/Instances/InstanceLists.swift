@@ -1,0 +1,153 @@
+import APISupport
+import Basics
+import HTTPServer
+import JSON
+import RegistryStore
+import Synchronization
+
+/// The routes that read instances and services. Their responses have a weak `ETag`, and the lists are cached.
+struct InstanceLists: Sendable {
+    let registry: Registry
+    let writer: any RegistryWriter
+    let names: DNSNames?
+    let cache: ResponseCache
+
+    /// How many items are written between two yields, so that a long list does not delay short requests.
+    private static let chunkSize: Int = 256
+
+    static func shouldYield(_ index: Int) -> Bool { index % chunkSize == chunkSize - 1 }
+
+    func addRoutes(to routes: inout RouteTable<Operation>) {
+        typealias Build = @Sendable (Invocation, inout ResponseSources) async throws(APIError) -> HTTPResponse
+        func add(_ pattern: String, _ name: String, failing failure: String, _ build: @escaping Build) {
+            let operation = Operation(name, access: .tenant) { invocation in
+                cache.item(for: Self.key(of: invocation), mayWait: false)?.response.conditional(on: invocation.call)
+            } handle: { invocation throws(APIError) in
+                try writer.checkContent(failing: failure)
+                return try await cache.respond(to: Self.key(of: invocation)) { sources throws(APIError) in
+                    try await build(invocation, &sources)
+                }.conditional(on: invocation.call)
+            }
+            routes.add(.get, pattern, operation.cancelOnDisconnect)
+        }
+        add("/api/v1/instances", "ListInstances", failing: "Failed to list instances", instances)
+        add("/api/v1/services", "ListServices", failing: "Failed to list services", services)
+        add("/api/v1/services/{name}", "ListServiceInstances", failing: Self.serviceFailure, service)
+    }
+
+    private static let serviceFailure: String = "Failed to enumerate service names"
+
+    private static func key(of invocation: Invocation) -> ResponseKey {
+        ResponseKey([invocation.call.target], of: invocation.call, in: invocation.namespace)
+    }
+
+    // MARK: Instances
+
+    private func instances(_ invocation: Invocation, _ sources: inout ResponseSources) async throws(APIError)
+        -> HTTPResponse
+    {
+        let (filter, namespace) = (try InstanceFilter(query: invocation.call.query), invocation.namespace)
+        sources.add(filter.service.map { .service(namespace, $0.lowercased()) } ?? .namespace(namespace))
+        let entries: [Entry] =
+            if let id = filter.id {
+                [registry.entry(namespace: namespace, id: id)].compactMap { $0 }
+            } else {
+                registry.instances(namespace: namespace, service: filter.service)
+            }
+        return try await respond(entries, filter.fields, in: namespace, &sources) { filter.matches($0) }
+    }
+
+    private func service(_ invocation: Invocation, _ sources: inout ResponseSources) async throws(APIError)
+        -> HTTPResponse
+    {
+        let (name, namespace) = (invocation.parameters[0], invocation.namespace)
+        let needsHealthy: Bool = try Self.needsHealthy(invocation.call.query)
+        sources.add(.service(namespace, name.lowercased()))
+        let entries: [Entry] = registry.instances(namespace: namespace, service: name)
+        guard !entries.isEmpty else {
+            throw APIError(.notFound, Self.serviceFailure, detail: "service \"\(name)\" has no instances")
+        }
+        let listed: [Entry] = needsHealthy ? entries.filter(\.isHealthy) : entries
+        return try await respond(listed, .standard, in: namespace, service: name, &sources) { _ in true }
+    }
+
+    /// Returns the `healthy` parameter. Others are ignored, as in Amalgam8.
+    private static func needsHealthy(_ query: String?) throws(APIError) -> Bool {
+        let parameters: [Substring] = query?.split(separator: "&") ?? []
+        switch parameters.first(where: { $0 == "healthy" || $0.hasPrefix("healthy=") }) {
+        case "healthy", "healthy=true": return true
+        case nil, "healthy=false": return false
+        case let other?:
+            let value: String = PlainText.quoted(String(other.dropFirst("healthy=".count)))
+            throw APIError(.badRequest, serviceFailure, detail: "healthy: \(value), expected true or false")
+        }
+    }
+
+    private func respond(
+        _ entries: [Entry], _ fields: InstanceFields, in namespace: Namespace, service: String? = nil,
+        _ sources: inout ResponseSources, where isWanted: @escaping @Sendable (InstanceView) -> Bool
+    ) async throws(APIError) -> HTTPResponse {
+        sources.addLeases(of: entries)
+        let isUsual: Bool = names?.add(to: &sources, listing: fields.selected == nil ? entries : nil) ?? false
+        return try await LargeListLimiter.shared.write(of: entries.count, for: namespace) { () async throws(APIError) in
+            try await ResponseMeter.respond(items: entries.count, contentType: HTTPResponse.jsonType) {
+                meter throws(APIError) in
+                var (json, tag) = (JSONWriter(), EntityTag())
+                json.beginObject()
+                if let service { json.member("service_name", service) }
+                json.name("instances")
+                json.beginArray()
+                for (index, entry) in entries.enumerated() {
+                    if Self.shouldYield(index) { await Task.yield() }
+                    guard var view = InstanceView(entry, in: registry, names: names), isWanted(view) else { continue }
+                    view.hasUsualNames = isUsual
+                    tag.add(writingTo: &json) { view.write(fields, omitsEmptyHealth: true, into: &$0) }
+                    try await meter.flush(json.count) { json.takeBytes() }
+                }
+                json.endArray()
+                json.endObject()
+                return tag.response(json)
+            }
+        }
+    }
+
+    // MARK: Services
+
+    private func services(_ invocation: Invocation, _ sources: inout ResponseSources) async throws(APIError)
+        -> HTTPResponse
+    {
+        let namespace: Namespace = invocation.namespace
+        sources.add(.namespace(namespace))
+        names?.add(to: &sources, listing: nil)
+        var (json, tag) = (JSONWriter(), EntityTag())
+        var meter = ResponseMeter()
+        var others: [(service: String, names: [String])] = []
+        let names: DNSNames? = names?.hasDomain(namespace) == true ? names : nil
+        json.beginObject()
+        json.name("services")
+        json.beginArray()
+        for (index, service) in registry.serviceNames(namespace: namespace).enumerated() {
+            if Self.shouldYield(index) { await Task.yield() }
+            tag.add(service)
+            json.string(service)
+            try meter.collect(json.count) { json.takeBytes() }
+            guard let resolvingNames = names?.ofService(service, namespace) else { continue }
+            if !DNSNames.isExpected(resolvingNames, of: service) { others.append((service, resolvingNames)) }
+        }
+        json.endArray()
+        if !others.isEmpty {
+            json.name("dns_names")
+            json.beginObject()
+            for (service, names) in others {
+                tag.add(writingTo: &json) { json in
+                    json.member(service, names)
+                    return nil
+                }
+                try meter.collect(json.count) { json.takeBytes() }
+            }
+            json.endObject()
+        }
+        json.endObject()
+        return try meter.finish(tag.response(json))
+    }
+}

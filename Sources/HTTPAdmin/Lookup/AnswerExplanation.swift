@@ -1,0 +1,27 @@
+import DNSServer
+import DNSWire
+import RegistryStore
+
+/// A DNS response together with the reasons for it.
+struct AnswerExplanation: Sendable {
+
+    /// The response as it would be sent over TCP.
+    let message: Message
+    let source: AnswerSource
+    let reasons: [AnswerReason]
+}
+
+/// One human-readable reason for a response.
+struct AnswerReason: Sendable {
+
+    let subject: NoteSubject
+    let text: String
+    /// The registration that it is about.
+    let entry: Entry?
+
+    init(_ subject: NoteSubject, _ text: String, entry: Entry? = nil) {
+        self.subject = subject
+        self.text = text
+        self.entry = entry
+    }
+}

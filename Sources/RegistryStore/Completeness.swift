@@ -1,0 +1,71 @@
+import Synchronization
+
+/// Whether the registry may lack data that its cluster or external store has.
+///
+/// Replication and the external stores set it. The DNS view, the request paths of the APIs, zone transfers and backups
+/// read it, so that an incomplete node never speaks for the cluster. Reads do not lock.
+package final class Completeness: Sendable {
+    /// A reason why data may be missing, the most serious first.
+    package enum Gap: UInt8, CaseIterable, Sendable {
+        /// Replicated entries did not fit. The node serves what it has, but lists nothing and denies nothing.
+        case refusedEntries = 1
+        /// The initial state has not been loaded. The node serves no registry data.
+        case loading = 2
+        /// The node started empty and has never reached the peers that it expects. It may be the first of a new
+        /// cluster, so it serves queries and requests, but it gives out no zone, backup or export.
+        case neverSynced = 4
+
+        /// The name in the status, in HTTP headers and in the data directory.
+        package var name: String {
+            switch self {
+            case .refusedEntries: "refused-entries"
+            case .loading: "loading"
+            case .neverSynced: "never-synced"
+            }
+        }
+
+        /// The cause and the remedy, for error messages.
+        package var explanation: String {
+            switch self {
+            case .refusedEntries:
+                "this node lacks entries that did not fit in its memory; use another node, or raise --memory-limit"
+            case .loading: "this node has not loaded its initial state yet; retry or use another node"
+            case .neverSynced:
+                "this node started empty and has never synced with a peer; if it is the first of a new cluster, run "
+                    + "'regdns members --declare-complete'"
+            }
+        }
+    }
+
+    private let gaps = Atomic<UInt8>(0)
+    private let observers = Mutex<[@Sendable (Completeness) -> Void]>([])
+
+    /// Creates a state without gaps.
+    package init() {}
+
+    /// The most serious gap, or nil if the registry is complete.
+    package var gap: Gap? {
+        let bits = gaps.load(ordering: .acquiring)
+        return bits == 0 ? nil : Gap(rawValue: 1 << bits.trailingZeroBitCount)
+    }
+
+    package func has(_ gap: Gap) -> Bool { gaps.load(ordering: .acquiring) & gap.rawValue != 0 }
+
+    /// Opens or closes a gap. Do not call it while holding the registry's lock.
+    package func set(_ gap: Gap, to isOpen: Bool) {
+        guard has(gap) != isOpen else { return }
+        observers.withLock { observers in
+            let others = gaps.load(ordering: .relaxed) & ~gap.rawValue
+            gaps.store(isOpen ? others | gap.rawValue : others, ordering: .releasing)
+            for observer in observers { observer(self) }
+        }
+    }
+
+    /// Calls `observer` now and after every change. It must not call `set`.
+    package func observe(_ observer: @escaping @Sendable (Completeness) -> Void) {
+        observers.withLock { observers in
+            observers.append(observer)
+            observer(self)
+        }
+    }
+}

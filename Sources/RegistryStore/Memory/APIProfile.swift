@@ -1,0 +1,41 @@
+/// What an API declares about its entries, so that the store can limit them without knowing the API.
+///
+/// A profile affects only the memory estimate of this node and the writes that the API makes on it. Nodes of one
+/// cluster can therefore have different profiles.
+package struct APIProfile: Sendable {
+    /// The `InstanceAttributes.origin` of the API's instances.
+    package let origin: String
+    /// Returns the memory that the API holds for an instance, given its `extra`.
+    let instanceBytes: @Sendable ([UInt8]) -> Int
+    /// The kind of namespace in which the API stores records of its own, if any.
+    package var recordKind: Namespace.Kind?
+    /// Returns the memory that the API holds for such a record, given its value.
+    package var recordBytes: @Sendable ([UInt8]) -> Int = { _ in 0 }
+    /// The key prefix of the records that the API must write to release a lock, which even a full store accepts.
+    package var releasePrefix: [UInt8]?
+
+    package init(origin: String, instanceBytes: @escaping @Sendable ([UInt8]) -> Int) {
+        self.origin = origin
+        self.instanceBytes = instanceBytes
+    }
+}
+
+extension [APIProfile] {
+    /// Returns the memory that an API holds for one of its instances or records, or nil for other entries.
+    func bytes(of entry: Entry) -> Int? {
+        guard let rare = entry.rare else { return nil }
+        guard let value = rare.storedValue else {
+            return first { $0.origin == entry.common.origin }?.instanceBytes(rare.extra ?? [])
+        }
+        return entry.isAPIRecord ? first { $0.recordKind == entry.namespace.kind }?.recordBytes(value) : nil
+    }
+
+    func releasesLock(_ entry: Entry) -> Bool {
+        contains { $0.releasePrefix.map(entry.key.starts) == true && $0.recordKind == entry.namespace.kind }
+    }
+}
+
+extension Entry {
+    /// Whether this is a record of an API, such as a node or a check, and not a key that a client wrote.
+    var isAPIRecord: Bool { namespace.kind?.holdsAPIRecords == true && key.first != UInt8(ascii: "/") }
+}

@@ -1,0 +1,31 @@
+import RegistryStore
+
+/// An incomplete node becomes complete by syncing with a complete peer or, if there is none, with all of its peers.
+/// Losing its peers never makes it complete.
+extension Replicator {
+    /// The peers that advertise being ready and having the cluster's data.
+    var completePeers: [String] { peers.filter { bootstrap.isReady($0) && !neverSyncedPeers.containsSorted($0) } }
+
+    /// Whether a peer advertises that it lacks writes that did not fit.
+    func isFull(_ peer: String) -> Bool { leaseManager.fullMembers.containsSorted(peer) }
+
+    /// Syncs a node that became ready alone and has met peers since.
+    mutating func tickFirstSync() {
+        guard hasNeverSynced, phase == .ready else { return }
+        if confirmData(since: .min, with: peers.filter { !isFull($0) }) { hasNeverSynced = false }
+    }
+
+    /// Returns whether the node has been in sync after `time` with a complete peer or, if there is none, with all of
+    /// `others`. If not, it starts a pull.
+    mutating func confirmData(since time: Int64, with others: [String]) -> Bool {
+        let complete = completePeers
+        let candidates = complete.isEmpty ? others : complete
+        let unconfirmed = candidates.filter { repair.agreedAt[$0] ?? .min <= time }
+        if !candidates.isEmpty, unconfirmed.isEmpty || unconfirmed.count < complete.count { return true }
+        // One pull at a time, because the other peers would send the same data again.
+        if pulls.running.isEmpty, let peer = unconfirmed.randomElement(using: &generator) {
+            _ = pull(from: peer, for: .catchUp)
+        }
+        return false
+    }
+}

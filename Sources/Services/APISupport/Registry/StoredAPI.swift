@@ -1,0 +1,27 @@
+package import RegistryStore
+
+/// How to recognize the data of an optional API in the store.
+///
+/// Every build has all of these, because a node without the API still stores and replicates its data. It must apply the
+/// same token scopes to that data as the other nodes, and must not omit it from a backup.
+package struct StoredAPI: Hashable, Sendable {
+    package static let consul: StoredAPI = StoredAPI(
+        name: "Consul", origin: "consul", keyPrefix: Array("/consul/kv/".utf8), recordKind: .consul)
+    package static let eureka: StoredAPI = StoredAPI(name: "Eureka", origin: "eureka", hasUppercaseNames: true)
+    package static let all: [StoredAPI] = [consul, eureka]
+
+    /// The name of the feature, and of its package trait.
+    package let name: String
+    /// The `InstanceAttributes.origin` of its instances.
+    package let origin: String
+    /// The prefix of the keys that its clients write.
+    package var keyPrefix: [UInt8]?
+    /// The kind of namespace that holds its own records. Only the API can read them, so it has a `BackupSection`.
+    package var recordKind: Namespace.Kind?
+    /// Whether its clients send service names in uppercase. Token scopes then also match them in lowercase.
+    var hasUppercaseNames: Bool = false
+
+    package static func owner(ofOrigin origin: String?) -> StoredAPI? { all.first { $0.origin == origin } }
+
+    package static func owner(ofKey key: [UInt8]) -> StoredAPI? { all.first { $0.keyPrefix.map(key.starts) == true } }
+}

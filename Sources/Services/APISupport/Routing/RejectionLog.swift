@@ -1,0 +1,101 @@
+import HTTPServer
+import JSON
+package import Logging
+package import RegistryStore
+import Synchronization
+
+/// Logs rejected registrations, because some clients ignore the error and run unregistered.
+///
+/// Each API operation logs a few different rejections per minute. A repeated one is logged once in that time, so that a
+/// client that retries cannot hide the others.
+package final class RejectionLog: Sendable {
+    private struct Window {
+        var start: Int64
+        var logged: Set<[String]> = []
+        var suppressed = 0
+    }
+
+    static let linesPerWindow = 10
+    private static let windowMilliseconds: Int64 = 60_000
+    /// The most characters of a logged name or reason.
+    private static let maxTextLength = 400
+    /// The largest body that is parsed for the name of its service.
+    private static let maxBodyBytes = 128 << 10
+    private static let operations: Set<String> = [
+        "Register", "Update", "EurekaRegister", "ConsulAgentRegister", "ConsulAgentRegisterCheck",
+        "ConsulCatalogRegister",
+    ]
+
+    private let logger: Logger
+    private let clock: RegistryClock
+    private let windows = Mutex<[String: Window]>([:])
+
+    package init(logger: Logger, clock: RegistryClock = .system) {
+        self.logger = logger
+        self.clock = clock
+    }
+
+    /// Logs the error of an HTTP request, if the operation registers an instance or a check.
+    func record(_ error: APIError, of call: HTTPCall, operation: String, in namespace: Namespace?) {
+        guard Self.operations.contains(operation) else { return }
+        record(
+            operation: operation, subject: ("service", Self.service(in: call, operation: operation)),
+            reason: error.detail.isEmpty ? error.message : "\(error.message): \(error.detail)", in: namespace,
+            client: call.origin.peer)
+    }
+
+    /// - Parameters:
+    ///   - operation: One of a fixed few names.
+    ///   - subject: The log key and the name of what the client tried to register. The name is empty if it is unknown.
+    package func record(
+        operation: String, subject: (key: String, name: String), reason: String, in namespace: Namespace?,
+        client: String?
+    ) {
+        func shortened(_ text: String) -> String {
+            String(String.UnicodeScalarView(text.unicodeScalars.prefix(Self.maxTextLength)))
+        }
+        let (name, reason) = (shortened(subject.name), shortened(reason))
+        guard let suppressed = admit([namespace?.text ?? "", name, reason], of: operation) else { return }
+        var metadata: Logger.Metadata = ["method": "\(operation)", "reason": "\(reason)"]
+        if !name.isEmpty { metadata[subject.key] = "\(name)" }
+        if let namespace, namespace != .default { metadata["namespace"] = "\(namespace)" }
+        if let client { metadata["client"] = "\(client)" }
+        if suppressed > 0 { metadata["suppressed"] = "\(suppressed)" }
+        logger.warning("registration rejected", metadata: metadata)
+    }
+
+    /// Returns the number of lines suppressed since the last one, or nil if this one is suppressed too.
+    private func admit(_ line: [String], of operation: String) -> Int? {
+        let now = clock.monotonicMilliseconds()
+        return windows.withLock { windows in
+            var window = windows[operation] ?? Window(start: now)
+            defer { windows[operation] = window }
+            if now - window.start >= Self.windowMilliseconds { (window.start, window.logged) = (now, []) }
+            guard window.logged.count < Self.linesPerWindow, window.logged.insert(line).inserted else {
+                window.suppressed += 1
+                return nil
+            }
+            defer { window.suppressed = 0 }
+            return window.suppressed
+        }
+    }
+
+    /// Returns the service that a request names, or an empty string.
+    private static func service(in call: HTTPCall, operation: String) -> String {
+        // The other segments of a Eureka path can hold a token.
+        if operation == "EurekaRegister" { return String(call.path.split(separator: "/").last ?? "") }
+        guard call.body.count <= maxBodyBytes, let body = try? JSONValue.parse(call.body) else { return "" }
+        let path: [String] =
+            switch operation {
+            case "ConsulAgentRegister": ["Name"]
+            case "ConsulAgentRegisterCheck": ["ServiceID"]
+            case "ConsulCatalogRegister": ["Service", "Service"]
+            default: ["service_name"]
+            }
+        let value = path.reduce(Optional(body)) { value, name in
+            guard case .object(let fields)? = value else { return nil }
+            return fields.last { JSONText.matches($0.0, field: name) }?.1
+        }
+        return value?.stringValue ?? ""
+    }
+}

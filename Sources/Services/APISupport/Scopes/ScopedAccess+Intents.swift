@@ -1,0 +1,72 @@
+package import RegistryStore
+
+extension ScopedAccess {
+    /// Throws unless the token may make all of the writes.
+    package func check(_ intents: [Intent]) throws(RegistryError) {
+        for intent in intents {
+            switch intent {
+            case .require: break
+            case .put(let namespace, let key, let value, let lease, _):
+                if case .shared(let id) = lease { try check(lease: id) }
+                try check(key: key, value: value, in: namespace)
+            case .amend(let namespace, let key, let value, _, _): try check(key: key, value: value, in: namespace)
+            case .delete(let namespace, let key, _), .expire(let namespace, let key, _),
+                .renew(let namespace, let key), .reassert(let namespace, let key):
+                try check(key: key, value: nil, in: namespace)
+            case .deleteRange(let namespace, let lower, let upper, _):
+                let range = KeyRange(lower: lower, upper: upper)
+                if namespace == self.namespace {
+                    try checkWrite(range)
+                } else {
+                    // The internal keys that a token may write are also selected by prefix.
+                    guard let prefix = range.prefix else { throw Self.internalWrite }
+                    try check(key: prefix, value: nil, in: namespace)
+                }
+            }
+        }
+    }
+
+    /// Limits a drain to the service that has the instance ID now, because the drain outlives the instance.
+    func confined(_ intent: Intent) -> Intent {
+        guard case .put(let target, let key, .bytes(let value)?, let lease, let preconditions) = intent,
+            target.kind == .health, var record = DrainRecord(key: key, value: value),
+            case .instance(let id) = record.target
+        else { return intent }
+        record.service = registry.entry(namespace: namespace, id: id)?.indexedService ?? ""
+        return .put(
+            namespace: target, key: key, value: .bytes(record.value), lease: lease, preconditions: preconditions)
+    }
+
+    func check(key: [UInt8], value: PutValue?, in target: Namespace) throws(RegistryError) {
+        try checkIsWritable()
+        guard target.hasSameTenant(as: namespace) else { throw Self.internalWrite }
+        var bytes: [UInt8]?
+        if case .bytes(let given)? = value { bytes = given }
+        switch target.kind {
+        case .registrations:
+            guard case .registration(let registration)? = value, registration.instance != nil else {
+                return try checkWrite(key: key, value: bytes)
+            }
+            let previous: Entry? = registry.entry(namespace: namespace, key: key)
+            if let previous, previous.isVisibleInstance { try check(instance: previous) }
+            try check(registration, over: previous)
+        case .definitions, .policies: try check(service: KeyLayout.decode(key))
+        case .health:
+            guard case .instance(let id)? = DrainRecord.Target(key: key) else {
+                throw .needsUnscopedToken("draining a host")
+            }
+            guard let entry = registry.entry(namespace: namespace, id: id) else {
+                throw .needsUnscopedToken("the drain of an instance that is not registered")
+            }
+            try check(instance: entry)
+        case .directories: try checkWrite(KeyRange(prefix: key.last == Self.slash ? key : key + [Self.slash]))
+        case .records: throw .needsUnscopedToken("writing a dynamic DNS record")
+        default:
+            for rule in rules where try rule.check(key: key, value: bytes, in: target, self) { return }
+            throw Self.internalWrite
+        }
+    }
+
+    private static let slash = UInt8(ascii: "/")
+    private static let internalWrite: RegistryError = .needsUnscopedToken("this write")
+}

@@ -1,0 +1,101 @@
+package import RegistryStore
+import Synchronization
+
+/// The rules for keys. Below the SkyDNS prefix, every key can affect DNS responses, so only a token's services count
+/// there. Its key prefixes cover all other keys, which are called plain.
+extension ScopedAccess {
+    /// The keys below the SkyDNS prefix.
+    package var serviceKeys: KeyRange { KeyRange(prefix: registry.layout.prefixBytes) }
+
+    /// Throws unless the range may be read. Its values must then pass through `visible(_:of:)`.
+    package func checkRead(_ range: KeyRange) throws(RegistryError) {
+        for plain in range.without(serviceKeys) where !scope.includes(keys: plain) { throw .denied(key: plain.lower) }
+    }
+
+    /// Returns as much of a readable key's value as the token may see. Of other services' keys, that excludes the
+    /// fields that can hold check credentials, and any value that is not a service.
+    package func visible(_ value: [UInt8], of key: [UInt8]) -> [UInt8] {
+        guard serviceKeys.contains(key) else { return value }
+        let decoded: Registration? = try? SkyDNSMessage.decode(value)
+        let service: String? = decoded?.instance?.service ?? names(ofKey: key)?.service
+        if let service, scope.includes(service: service, origin: decoded?.instance?.origin) { return value }
+        guard var registration = decoded else { return [] }
+        guard let old = registration.instance else {
+            return registration.host == .none && registration.text.isEmpty ? [] : value
+        }
+        guard old.storedExtra != nil else { return value }
+        registration.instance = InstanceAttributes(
+            service: old.service, id: old.id, tags: old.tags, status: old.status, endpointType: old.endpointType,
+            endpoint: old.endpoint, metadata: old.metadata, origin: old.origin)
+        return SkyDNSMessage.encode(registration)
+    }
+
+    /// Lets this request write the shortened form of a key that is too long for the store, if the scope includes that
+    /// key. A long key prefix does not match the shortened form.
+    package func allow(storedKey: [UInt8], standingFor key: [UInt8]) {
+        guard scope.includes(key: key), !scope.includes(key: storedKey) else { return }
+        storedKeys.allowed.withLock { _ = $0.insert(storedKey) }
+    }
+
+    /// Throws unless the key may be written or deleted.
+    ///
+    /// - Parameter value: The new value, if the write sets one.
+    package func checkWrite(key: [UInt8], value: [UInt8]? = nil) throws(RegistryError) {
+        try checkIsWritable()
+        guard serviceKeys.contains(key) else {
+            guard scope.includes(key: key) || storedKeys.allowed.withLock({ $0.contains(key) }) else {
+                throw .denied(key: key)
+            }
+            return
+        }
+        let previous: Entry? = registry.entry(namespace: namespace, key: key)
+        if let previous, previous.isVisibleInstance {
+            try check(instance: previous)
+            if value == nil || value == registry.value(of: previous) { return }
+        }
+        guard let names = names(ofKey: key) else { throw .needsUnscopedToken("a SkyDNS key outside a service") }
+        try check(service: names.service)
+        // A name also returns the keys below it, and a key's tags are its parents.
+        for tag in names.tags {
+            try checkNotShared(tag, with: registry.serviceNames(namespace: namespace, inAnyCaseOf: tag))
+        }
+        guard let registration = value.flatMap({ try? SkyDNSMessage.decode($0) }) else { return }
+        if let instance = registration.instance,
+            instance.storedExtra != nil || instance.origin != SkyDNSMessage.etcdOrigin
+        {
+            throw .needsUnscopedToken("a SkyDNS value with the fields extra or origin")
+        }
+        try check(registration, over: previous)
+    }
+
+    /// Throws unless all present and future keys of the range may be deleted.
+    package func checkWrite(_ range: KeyRange) throws(RegistryError) {
+        guard !range.isOneKey else { return try checkWrite(key: range.lower) }
+        try checkIsWritable()
+        guard range.common(with: serviceKeys) != nil else {
+            guard scope.includes(keys: range) else { throw .denied(key: range.lower) }
+            return
+        }
+        // The directory belongs to one service if the name of a key in it does not decide that key's service.
+        guard let prefix = range.prefix, prefix.last == UInt8(ascii: "/"), serviceKeys.contains(prefix),
+            names(ofKey: prefix + "x1".utf8)?.service == names(ofKey: prefix + "x2".utf8)?.service
+        else { throw .needsUnscopedToken("deleting SkyDNS keys beyond one service's directory") }
+        try checkWrite(key: prefix + "x1".utf8)
+        for entry in registry.range(namespace: namespace, lower: range.lower, upper: range.upper).entries {
+            try checkWrite(key: entry.key)
+        }
+    }
+
+    /// Throws unless the token may write every entry of a lease, which renewing or revoking it affects.
+    package func check(lease: LeaseID) throws(RegistryError) {
+        try checkIsWritable()
+        for entry in registry.keys(of: lease) where entry.namespace.hasSameTenant(as: namespace) {
+            try check(key: entry.key, value: nil, in: entry.namespace)
+        }
+    }
+
+    /// The registrations of every namespace have their keys below the default namespace's domain.
+    private func names(ofKey key: [UInt8]) -> (service: String, id: String, tags: [String])? {
+        registry.layout.identity(ofKey: key, in: namespace) ?? registry.layout.identity(ofKey: key)
+    }
+}

@@ -1,0 +1,67 @@
+package import RegistryStore
+
+/// Checks each write against the scope of the request that makes it (`ScopedAccess.current`).
+package struct ScopedWriter: RegistryWriter {
+    private let base: any RegistryWriter
+
+    package init(_ base: any RegistryWriter) { self.base = base }
+
+    @discardableResult
+    package func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
+        if let access = ScopedAccess.current {
+            // The mirror of an external store may not have the instance whose ID this write would take.
+            for case .put(let namespace, _, .registration(let registration)?, _, _) in intents {
+                if let id = registration.instance?.id { try await fetch(id, in: namespace, access) }
+            }
+            try access.check(intents)
+            return try await base.apply(intents.map(access.confined))
+        }
+        return try await base.apply(intents)
+    }
+
+    package func renew(namespace: Namespace, id: String) async throws(RegistryError) {
+        if let access = ScopedAccess.current {
+            try await fetch(id, in: namespace, access)
+            try access.check(instanceID: id)
+        }
+        try await base.renew(namespace: namespace, id: id)
+    }
+
+    package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
+        if let access = ScopedAccess.current {
+            guard let entry = access.registry.entryIfUnlocked(namespace: namespace, id: id) else { return false }
+            try access.check(instance: entry)
+        }
+        return try base.tryRenew(namespace: namespace, id: id)
+    }
+
+    package func grantLease(
+        id: LeaseID?, milliseconds: Int64, in namespace: Namespace
+    ) async throws(RegistryError) -> LeaseInfo {
+        try ScopedAccess.current?.checkIsWritable()
+        return try await base.grantLease(id: id, milliseconds: milliseconds, in: namespace)
+    }
+
+    @discardableResult
+    package func revokeLease(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> Receipt {
+        try ScopedAccess.current?.check(lease: id)
+        return try await base.revokeLease(id, in: namespace)
+    }
+
+    package func keepAlive(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo {
+        try ScopedAccess.current?.check(lease: id)
+        return try await base.keepAlive(id, in: namespace)
+    }
+
+    package var hasContent: Bool { base.hasContent }
+    package var takesSingleWrites: Bool { base.takesSingleWrites }
+
+    package func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError) {
+        try await base.fetchMissing(namespace: namespace, id: id)
+    }
+
+    private func fetch(_ id: String, in namespace: Namespace, _ access: ScopedAccess) async throws(RegistryError) {
+        guard access.registry.isMirror, access.registry.entry(namespace: namespace, id: id) == nil else { return }
+        try await base.fetchMissing(namespace: namespace, id: id)
+    }
+}

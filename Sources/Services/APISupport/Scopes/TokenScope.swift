@@ -1,0 +1,76 @@
+import Basics
+package import RegistryStore
+
+/// What a scoped token may do within its namespace. It may read every service, and write the services and the keys that
+/// it names. It may read only the plain keys that it names.
+package final class TokenScope: Equatable, Sendable {
+    /// Service names, or prefixes followed by `*`.
+    package let services: [String]
+    /// Key prefixes as the etcd API shows them.
+    package let keyPrefixes: [String]
+    package let isReadOnly: Bool
+    /// `services` in the form that every heartbeat is checked against.
+    private let patterns: [(start: [UInt8], isPrefix: Bool)]
+
+    package init(services: [String], keyPrefixes: [String], isReadOnly: Bool) {
+        self.services = services
+        self.keyPrefixes = keyPrefixes
+        self.isReadOnly = isReadOnly
+        patterns = services.map { pattern in
+            let isPrefix: Bool = pattern.utf8.last == UInt8(ascii: "*")
+            return (Array(pattern.utf8.dropLast(isPrefix ? 1 : 0)), isPrefix)
+        }
+    }
+
+    package static func == (a: TokenScope, b: TokenScope) -> Bool {
+        a.services == b.services && a.keyPrefixes == b.keyPrefixes && a.isReadOnly == b.isReadOnly
+    }
+
+    /// Whether a pattern is a name or a prefix followed by `*`.
+    package static func isValid(pattern: String) -> Bool {
+        !pattern.isEmpty && !pattern.utf8.dropLast().contains(UInt8(ascii: "*"))
+    }
+
+    package func includes(service name: String) -> Bool {
+        let count: Int = name.utf8.count
+        return patterns.contains { start, isPrefix in
+            (isPrefix ? count >= start.count : count == start.count) && name.utf8.starts(with: start)
+        }
+    }
+
+    /// Also matches the name in lowercase if the instance's API sends names in uppercase.
+    package func includes(service name: String, origin: @autoclosure () -> String?) -> Bool {
+        includes(service: name)
+            || StoredAPI.owner(ofOrigin: origin())?.hasUppercaseNames == true && includes(service: name.lowercased())
+    }
+
+    /// Whether the entry is an instance of one of the token's services.
+    package func includes(_ entry: Entry) -> Bool {
+        entry.indexedService.map { includes(service: $0, origin: entry.instance?.origin) } ?? false
+    }
+
+    /// Whether one prefix covers the whole range.
+    package func includes(keys range: KeyRange) -> Bool {
+        keyPrefixes.contains { range.without(KeyRange(prefix: Array($0.utf8))).isEmpty }
+    }
+
+    package func includes(key: [UInt8]) -> Bool { keyPrefixes.contains { key.starts(with: $0.utf8) } }
+}
+
+/// The denials of a scoped token. Each names the missing right as an option of `regdns token`.
+extension RegistryError {
+    package static let readOnlyToken: RegistryError = .denied(reason: "writing needs a token without --read-only")
+
+    package static func denied(service: String, _ cause: String = "this request") -> RegistryError {
+        .denied(reason: "\(cause) needs a token with --service \(PlainText.quoted(service))")
+    }
+
+    package static func denied(key: [UInt8]) -> RegistryError {
+        let text: String = PlainText.quoted(String(decoding: key, as: UTF8.self))
+        return .denied(reason: "this request needs a token whose --key-prefix covers \(text)")
+    }
+
+    package static func needsUnscopedToken(_ action: String) -> RegistryError {
+        .denied(reason: "\(action) needs a token without a scope")
+    }
+}

@@ -1,0 +1,278 @@
+import DNSWire
+package import RegistryStore
+
+/// A registration at or below the queried name, together with its own name.
+package struct NameMember {
+    package let entry: Entry
+    package let registration: Registration
+    /// The leaf name. It is the SRV or MX target if the host is an address.
+    package let name: [UInt8]
+
+    package init(entry: Entry, registration: Registration, name: [UInt8]) {
+        (self.entry, self.registration, self.name) = (entry, registration, name)
+    }
+
+    /// Returns a copy with the host replaced, or `self` if `host` is nil.
+    package func moved(to host: ServiceHost?) -> NameMember {
+        guard let host else { return self }
+        var registration = registration
+        registration.host = host
+        return NameMember(entry: entry, registration: registration, name: name)
+    }
+
+    /// The label count of the name, used by the group rule (`Resolver.grouped`) and for tie-breaking.
+    var depth: Int { TreeName.labelCount(name) }
+
+    /// The fields that SkyDNS compares to merge duplicates. It ignores the key, TTL, mail flag and group.
+    package struct Identity: Hashable {
+        let host: ServiceHost
+        let port: Int
+        let priority: Int
+        let weight: Int
+        let text: String
+    }
+
+    package var identity: Identity {
+        Identity(
+            host: registration.host, port: registration.port, priority: registration.priority,
+            weight: registration.weight, text: registration.text)
+    }
+
+    /// Orders members by key, comparing labels from the root.
+    static func precedes(_ a: NameMember, _ b: NameMember) -> Bool {
+        let left = TreeName.labels(of: a.name)
+        let right = TreeName.labels(of: b.name)
+        for (x, y) in zip(left.reversed(), right.reversed()) where x != y { return x.lexicographicallyPrecedes(y) }
+        return left.count < right.count
+    }
+}
+
+extension Resolver {
+    /// How long a sample of a large set is cached.
+    package static let sampleMilliseconds: Int64 = 50
+
+    /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
+    /// merged, except in PTR queries.
+    ///
+    /// - Parameters:
+    ///   - ownOnly: Whether to omit the registrations that belong to the names below it (`--subtree-answers false`).
+    ///   - choose: Maps each registration, returning nil to omit it.
+    package func members(
+        below node: NameNode, ownOnly: Bool = false, _ lookup: inout Lookup,
+        choosing choose: (NameMember) -> NameMember? = { $0 }
+    ) -> [NameMember] {
+        guard lookup.hasStepsLeft else {
+            lookup.markSampled()
+            return []
+        }
+        guard canWalk(below: node, &lookup) else { return [] }
+        guard let part = readTree(&lookup, { $0.members(below: node, ownOnly: ownOnly) }) else {
+            lookup.hasLostName = true
+            return []
+        }
+        if part.dependsOnOthers { lookup.dependsOnOthers = true }
+        if !part.isWhole, Self.failoverTypes.contains(lookup.type),
+            let preferred = scanForBestPriority(below: node, first: part, ownOnly: ownOnly, &lookup, choosing: choose)
+        {
+            lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
+            return Self.collapse(preferred)
+        }
+        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
+        if !part.isWhole { noteSample(of: node, &lookup) }
+        let members = Self.members(of: part.elements)
+        if let notes = lookup.notes {
+            let (top, total) = readTree(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
+            notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
+            let (others, hidden) = readTree(&lookup) { $0.hiddenMembers(below: node) }
+            notes.hide(Self.members(of: others), hidden, at: node, keeping: members)
+            if ownOnly, part.isWhole, total > members.count {
+                let name = notes.text(node.name)
+                notes.note(.name, "Registrations of the names below \(name) are omitted (--subtree-answers false).")
+            }
+        }
+        let wanted = members.compactMap(choose)
+        return lookup.type == .ptr ? wanted : Self.collapse(wanted)
+    }
+
+    /// Records that the response has only a sample of the registrations below a name. Its weights are unscaled if any
+    /// registration of the whole set has an explicit weight, so that they do not change from sample to sample.
+    package func noteSample(of node: NameNode, _ lookup: inout Lookup) {
+        lookup.markSampled()
+        if readTree(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
+        if hasPolicies { lookup.sample = .init(service: view.read { $0.tree.serviceWithPolicy(namedBy: node) }) }
+    }
+
+    private static func members(of found: [ViewTree.Found]) -> [NameMember] {
+        var members: [NameMember] = []
+        members.reserveCapacity(found.count)
+        for each in found {
+            guard let registration = each.entry.registration else { continue }
+            members.append(NameMember(entry: each.entry, registration: registration, name: each.name.name))
+        }
+        return members
+    }
+
+    /// Merges duplicate members, keeping the one with the smallest key.
+    package static func collapse(_ members: [NameMember]) -> [NameMember] {
+        guard members.count > 1 else { return members }
+        var positions: [NameMember.Identity: Int] = [:]
+        positions.reserveCapacity(members.count)
+        var selected: [NameMember] = []
+        selected.reserveCapacity(members.count)
+        for member in members {
+            if let position = positions[member.identity] {
+                if NameMember.precedes(member, selected[position]) { selected[position] = member }
+            } else {
+                positions[member.identity] = selected.count
+                selected.append(member)
+            }
+        }
+        return selected
+    }
+
+    /// Applies SkyDNS's group rule: keeps the group of the shortest key and all ungrouped members. If the shortest keys
+    /// have different groups, keeps everything.
+    ///
+    /// A group is an optional string in a registration. It keeps unrelated registrations below one name out of the same
+    /// response.
+    package static func grouped(_ members: [NameMember]) -> [NameMember] {
+        guard members.contains(where: { !$0.registration.group.isEmpty }) else { return members }
+        let sorted = members.map { (depth: $0.depth, member: $0) }
+            .sorted { $0.depth != $1.depth ? $0.depth < $1.depth : NameMember.precedes($0.member, $1.member) }
+        let group = sorted[0].member.registration.group
+        if group.isEmpty { return members }
+        var selected: [NameMember] = []
+        for (depth, member) in sorted {
+            let own = member.registration.group
+            if depth == sorted[0].depth && !own.isEmpty && own != group { return members }
+            if own.isEmpty || own == group { selected.append(member) }
+        }
+        return selected
+    }
+
+    /// Applies the group rule and records the omitted members in the explanation.
+    func grouped(_ members: [NameMember], _ lookup: inout Lookup) -> [NameMember] {
+        let selected = Self.grouped(members)
+        if let notes = lookup.notes, selected.count < members.count { notes.group(members, selected) }
+        return selected
+    }
+
+    func ttl(of member: NameMember) -> UInt32 {
+        configuration.defaults.ttl(member.registration.ttl, member.entry.deadlineSlot)
+    }
+
+    // MARK: Routing policies. `composeSelection` handles weights and max-answers.
+
+    /// The query types that failover applies to. A CNAME query must agree with the address queries.
+    static let failoverTypes: Set<RRType> = [.a, .aaaa, .srv, .cname]
+
+    /// Builds the sections for the members that remain after failover, and attaches the policy to them.
+    package func policySections(
+        of members: [NameMember], _ lookup: inout Lookup, build: ([NameMember], inout Lookup) -> Sections
+    ) -> Sections {
+        let (members, policy) = applyingPolicy(to: members, &lookup)
+        var sections = build(members, &lookup)
+        // If the one remaining member is an alias, the policy of its target takes precedence.
+        if sections.policy == nil { sections.policy = policy }
+        return sections
+    }
+
+    /// Returns the members that remain after failover, and their policy. A policy applies only if the members
+    /// have several names and all belong to its service.
+    package func applyingPolicy(
+        to members: [NameMember], _ lookup: inout Lookup
+    ) -> (members: [NameMember], policy: RoutingPolicy?) {
+        guard hasPolicies else { return (members, nil) }
+        let sample = lookup.sample.take()
+        guard members.contains(where: { $0.name != members[0].name }),
+            let service = view.entryNames.service(ofMemberAt: members[0].name),
+            let policy = view.read({ $0.tree.policies[service]?.selection })
+        else { return (members, nil) }
+        guard sample.map({ $0.service == service }) ?? true, belong(members, to: service) else {
+            lookup.notes?.noteSeveralServices(including: service)
+            return (members, nil)
+        }
+        lookup.notes?.note(policy, of: service)
+        guard policy.failover, let best = bestPriority(of: members) else { return (members, policy) }
+        let preferred = members.filter { priority(of: $0) == best || $0.registration.host == .none }
+        lookup.notes?.failOver(members, to: preferred, priority: best, defaults: configuration.defaults)
+        return (preferred, policy)
+    }
+
+    /// Whether the first label of a name is a service with failover, weights or max-answers.
+    func isServiceWithPolicy(_ node: NameNode) -> Bool {
+        hasPolicies && view.read { $0.tree.serviceWithPolicy(namedBy: node) } != nil
+    }
+
+    /// Returns the members with the best priority among all registrations of a sampled set, or nil if the name is not
+    /// that of a service with failover. A single sample might not contain that priority at all.
+    ///
+    /// - Parameter first: The first sample. The scan continues after it, one tree read at a time.
+    func scanForBestPriority(
+        below node: NameNode, first: ViewTree.Part<ViewTree.Found>, ownOnly: Bool, _ lookup: inout Lookup,
+        choosing choose: (NameMember) -> NameMember?
+    ) -> [NameMember]? {
+        guard hasPolicies else { return nil }
+        let (hasFailover, total) = view.read { state in
+            let policy = state.tree.serviceWithPolicy(namedBy: node).flatMap { state.tree.policies[$0] }
+            return (policy?.failover == true, state.tree.memberCount(of: node))
+        }
+        guard hasFailover else { return nil }
+        var preferred = PreferredMembers()
+        var (part, remaining) = (first, total)
+        while true {
+            for found in part.elements.prefix(remaining) {
+                guard let registration = found.entry.registration else { continue }
+                let priority = configuration.defaults.priority(registration.priority)
+                guard preferred.accepts(priority),
+                    let member = choose(
+                        NameMember(entry: found.entry, registration: registration, name: found.name.name)),
+                    member.registration.host != .none
+                else { continue }
+                preferred.append(member, priority: priority)
+            }
+            remaining -= part.elements.count
+            guard remaining > 0, lookup.hasStepsLeft, let start = part.next,
+                let next = readTree(&lookup, { $0.members(below: node, startingAt: start, ownOnly: ownOnly) })
+            else { break }
+            part = next
+        }
+        if remaining > 0 || preferred.isSample {
+            noteSample(of: node, &lookup)
+            // Let the next scan begin elsewhere, so that it collects other members.
+            if let start = first.next { view.readTree { $0.continueSamples(below: node, at: start) } }
+        } else if preferred.members.count > ViewTree.maxUnsampledMembers {
+            lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+        }
+        lookup.notes?.noteScan(of: node, total: total, priority: preferred.priority)
+        return preferred.members
+    }
+
+    private func belong(_ members: [NameMember], to service: ServiceKey) -> Bool {
+        // Most members are siblings, and comparing their parents is much cheaper than building a key.
+        let parent = TreeName.parent(of: members[0].name).flatMap { domains.isDomain($0) ? nil : $0[...] }
+        return members.allSatisfy { member in
+            member.name.dropFirst(1 + Int(member.name[0])) == parent
+                || view.entryNames.service(ofMemberAt: member.name) == service
+        }
+    }
+
+    private func bestPriority(of members: [NameMember]) -> Int? {
+        members.lazy.filter { $0.registration.host != .none }.map(priority(of:)).min()
+    }
+}
+
+/// Collects the members with the lowest priority value seen so far, up to the sample size.
+private struct PreferredMembers {
+    private(set) var members: [NameMember] = []
+    private(set) var priority = Int.max
+    /// Whether there are more members with this priority.
+    private(set) var isSample = false
+
+    func accepts(_ priority: Int) -> Bool { priority < self.priority || priority == self.priority && !isSample }
+
+    mutating func append(_ member: NameMember, priority: Int) {
+        if priority < self.priority { self = PreferredMembers(priority: priority) }
+        if members.count < ViewTree.sampleMembers { members.append(member) } else { isSample = true }
+    }
+}
