@@ -92,6 +92,14 @@ import Testing
         try await body(worker)
     }
 
+    /// Expects every response, and waits until the worker has counted them. It counts a batch after sending it, so the
+    /// counters are final only once its next loop iteration has begun.
+    private static func expectAnswers(from worker: UDPWorker, to clients: [Client]) async throws {
+        for client in clients { try client.expectAnswers() }
+        let iteration = worker.livenessCount
+        await eventually("the worker finishes its batch", { worker.livenessCount != iteration })
+    }
+
     private static func server(_ address: String) throws -> DatagramSocket {
         try DatagramSocket(
             binding: SocketAddress(ipAddress: address, port: 0), onlyIPv6: false, answerSize: UDPSizes().longest)
@@ -118,7 +126,7 @@ import Testing
         let socket = try Self.server(listening)
         let clients = try Self.clients(socket, asked, each: 16)
         try await Self.withWorker(socket, clients) { worker in
-            for client in clients { try client.expectAnswers() }
+            try await Self.expectAnswers(from: worker, to: clients)
             #expect(worker.segmentedCount > UInt64(8 * clients.count))
             #expect(worker.segmentFallbackCount == 0)
         }
@@ -129,7 +137,7 @@ import Testing
         let socket = try Self.server("127.0.0.1")
         let clients = try Self.clients(socket, [String](repeating: "127.0.0.1", count: 40), each: 1)
         try await Self.withWorker(socket, clients) { worker in
-            for client in clients { try client.expectAnswers() }
+            try await Self.expectAnswers(from: worker, to: clients)
             #expect(worker.segmentedCount == 0)
         }
     }
@@ -142,11 +150,11 @@ import Testing
         #expect(unsafe setsockopt(socket.descriptor, SOL_SOCKET, SO_NO_CHECK, &isOff, 4) == 0)
         let clients = try Self.clients(socket, ["127.0.0.1", "127.0.0.1"], each: 20)
         try await Self.withWorker(socket, clients) { worker in
-            for client in clients { try client.expectAnswers() }
+            try await Self.expectAnswers(from: worker, to: clients)
             let parted = worker.segmentFallbackCount
             #expect(parted > 0)
             for client in clients { try client.sendQuery() }
-            for client in clients { try client.expectAnswers() }
+            try await Self.expectAnswers(from: worker, to: clients)
             #expect(worker.segmentFallbackCount == parted && worker.segmentedCount == 0)
         }
     }
@@ -160,7 +168,7 @@ import Testing
             return (socket, try Self.clients(socket, ["127.0.0.1"], each: 50))
         }
         try await Self.withWorker(socket, clients) { worker in
-            for client in clients { try client.expectAnswers() }
+            try await Self.expectAnswers(from: worker, to: clients)
             #expect(worker.segmentFallbackCount == 1)
             #expect(worker.segmentedCount >= 30)
         }
