@@ -194,7 +194,7 @@ class Page:
         for status, response in operation["responses"].items():
             own = self.found(response)
             schemas = [content.get("schema", {}) for content in own.get("content", {}).values()]
-            if status < "300" or "$ref" not in response:
+            if status < "300" or status == "304" or "$ref" not in response:
                 self.row(status, ", ".join(self.kind(schema) for schema in schemas if schema), own["description"])
             elif status not in self.everywhere and status not in self.asked:
                 self.row(status, "[Error](#error)", own["description"])
