@@ -2,7 +2,7 @@
 # CONFIGURATION: debug (the development build, and the default) or release, for `make run` and the tests.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help run release check unit test test-more test-long test-peers bench fuzz sim conformance lint format install package image
+.PHONY: help run release check unit test test-more test-long test-cost test-peers bench fuzz sim conformance lint format install package image
 
 help:
 	@echo 'make run          build a development binary and start a server with the sample zone'
@@ -12,6 +12,7 @@ help:
 	@echo 'make test         run make check, and the tests that cover every feature'
 	@echo 'make test-more    run the second tier of tests'
 	@echo 'make test-long    run the slow tests in resumable stages (STAGES=names selects some)'
+	@echo 'make test-cost    check the instruction budget of DNS responses, in a release build'
 	@echo 'make test-peers   test with real Consul clients, Kubernetes and Podman (needs conda)'
 	@echo 'make conformance  run the conformance suites against $$REGDNS or a new build'
 	@echo 'make bench        benchmark regdns against other DNS servers and registries'
@@ -45,6 +46,9 @@ test-more:
 
 test-long:
 	@scripts/test-long.sh
+
+test-cost:
+	@scripts/answer-cost.sh
 
 test-peers:
 	@scripts/conformance.sh - peers

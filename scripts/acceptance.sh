@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# acceptance.sh COUNTS quick|more: runs a tier's conformance suites against $REGDNS in two concurrent lanes. The tier
-# `more` checks the instruction budget in a third. Writes "passed failed skipped" to the file COUNTS.
+# acceptance.sh COUNTS quick|more: runs a tier's conformance suites against $REGDNS in two concurrent lanes.
+# Writes "passed failed skipped" to the file COUNTS.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # shellcheck source=scripts/lanes.sh
@@ -22,6 +22,4 @@ for lane in 0 1; do
     name=conformance-$((lane + 1))
     start_lane "$name" env "FREE_PORTS=${ports[lane]}" scripts/conformance.sh "$lane_counts/$name" "${suites[@]}"
 done
-# The budget needs a release build. Instruction counts do not depend on load, so it uses the CPU time that is left over.
-if [ "$TIER" = more ]; then start_lane cost nice -n 19 scripts/answer-cost.sh "$lane_counts/cost"; fi
 finish_lanes "$1"

@@ -4,6 +4,7 @@
 # the file COUNTS.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+scripts/install-build.sh
 scripts/install-packages.sh valgrind binutils python3
 options=(--product answercost --scratch-path .build/cost)
 REGDNS_BENCHMARKS=1 CONFIGURATION=release scripts/build.sh "${options[@]}" -Xswiftc -enable-testing

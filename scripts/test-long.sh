@@ -31,6 +31,7 @@ list_stages() {
     "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 "${suites[@]}" etcd cluster health authoritative dashboard limits backup
     "$1" lab 15 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 "${suites[@]}" lab
     "$1" engines 30 env ENGINE_CYCLES=200 "${suites[@]}" engine images container ssdp
+    "$1" cost 10 scripts/answer-cost.sh "$counts"
     "$1" elsewhere 10 scripts/elsewhere.sh "$counts"
     "$1" small 10 scripts/small-server.sh "$counts"
     "$1" bare 25 scripts/bare.sh "$counts"

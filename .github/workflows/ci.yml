@@ -34,6 +34,7 @@ jobs:
         include:
           - { tier: test, command: .ci/run }
           - { tier: test-more, command: make test-more }
+          - { tier: test-cost, command: make test-cost }
     runs-on: ubuntu-24.04
     container:
       image: swift:6.3-bookworm
@@ -61,7 +62,7 @@ jobs:
       fail-fast: false
       matrix:
         stages:
-          - tests properties store conformance lab engines elsewhere
+          - tests properties store conformance lab engines elsewhere small
           - bare memory crash chaos soak
           - sim scale fuzz asan-optimised
           - asan-unit asan-view asan-server
