@@ -70,6 +70,8 @@ class BackupTest(HealthTest):
     def test_a_transition_is_not_a_difference(self):
         self.run_command(self.source, "backup")
         self.stop_backend()
+        # A probe that connects while the backend stops is reset. The next probe then changes the reason once more.
+        wait_for(lambda: "connection refused" in self.source.health("checked")["reason"], "a probe is refused")
         health = self.instance(self.source, "checked")["health"]
         self.assertEqual(self.run_command(self.source, "restore"), "namespace default: 5 unchanged")
         self.assertEqual(self.instance(self.source, "checked")["health"], health)
