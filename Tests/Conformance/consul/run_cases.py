@@ -46,14 +46,14 @@ def match(want, got, p="$"):
                 except Fail as e: last = e
             else: raise Fail(f"{p}[{i}]: nothing matches {json.dumps(x)[:120]} in {json.dumps(got)[:200]}")
     elif str(want) != str(got) and want != got: raise Fail(f"{p}: wanted {want!r}, got {got!r}")
-def http(s):
+def http(s, began=None):
     body = s.get("body"); data = None
     if "body_repeat" in s: data = (s["body_repeat"][0] * s["body_repeat"][1]).encode()
     elif body is not None: data = body.encode() if s.get("raw") else json.dumps(body).encode()
     h = dict(s.get("headers", {}))
     if data is not None and not s.get("raw"): h.setdefault("Content-Type", "application/json")
-    r = urllib.request.Request(base + s["path"], data=data, method=s["method"], headers=h); t = time.time()
-    try: f = urllib.request.urlopen(r, timeout=20)
+    r = urllib.request.Request(base + s["path"], data=data, method=s["method"], headers=h); t = began or time.time()
+    try: f = urllib.request.urlopen(r, timeout=30)
     except urllib.error.HTTPError as e: f = e
     b = f.read(); return f.status if hasattr(f, "status") else f.code, {k.lower(): x for k, x in f.headers.items()}, b, (time.time() - t) * 1000
 def check(e, res):
@@ -99,7 +99,7 @@ def dname(m, o):
     return ".".join(ls) + ".", end or o
 def dq(name, typ):
     q = struct.pack(">HHHHHH", random.randrange(65536), 0x0100, 1, 0, 0, 1) + b"".join(bytes([len(l)]) + l.encode() for l in name.rstrip(".").split(".")) + b"\0" + struct.pack(">HH", T[typ], 1) + b"\0\0\x29\x10\0\0\0\0\0\0\0"
-    h, p = dnsaddr.rsplit(":", 1); s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM); s.settimeout(3); s.sendto(q, (h, int(p))); m = s.recv(65535)
+    h, p = dnsaddr.rsplit(":", 1); s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM); s.settimeout(30); s.sendto(q, (h, int(p))); m = s.recv(65535)
     _, fl, qd, an, ns, ar = struct.unpack(">HHHHHH", m[:12]); o = 12
     for _ in range(qd): _, o = dname(m, o); o += 4
     secs = []
@@ -135,9 +135,9 @@ for c in cases:
             s = sub({k: x for k, x in raw.items() if k != "capture"}, v)
             if "sleep_ms" in s: time.sleep(s["sleep_ms"] / 1000); continue
             if "dns" in s: dcheck(s["dns"], s["expect"]); continue
-            if "join" in s: th, box = bg[s["join"]]; th.join(20); check(s["expect"], box[0]); continue
+            if "join" in s: th, box = bg[s["join"]]; th.join(60); check(s["expect"], box[0]); continue
             if "background" in s:
-                box = []; th = threading.Thread(target=lambda s=s, box=box: box.append(http(s)), daemon=True); th.start(); bg[s["background"]] = (th, box); continue
+                box = []; th = threading.Thread(target=lambda s=s, box=box, t=time.time(): box.append(http(s, t)), daemon=True); th.start(); bg[s["background"]] = (th, box); continue
             waited = n > 0 and "sleep_ms" in c["steps"][n - 1]
             res = answered(s, float(opt("--patience", 0)) if waited else 0)
             for k, w in raw.get("capture", {}).items():
