@@ -43,21 +43,42 @@ class Prometheus:
     """Scrapes each second. Its rules look back over seconds where the real ones do over minutes."""
 
     def __init__(self, folder, targets):
+        self.folder, self.targets, self.is_slow = folder, targets, False
+        self.configure()
+        self.address = ports(1)[0]
+        start("prometheus", f"--config.file={folder}/prometheus.yml", f"--storage.tsdb.path={folder}/data",
+              f"--web.listen-address={self.address}", "--web.enable-lifecycle", "--log.level=warn", folder=folder)
+
+    def configure(self):
+        folder, targets, interval = self.folder, self.targets, "10s" if self.is_slow else "1s"
         text = re.sub(r"for: \w+", "for: 0s", read(ALERTS))
-        text = re.sub(r"\[(\d+)m\]", r"[\1s]", text).replace("[1h]", "[60s]")
+        if not self.is_slow:
+            text = re.sub(r"\[(\d+)m\]", r"[\1s]", text).replace("[1h]", "[60s]")
         with open(f"{folder}/alerts.yaml", "w", encoding="utf-8") as file:
             file.write(text.replace("regdns_store_stale_seconds > 60", "regdns_store_stale_seconds > 1"))
         config = {
-            "global": {"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "500ms"},
+            "global": {"scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": "500ms"},
             "rule_files": [f"{folder}/alerts.yaml"],
             "scrape_configs": [{"job_name": "regdns", "static_configs": [
                 {"targets": [address], "labels": {"instance": name}} for name, address in targets.items()]}],
         }
         with open(f"{folder}/prometheus.yml", "w", encoding="utf-8") as file:
             json.dump(config, file)
-        self.address = ports(1)[0]
-        start("prometheus", f"--config.file={folder}/prometheus.yml", f"--storage.tsdb.path={folder}/data",
-              f"--web.listen-address={self.address}", "--log.level=warn", folder=folder)
+
+    def until(self, condition):
+        """Waits for a result of scraping.
+
+        A scrape's timeout cannot exceed its interval, so a slow machine loses scrapes. If the result is late, this
+        switches to an interval of 10 s and to the rules' real ranges, which also cover the scrapes that were lost.
+        """
+        if not self.is_slow:
+            if result := until(condition, 20):
+                return result
+            self.is_slow = True
+            self.configure()
+            until(lambda: self.get("status/config").get("code") == 200, 60)
+            kit.http_call(self.address, "POST", "/-/reload")
+        return until(condition, 60)
 
     def get(self, path, **fields):
         try:
@@ -134,17 +155,17 @@ class Trouble:
         kit.http_call(self.well.etcd, "GET", "/v2/keys/")
         for name in ("web.skydns.local", "nobody.skydns.local"):
             kit.ask(self.well.dns, name)
-        kit.ask(self.lonely.dns, f"{os.urandom(4).hex()}.example.com", timeout=5)
+        kit.ask(self.lonely.dns, f"{os.urandom(4).hex()}.example.com")
 
     @staticmethod
     def register(server, name, ttl):
         """By the etcd port, which speaks TLS where there is a certificate."""
         scheme = "https" if server.node == "lonely" else "http"
         subprocess.run(
-            ["curl", "--silent", "--insecure", "--max-time", "5", "--request", "PUT", "--data-urlencode",
+            ["curl", "--silent", "--insecure", "--max-time", "30", "--request", "PUT", "--data-urlencode",
              'value={"host":"192.0.2.1"}', "--data", f"ttl={ttl}",
              f"{scheme}://{server.etcd}/v2/keys/skydns/local/skydns/{name}/a"],
-            stdout=subprocess.DEVNULL, check=False, timeout=10)
+            stdout=subprocess.DEVNULL, check=False, timeout=60)
 
 
 EXPECTED = {
@@ -159,16 +180,16 @@ def run(check, folder):
     trouble = Trouble(folder)
     prometheus = Prometheus(folder, trouble.targets)
     # A machine that is busy with other tests may be late with a page now and then.
-    query = "max_over_time(up[1m]) == 1"
+    query = "max_over_time(up[10m]) == 1"
     up = lambda: len(prometheus.get("query", query=query).get("data", {}).get("result", []))  # noqa: E731
-    check("Prometheus scrapes all servers", until(lambda: up() == len(trouble.targets), 30), up())
+    check("Prometheus scrapes all servers", prometheus.until(lambda: up() == len(trouble.targets)), up())
     trouble.begin()
 
     def all_ring():
         trouble.go_on()
         return prometheus.rung() >= EXPECTED
 
-    until(all_ring, 40)
+    prometheus.until(all_ring)
     seen = prometheus.rung()
     for alert, instance in sorted(EXPECTED):
         check(f"{alert} rings for the server {instance}", (alert, instance) in seen, sorted(seen))
@@ -207,7 +228,7 @@ def dashboard(check, prometheus, trouble):
         silent, wrong = [], []
         for panel in panels:
             for target in panel["targets"]:
-                query = target["expr"].replace("$__rate_interval", "30s")
+                query = target["expr"].replace("$__rate_interval", "5m" if prometheus.is_slow else "30s")
                 query = query.replace("$job", ".*").replace("$instance", ".*")
                 reply = prometheus.get("query", query=query)
                 if reply.get("status") != "success":
@@ -221,7 +242,7 @@ def dashboard(check, prometheus, trouble):
         return not any(faults())
 
     # What has just happened shows after two more looks at the servers.
-    until(is_complete, 30)
+    prometheus.until(is_complete)
     silent, wrong = faults()
     check(f"Prometheus understands the queries of {len(panels)} panels", not wrong, wrong)
     check("each of them gives series", not silent, silent)
