@@ -7,6 +7,7 @@ the server and checks that every reply on a client socket that follows a journal
 import argparse
 import os
 import re
+import select
 import shlex
 import signal
 import socket
@@ -25,20 +26,21 @@ ap.add_argument("--count", type=int, default=20)
 a = ap.parse_args()
 out = tempfile.mktemp(suffix=".strace")
 p = subprocess.Popen(["strace", "-f", "-yy", "-s", "64", "-e", "trace=write,writev,pwrite64,pwritev,pwritev2,fsync,fdatasync,sync_file_range,sendto,sendmsg,openat", "-o", out] + shlex.split(a.start),
-                     start_new_session=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-for _ in range(400):
-    try:
-        s = socket.create_connection((a.host, a.port), 2)
-        break
-    except OSError:
-        time.sleep(.05)
-time.sleep(1)
+                     start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
 try:
+    if not (select.select([p.stdout], [], [], 120)[0] and p.stdout.readline().startswith(b"regdns ready ")):
+        sys.exit("the server did not become ready")
+    s = socket.create_connection((a.host, a.port), 60)
     for i in range(a.count):
         s.sendall(a.send.replace("\\r", "\r").replace("\\n", "\n").replace("{n}", str(i)).encode())
         s.recv(65536)
     s.close()
-    time.sleep(.3)
+    # strace may log a reply after the client has received it.
+    deadline = time.monotonic() + 60
+    while len(re.findall(r"<TCP:\[[^>]*:%d->" % a.port, open(out, errors="replace").read())) < a.count:
+        if time.monotonic() > deadline:
+            sys.exit("the trace has fewer than %d replies" % a.count)
+        time.sleep(.05)
 finally:
     os.killpg(p.pid, signal.SIGKILL)
     p.wait()
