@@ -3,14 +3,18 @@
 import socket
 import struct
 import subprocess
+import sys
 import threading
 from collections import namedtuple
+from pathlib import Path
 
 import dnsraw
 from servers import ServerTest, wait_for
 
 # The paths of three PEM files.
 Certificate = namedtuple("Certificate", "ca cert key")
+FREE_PORTS = Path(__file__).resolve().parents[3] / "scripts/free-ports.py"
+issued_ports = set()
 
 
 def record(name, record_type, data, ttl=60):
@@ -34,10 +38,15 @@ def addresses(message):
 
 
 def unused_port():
-    """Returns a loopback port that the kernel chose, for a program that cannot report the one it binds."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """Returns a new loopback port, for a program that cannot report the one it binds.
+
+    The port is below the ephemeral range, so the kernel does not assign it to another socket in the meantime.
+    """
+    while True:
+        port = int(subprocess.check_output([sys.executable, "-S", FREE_PORTS, "1"], timeout=60))
+        if port not in issued_ports:
+            issued_ports.add(port)
+            return port
 
 
 class Upstream:
@@ -96,14 +105,14 @@ class Unbound:
         with open(self.directory / "unbound.log", "wb") as log:
             command = ["/usr/sbin/unbound", "-d", "-c", self.directory / "unbound.conf"]
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        wait_for(lambda: "start of service" in self.log() or self.process.poll() is not None, "Unbound has started")
+        wait_for(lambda: "start of service" in self.log() or self.process.poll() is not None, "Unbound has started", 60)
         if self.process.poll() is not None:
             raise AssertionError(f"Unbound exited:\n{self.log()}")
         return self
 
     def stop(self):
         self.process.terminate()
-        self.process.wait(20)
+        self.process.wait(60)
 
     def log(self):
         return (self.directory / "unbound.log").read_text()
@@ -144,5 +153,5 @@ class ResolverTest(ServerTest):
             "-subj /CN=test-server -keyout server.key -out server.pem -CA ca.pem -CAkey ca.key "
             f"-addext basicConstraints=CA:FALSE -addext subjectAltName={names}",
         ):
-            subprocess.run(f"{request} {options}".split(), cwd=directory, check=True, capture_output=True, timeout=20)
+            subprocess.run(f"{request} {options}".split(), cwd=directory, check=True, capture_output=True, timeout=60)
         return Certificate(*(str(directory / name) for name in ("ca.pem", "server.pem", "server.key")))
