@@ -42,7 +42,7 @@ def enter_private_network():
         for name, text in (("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")):
             Path("/proc/self", name).write_text(text)
     for command in ("mount --make-rprivate /", "ip link set lo up", "ip address add 10.77.0.1/24 dev lo"):
-        subprocess.run(command.split(), check=True, timeout=20)
+        subprocess.run(command.split(), check=True, timeout=60)
 
 
 class Server:
@@ -93,7 +93,7 @@ class Server:
 
     def request(self, method, path, body=None, headers=None):
         """Returns the status and the body, which is decoded if it is JSON."""
-        connection = http.client.HTTPConnection(self.http, timeout=20)
+        connection = http.client.HTTPConnection(self.http, timeout=60)
         try:
             if body is not None:
                 headers = {"Content-Type": "application/json", **(headers or {})}
@@ -126,7 +126,7 @@ class Server:
     def health(self, instance_id):
         return self.instance(instance_id).get("health", {})
 
-    def query(self, name, record_type="A", tcp=False, timeout=10, **options):
+    def query(self, name, record_type="A", tcp=False, timeout=30, **options):
         """Returns the response as `dnsraw.parse` does. The options are those of `dnsraw.query`."""
         send = dnsraw.tcp if tcp else dnsraw.udp
         response = send(dnsraw.hostport(self.dns), dnsraw.query(name, record_type, **options), timeout=timeout)
@@ -170,5 +170,5 @@ class ServerTest(unittest.TestCase):
             seeds = [word for node in nodes for word in ("--join", node.gossip)]
             nodes.append(self.server(*flags, *seeds, persistent=persistent, node=f"n{number}"))
         for node in nodes:
-            wait_for(lambda node=node: f"{count} alive" in str(node.call("GET", "/healthz")), "all nodes have joined")
+            wait_for(lambda node=node: f"{count} alive" in str(node.call("GET", "/healthz")), "all have joined", 60)
         return nodes

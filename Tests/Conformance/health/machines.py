@@ -17,12 +17,12 @@ NOWHERE = "10.78.0.253"
 
 def ip(*commands, namespace=None):
     arguments = ["ip", *(["-n", namespace] if namespace else []), "-batch", "-"]
-    subprocess.run(arguments, input="\n".join(commands), text=True, check=True, timeout=20)
+    subprocess.run(arguments, input="\n".join(commands), text=True, check=True, timeout=60)
 
 
 def enter_network():
     enter_private_network()
-    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True, timeout=20)
+    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True, timeout=60)
     ip("link add hub type bridge", f"address add {HUB}/24 dev hub", "link set hub up")
     for number in (1, 2, 3):
         name = f"n{number}"

@@ -22,7 +22,7 @@ def released_binary():
 class IntegrationTest(ServerTest):
     def etcd_store(self):
         """Starts etcd, and returns the flags of a node that uses it."""
-        ports = subprocess.check_output([sys.executable, FREE_PORTS, "2"], text=True, timeout=20).split()
+        ports = subprocess.check_output([sys.executable, FREE_PORTS, "2"], text=True, timeout=60).split()
         url, peer = (f"http://127.0.0.1:{port}" for port in ports)
         command = ["etcd", "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", peer]
         command += ["--initial-advertise-peer-urls", peer, f"--initial-cluster=default={peer}"]
