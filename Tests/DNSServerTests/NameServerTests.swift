@@ -60,8 +60,13 @@ import Testing
             return message.isEmpty ? [] : [message]
         } _: { server in
             var client = NameServer(server.address)
-            client.attemptTimeout = .milliseconds(500)
-            let error = await #expect(throws: NameServer.Failure.self) { try await client.query(Self.question()) }
+            // The short timeout applies only to the exchange that must reach it.
+            let isSilent = message?.isEmpty == true
+            client.attemptTimeout = isSilent ? .milliseconds(500) : .seconds(30)
+            let question = try Self.question()
+            let error = await #expect(throws: NameServer.Failure.self) {
+                try await isSilent ? client.query(question, over: .tcp) : client.query(question)
+            }
             #expect(error?.description.hasPrefix(why) == true && error?.transport == .tcp)
         }
     }

@@ -3,6 +3,7 @@ import EtcdMessages
 import Foundation
 import GRPC
 import HTTPServer
+import RegdnsTestKit
 import RegistryStore
 import Testing
 
@@ -23,6 +24,13 @@ struct ProxiedDirectoryTests {
             try await node.fixture.untilEqual(probe)
             await node.stop()
         }
+    }
+
+    /// Runs `body` with two nodes and a TTL of at least `seconds`.
+    private func withNodes(
+        ttl seconds: Int, _ body: (ProxyFixture, ProxyFixture, EtcdProbe, RealDeadline) async throws -> Void
+    ) async throws {
+        try await RealDeadline.run(seconds: seconds) { ttl in try await withNodes { try await body($0, $1, $2, ttl) } }
     }
 
     private let directory = "/skydns/local/skydns/d"
@@ -111,17 +119,19 @@ struct ProxiedDirectoryTests {
 
     @Test("A directory expires with its contents in one transaction, whichever node wrote them")
     func expiry() async throws {
-        try await withNodes { one, other, probe in
+        try await withNodes(ttl: 2) { one, other, probe, ttl in
             let events = try await watch(other, path())
-            let made = try await one.http(.put, path("/t"), "dir=true&ttl=2")
-            #expect(made.value("node", "ttl") == "2")
+            let (made, below) = try await ttl.meet {
+                let made = try await one.http(.put, path("/t"), "dir=true&ttl=\(ttl.seconds)")
+                try await catchUp(other, with: made)
+                _ = try await other.http(.put, path("/t/a"), "value=1")
+                _ = try await other.http(.put, path("/t/b/c"), "value=1&ttl=100")
+                let deep = try await one.http(.put, path("/t/deep"), "dir=true&ttl=60")
+                try await catchUp(other, with: deep)
+                return (made, try await watch(other, path("/t/deep")))
+            }
+            #expect(made.value("node", "ttl") == "\(ttl.seconds)")
             #expect(try await line(events).hasPrefix(#"{"action":"set","node":{"key":"\#(directory)/t","dir":true"#))
-            try await catchUp(other, with: made)
-            _ = try await other.http(.put, path("/t/a"), "value=1")
-            _ = try await other.http(.put, path("/t/b/c"), "value=1&ttl=100")
-            let deep = try await one.http(.put, path("/t/deep"), "dir=true&ttl=60")
-            try await catchUp(other, with: deep)
-            let below = try await watch(other, path("/t/deep"))
             let result = try await line(below)
             #expect(result.hasPrefix(#"{"action":"expire","node":{"key":"\#(directory)/t","dir":true"#), "\(result)")
             #expect(result.contains(#""prevNode":{"key":"\#(directory)/t","dir":true,"expiration":""#))
@@ -135,38 +145,46 @@ struct ProxiedDirectoryTests {
 
     @Test("A directory that expired while no node was running is removed when one starts")
     func expiryWhileAway() async throws {
-        let cluster = try await EtcdCluster(1)
-        let probe = EtcdProbe(cluster.members[0])
-        let one = try await ProxyFixture([cluster.members[0].endpoint])
-        try await one.fixture.untilLive()
-        _ = try await one.http(.put, path("/t"), "dir=true&ttl=1")
-        _ = try await one.http(.put, path("/t/a"), "value=1")
-        await one.stop()
-        try await Task.sleep(for: .milliseconds(1200))
-        #expect(try await probe.range(directory).kvs.count == 1)
-        let later = try await ProxyFixture([cluster.members[0].endpoint])
-        try await later.fixture.until("the end") { try await probe.range(directory).kvs.isEmpty }
-        try await later.fixture.untilEqual(probe)
-        await later.stop()
+        try await RealDeadline.run(seconds: 1) { ttl in
+            let cluster = try await EtcdCluster(1)
+            let probe = EtcdProbe(cluster.members[0])
+            let one = try await ProxyFixture([cluster.members[0].endpoint])
+            try await one.fixture.untilLive()
+            try await ttl.meet {
+                _ = try await one.http(.put, path("/t"), "dir=true&ttl=\(ttl.seconds)")
+                _ = try await one.http(.put, path("/t/a"), "value=1")
+                await one.stop()
+            }
+            try await ttl.pass()
+            #expect(try await probe.range(directory).kvs.count == 1)
+            let later = try await ProxyFixture([cluster.members[0].endpoint])
+            try await later.fixture.until("the end") { try await probe.range(directory).kvs.isEmpty }
+            try await later.fixture.untilEqual(probe)
+            await later.stop()
+        }
     }
 
     @Test("Another node can change or remove a directory's TTL")
     func update() async throws {
-        try await withNodes { one, other, _ in
-            let made = try await one.http(.put, path("/t"), "dir=true&ttl=1")
-            try await catchUp(other, with: made)
-            let longer = try await other.http(.put, path("/t"), "dir=true&prevExist=true&ttl=50")
-            #expect(longer.value("action") == "update" && longer.value("node", "ttl") == "50")
+        try await withNodes(ttl: 1) { one, other, _, ttl in
+            let (made, longer) = try await ttl.meet {
+                let made = try await one.http(.put, path("/t"), "dir=true&ttl=\(ttl.seconds)")
+                try await catchUp(other, with: made)
+                let longer = try await other.http(.put, path("/t"), "dir=true&prevExist=true&ttl=500")
+                try await catchUp(one, with: longer)
+                return (made, longer)
+            }
+            #expect(longer.value("action") == "update" && longer.value("node", "ttl") == "500")
             #expect(longer.value("node", "createdIndex") == made.value("node", "createdIndex"))
-            #expect(longer.value("prevNode", "ttl") == "1")
-            try await Task.sleep(for: .milliseconds(1300))
+            #expect((1...ttl.seconds).contains(try #require(longer.value("prevNode", "ttl").flatMap(Int.init))))
+            try await ttl.pass()
             let left = try await one.http(.get, path("/t")).value("node", "ttl").flatMap(Int.init)
-            #expect((40...49).contains(try #require(left)))
+            #expect((400...499).contains(try #require(left)))
             let events = try await watch(one, path("/t"), "")
-            let refreshed = try await other.http(.put, path("/t"), "dir=true&prevExist=true&ttl=70&refresh=true")
+            let refreshed = try await other.http(.put, path("/t"), "dir=true&prevExist=true&ttl=700&refresh=true")
             try await catchUp(one, with: refreshed)
             let renewed = try await one.http(.get, path("/t")).value("node", "ttl").flatMap(Int.init)
-            #expect((60...70).contains(try #require(renewed)))
+            #expect((600...700).contains(try #require(renewed)))
             let stays = try await other.http(.put, path("/t"), "prevExist=true")
             // A refresh does not notify watches.
             let line = try await line(events)

@@ -245,17 +245,23 @@ struct ListenerTests {
     }
 
     @Test func slowClientsTimeOut() async throws {
-        var limits = HTTPLimits()
-        limits.headTimeout = .milliseconds(30)
-        limits.bodyTimeout = .milliseconds(30)
-        limits.idleTimeout = .milliseconds(30)
-        try await withServer(limits: limits) { server in
-            #expect(try await RawClient.exchange(port: server.port, []) == "")
-            #expect(try await RawClient.exchange(port: server.port, ["GET / HTTP/1.1\r\nX: "]) == "")
+        // One short timeout per server, so that the others cannot end a valid request on a slow machine.
+        var (slowHead, slowBody, idleClient) = (HTTPLimits(), HTTPLimits(), HTTPLimits())
+        slowHead.headTimeout = .milliseconds(30)
+        slowBody.bodyTimeout = .milliseconds(30)
+        idleClient.idleTimeout = .milliseconds(30)
+        try await withServer(limits: slowHead) { server in
+            let silent = try await RawClient.exchange(port: server.port, [])
+            let partial = try await RawClient.exchange(port: server.port, ["GET / HTTP/1.1\r\nX: "])
+            #expect(silent == "" && partial == "")
             #expect(server.counters.total(.headTimeout) == 2)
+        }
+        try await withServer(limits: idleClient) { server in
             let idle = try await RawClient.exchange(port: server.port, [Self.get("/open")])
             #expect(idle.hasPrefix("HTTP/1.1 200"))
             #expect(server.counters.total(.idleTimeout) == 1)
+        }
+        try await withServer(limits: slowBody) { server in
             let body = try await RawClient.exchange(
                 port: server.port, ["POST /echo/x HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n"])
             #expect(body.hasPrefix("HTTP/1.1 408"))

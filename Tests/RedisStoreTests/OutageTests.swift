@@ -41,10 +41,12 @@ import Testing
     @Test func aHungRedisCountsAsAnOutage() async throws {
         let redis = try await RedisProcess()
         let fixture = try await RedisFixture(redis) {
-            $0.server.responseTimeout = .milliseconds(300)
-            $0.server.connectTimeout = .milliseconds(300)
+            $0.server.responseTimeout = .seconds(1)
+            $0.server.connectTimeout = .seconds(1)
         }
-        try await fixture.store.apply([fixture.registration("s", "a")])
+        // On a slow machine, a healthy Redis can miss these timeouts too.
+        try await fixture.until("a write") { (try? await fixture.store.apply([fixture.registration("s", "a")])) != nil }
+        try await fixture.untilLive()
         redis.pause()
         await #expect(throws: RegistryError.self) { try await fixture.store.apply([fixture.registration("s", "b")]) }
         try await fixture.until("a loss") { fixture.store.status.staleSeconds != nil }

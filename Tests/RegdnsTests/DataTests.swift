@@ -2,6 +2,7 @@ import Foundation
 import HTTPClient
 import NIOHTTP1
 import RegdnsTestKit
+import Synchronization
 import Testing
 
 @testable import CommandSupport
@@ -76,6 +77,14 @@ struct DataTests {
         let folder = try TemporaryFolder()
         let flags = ["--data-dir", folder.path, "--sync", sync]
         let first = try await RunningServer(flags)
+        let total = Mutex(0)
+        let totalAtKill = 200
+        let countWrite: @Sendable () -> Void = {
+            total.withLock { total in
+                total += 1
+                if total == totalAtKill { first.process.signal(SIGKILL) }
+            }
+        }
         let acknowledged = try await withThrowingTaskGroup(of: [String].self) { group in
             for writer in 0..<4 {
                 group.addTask {
@@ -84,16 +93,15 @@ struct DataTests {
                         let path = "/some/\(writer)/\(count)"
                         guard let reply = try? await Self.put(first, path, "x"), reply.status == 201 else { break }
                         done.append(path)
+                        countWrite()
                     }
                     return done
                 }
             }
-            try await Task.sleep(for: .milliseconds(700))
-            first.process.signal(SIGKILL)
             return try await group.reduce(into: []) { $0 += $1 }
         }
+        try #require(acknowledged.count >= totalAtKill)
         _ = try await first.process.end()
-        #expect(acknowledged.count > 20)
         let second = try await RunningServer(flags)
         for path in acknowledged { #expect(try await second.get("/v2/keys\(path)") == 200, "\(path)") }
         try await Self.stop(second)
@@ -101,20 +109,28 @@ struct DataTests {
 
     @Test("A restart resets a lease to its full length, and it then expires without renewal")
     func lease() async throws {
-        let folder = try TemporaryFolder()
-        let flags = ["--data-dir", folder.path, "--lease-min", "1s"]
-        let first = try await RunningServer(flags)
-        let added = try await first.run("add", "web", "10.0.0.7:8000", "--lease", "3s")
-        #expect(added.status == 0, "\(added.errors)")
-        try await Self.stop(first, SIGKILL)
-        try await Task.sleep(for: .seconds(3))
-        let second = try await RunningServer(flags)
-        #expect(try await second.run("lookup", "web.skydns.local").output == "10.0.0.7\n")
-        try await Self.wait { try await second.run("lookup", "web.skydns.local").output.isEmpty }
-        try await Self.stop(second)
-        let third = try await RunningServer(flags)
-        #expect(try await third.run("lookup", "web.skydns.local").output.isEmpty)
-        try await Self.stop(third)
+        try await RealDeadline.run(seconds: 3) { lease in
+            let folder = try TemporaryFolder()
+            let flags = ["--data-dir", folder.path, "--lease-min", "1s"]
+            let first = try await RunningServer(flags)
+            let added = try await lease.meet {
+                let added = try await first.run("add", "web", "10.0.0.7:8000", "--lease", "\(lease.seconds)s")
+                try await Self.stop(first, SIGKILL)
+                return added
+            }
+            #expect(added.status == 0, "\(added.errors)")
+            try await lease.pass()
+            let (second, lookup) = try await lease.meet {
+                let second = try await RunningServer(flags)
+                return (second, try await second.run("lookup", "web.skydns.local"))
+            }
+            #expect(lookup.output == "10.0.0.7\n")
+            try await Self.wait { try await second.run("lookup", "web.skydns.local").output.isEmpty }
+            try await Self.stop(second)
+            let third = try await RunningServer(flags)
+            #expect(try await third.run("lookup", "web.skydns.local").output.isEmpty)
+            try await Self.stop(third)
+        }
     }
 
     @Test("The log, /healthz and the metrics report the data directory and sync mode")

@@ -75,7 +75,7 @@ final class Inbox: GossipApplication {
     }
 
     func wait(_ what: String, until isThere: @escaping @Sendable (Content) -> Bool) async throws {
-        try await within(.seconds(10), what) { [self, news] in
+        try await within(.seconds(25), what) { [self, news] in
             if content.withLock({ isThere($0) }) { return }
             for await _ in news where content.withLock({ isThere($0) }) { return }
         }
@@ -103,7 +103,7 @@ struct TestNode: Sendable {
 
     /// Waits until the node's member list satisfies the condition.
     func wait(
-        _ what: String, within timeLimit: Duration = .seconds(10),
+        _ what: String, within timeLimit: Duration = .seconds(25),
         until isThere: @escaping @Sendable ([Member]) -> Bool
     ) async throws {
         let node = node
@@ -119,14 +119,14 @@ struct TestNode: Sendable {
     }
 
     func wait(
-        for name: NodeName, toBe state: NodeState, within timeLimit: Duration = .seconds(10)
+        for name: NodeName, toBe state: NodeState, within timeLimit: Duration = .seconds(25)
     ) async throws {
         try await wait("\(name) is \(state)", within: timeLimit) { members in
             members.contains { $0.name == name && $0.state == state }
         }
     }
 
-    func wait(forAlive count: Int, within timeLimit: Duration = .seconds(10)) async throws {
+    func wait(forAlive count: Int, within timeLimit: Duration = .seconds(25)) async throws {
         try await wait("\(count) alive", within: timeLimit) { members in
             members.count { $0.state == .alive } == count
         }

@@ -102,7 +102,7 @@ struct SyncNode: Sendable {
 
     func wait(_ what: String, until isThere: @escaping @Sendable (SyncCounters) -> Bool) async throws {
         let sync = sync
-        try await within(.seconds(10), "\(what) of \(node.name)") {
+        try await within(.seconds(25), "\(what) of \(node.name)") {
             while !isThere(sync.counters) { try await Task.sleep(for: .milliseconds(5)) }
         }
     }

@@ -26,7 +26,7 @@ package final class ChildProcess: Sendable {
     ///
     /// - Throws: `SubprocessError` when it cannot be started.
     package init(
-        _ path: String, _ arguments: [String], environment: [String: String], timeLimit: Duration = .seconds(30)
+        _ path: String, _ arguments: [String], environment: [String: String], timeLimit: Duration = .seconds(90)
     ) async throws {
         let (output, errors, status) = (output, errors, OutputBuffer())
         self.timeLimit = timeLimit
@@ -50,6 +50,7 @@ package final class ChildProcess: Sendable {
                         try await group.waitForAll()
                     }
                 }
+                Self.reportCrash(of: path, result.terminationStatus, errors: errors.text)
                 switch result.terminationStatus {
                 case .exited(let code): status.add(Data("\(code)".utf8))
                 case .signaled(let signal): status.add(Data("\(128 + signal)".utf8))
@@ -63,6 +64,17 @@ package final class ChildProcess: Sendable {
         var pids = started.makeAsyncIterator()
         guard let pid = try await pids.next() else { throw CancellationError() }
         self.pid = pid
+    }
+
+    /// Logs a crash, which the test itself may see only as a closed connection. The test scripts look for this line.
+    private static func reportCrash(of path: String, _ status: TerminationStatus, errors: String) {
+        let signals: [Int32] = [SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV]
+        // A test may kill the process while it is still printing its backtrace.
+        let messages: [String] = ["Fatal error", "*** Signal", "Sanitizer"]
+        guard signals.contains(where: { status == .signaled($0) }) || messages.contains(where: errors.contains) else {
+            return
+        }
+        FileHandle.standardError.write(Data("error: the program crashed: \(path): \(status)\n\(errors)\n".utf8))
     }
 
     /// Sends a signal, unless the process has exited.
