@@ -14,20 +14,13 @@ if [ "$tier" != quick ]; then
 fi
 if [ "$tier" = long ]; then packages+=(protobuf-compiler serf gcc libc6-dev); fi
 scripts/install-packages.sh "${packages[@]}"
-
-for list in "${requirements[@]}"; do
-    if ! cmp --silent "$list" ".venv/${list##*/}"; then
-        echo "== installing the Python packages of $list into .venv"
-        [ -x .venv/bin/pip ] || python3 -m venv --clear .venv
-        .venv/bin/pip install --quiet --disable-pip-version-check --requirement "$list"
-        cp "$list" .venv
-    fi
-done
+scripts/install-python.sh "${requirements[@]}"
 [ "$tier" != quick ] || exit 0
 # Clients of Consul: each calls its module `consul`, and so has a folder of its own.
 for client in py-consul==1.8.0 python-consul2==0.1.5; do
     if [ ! -d ".venv/consul/$client" ]; then
-        .venv/bin/pip install --quiet --disable-pip-version-check --target ".venv/consul/$client.new" "$client"
+        .venv/bin/pip install --quiet --disable-pip-version-check --constraint scripts/requirements-more.txt \
+            --target ".venv/consul/$client.new" "$client"
         mv ".venv/consul/$client.new" ".venv/consul/$client"
     fi
 done
