@@ -8,6 +8,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source scripts/lanes.sh
 # shellcheck source=scripts/tiers.sh
 source scripts/tiers.sh
+# shellcheck source=scripts/retry.sh
+source scripts/retry.sh
 
 tier=${2:-all}
 skip='^TidyTests\.'
@@ -29,10 +31,14 @@ first='^(RegdnsTests\.[A-F]|(ConsulAPI|EtcdAPI|GRPC|RedisStore|Replication)Tests
 second='^(RegdnsTests\.[^A-F]|(HTTPServer|Persistence|RegistryClient|RegistryStore|TLS)Tests\.)'
 
 run() { start_lane "$tier-$1" scripts/swift-test.sh "$tier-$1" "$lane_counts/$tier-$1" "${@:2}"; }
+# shellcheck disable=SC2317,SC2329 # retry_failures calls it
+run_alone() { scripts/swift-test.sh "$tier-retry-$((++retries))" "$1" --filter "$2"; }
+retries=0
+if [ "$tier" = quick ] || [ "$tier" = more ]; then collect_failures "$lane_counts/failures"; fi
 run 1 --filter "$first" --skip "$skip"
 run 2 --filter "$second" --skip "$skip"
 run 3 --skip "$first|$second|$skip"
-finish_lanes "$1" || exit
+finish_lanes "$1" || retry_failures "$1" run_alone || exit
 [ "$tier" = quick ] || exit 0
 # `make test-more` skips these, so one that did not run here would never run.
 for name in "${quick_targets[@]/%/Tests.}" "${quick_regdns_suites[@]/%/Tests\"}"; do

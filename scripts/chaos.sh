@@ -10,23 +10,6 @@ release=${CHAOS_RELEASE:-05b2778}
 python=$PWD/.venv/bin/python
 suite=Tests/Conformance/chaos
 
-# Builds the release once, and retains only its binary.
-build_old() {
-    local source=$PWD/.build/old/$release
-    REGDNS_OLD=$PWD/.build/old/regdns-$release
-    [ ! -x "$REGDNS_OLD" ] || return 0
-    if ! git cat-file -e "$release^{commit}" 2>/dev/null; then
-        echo "chaos.sh: the git history lacks $release; run 'git fetch --unshallow', or set REGDNS_OLD" >&2
-        exit 2
-    fi
-    mkdir -p "$source"
-    git archive "$release" | tar -x -C "$source"
-    scripts/install-build.sh
-    (cd "$source" && env -u REGDNS_SCRATCH -u SWIFTPM_BUILD_DIR CONFIGURATION=debug scripts/build.sh --product regdns)
-    mv "$source/.build/debug/regdns" "$REGDNS_OLD"
-    rm -rf "$source"
-}
-
 scripts/install-test.sh
 "$python" -B "$suite/chaos_judge_test.py"
 if [ -z "${REGDNS:-}" ]; then
@@ -34,7 +17,7 @@ if [ -z "${REGDNS:-}" ]; then
     CONFIGURATION=release scripts/build.sh --product regdns
     REGDNS=$PWD/.build/release/regdns
 fi
-[ -n "${REGDNS_OLD:-}" ] || build_old
+[ -n "${REGDNS_OLD:-}" ] || REGDNS_OLD=$(scripts/old-release.sh "$release")
 
 runner=("$python" -B "$suite/run_chaos.py")
 # Without root, a user namespace is enough where the system allows it.

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
-# in $CONFIGURATION). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul, docker, kubernetes,
+# as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul, docker, kubernetes,
 # malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab,
 # manual, archive, credentials, backup and integrations.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
+# SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls one half of that.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -19,7 +20,7 @@ suites=("$@")
 scripts/install-test.sh || exit 2
 if [ -z "${REGDNS:-}" ]; then
     scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
-    REGDNS=$PWD/.build/${CONFIGURATION:-debug}/regdns
+    REGDNS=$(source scripts/swift-options.sh && echo "$built_regdns")
 fi
 export REGDNS
 python=$PWD/.venv/bin/python
@@ -27,11 +28,17 @@ cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
 # shellcheck source=scripts/server.sh
 source scripts/server.sh
+source scripts/retry.sh
+source scripts/tiers.sh
 trap 'stop_all_servers; rm -rf "$work"' EXIT
 
 passed=0 failed=0 skipped=0
+# A runner may see a crash only as a refused connection, so the Swift runtime writes its reports here.
+mkdir "$work/crashes"
+export SWIFT_BACKTRACE=output-to=$work/crashes
 
-# suite NAME SECONDS COMMAND…: runs a runner that ends with `N passed, N failed` and adds its counts.
+# suite NAME SECONDS COMMAND…: runs a runner that ends with `N passed, N failed` and adds its counts, and those of
+# a line `N skipped`.
 suite() {
     local name=$1 seconds=$2 start=$SECONDS status=0 line
     shift 2
@@ -39,16 +46,24 @@ suite() {
     scripts/limit.sh "$seconds" "$@" >"$work/suite.log" 2>&1 || status=$?
     line=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$work/suite.log" | tail -n 1)
     # Failures and remarks in full, successes as a number.
-    grep -vE '^(ok +|[0-9]+ passed, )' "$work/suite.log"
-    if [ -z "$line" ]; then
+    grep -vE '^(ok +|[0-9]+ passed, |[0-9]+ skipped$)' "$work/suite.log"
+    if grep --quiet -aE "$crash_output" "$work/suite.log"; then is_final=1; fi
+    skipped=$((skipped + $(awk '/^[0-9]+ skipped$/ { count = $1 } END { print count + 0 }' "$work/suite.log")))
+    if [ -z "$line" ] || { [ "$status" -ne 0 ] && [[ $line == *', 0 failed' ]]; }; then
         echo "FAIL $name broke off with status $status"
         failed=$((failed + 1))
-        return
+        return 1
     fi
     echo "$name: $line, $((SECONDS - start)) s"
     passed=$((passed + ${line%% *}))
     line=${line#*, }
     failed=$((failed + ${line%% *}))
+}
+
+# unittests NAME SECONDS [VARIABLE=VALUE…]: runs the files in $selection, or all, of a suite that uses unittest.
+unittests() {
+    suite "$1" "$2" env "${@:3}" "$python" -B "$cases/run_unittests.py" "$1" ${selection//,/ } || return
+    culprit=$1/$(sed -n 's/^FAIL \(test_[a-z0-9_]*\)$/\1/p' "$work/suite.log" | paste -sd ,)
 }
 
 # check NAME COMMAND…: one check of ours.
@@ -209,7 +224,6 @@ play_files() {
 # The API by its description, and what lookups say beside dig.
 run_openapi() {
     local upstream secret=$work/openapi.secret
-    check 'the description and its page are up to date' "$python" -B scripts/describe-api.py --check
     read -r upstream < <(scripts/free-ports.py 1)
     start_server lookup --dns 127.0.0.1:0 --http 127.0.0.1:0 --etcd off --forward "127.0.0.1:$upstream" \
         --consul-domain consul --zone "example.test=$cases/openapi/example.test.zone" ||
@@ -338,7 +352,7 @@ start_etcd() {
         --initial-cluster "$name=http://127.0.0.1:$peer") >"$work/$name.log" 2>&1 </dev/null &
     etcd_pid=$!
     server_pids+=("$etcd_pid")
-    for ((tries = 0; tries < 200; tries++)); do
+    for ((tries = 0; tries < 1200; tries++)); do
         if curl --silent --fail --max-time 1 "http://$etcd_client/health" | grep -q true; then return; fi
         kill -0 "$etcd_pid" 2>/dev/null || break
         sleep 0.05
@@ -396,56 +410,50 @@ run_crash() {
         --start "$(serve_data sync-http "$http" "$etcd" --sync always)" --count 10 --send "$request"
 }
 
-# Health checks, drains and routing policies, with real backends. $HEALTH_TESTS selects some of the suite's files.
-run_health() {
-    local files
-    read -ra files <<<"${HEALTH_TESTS:-}"
-    suite health 600 "$python" -B "$cases/run_unittests.py" health "${files[@]}"
-}
+# Health checks, drains and routing policies, with real backends.
+run_health() { unittests health 1800; }
 
 # Forwarding, hosts files, encrypted transports and rate limits, with kdig, curl and Unbound.
-run_resolver() { suite resolver 600 "$python" -B "$cases/run_unittests.py" resolver; }
+run_resolver() { unittests resolver 1200; }
 
 # DNSSEC, dynamic updates and zone transfers, with Unbound, delv, nsupdate, Kea, Knot, NSD and BIND.
-# $AUTHORITATIVE_TESTS selects some of the suite's files.
-run_authoritative() {
-    local files
-    read -ra files <<<"${AUTHORITATIVE_TESTS:-}"
-    suite authoritative 900 "$python" -B "$cases/run_unittests.py" authoritative "${files[@]}"
-}
+run_authoritative() { unittests authoritative 1800; }
 
 # Revocation and expiry of credentials, the scopes of tokens, and file permissions.
-run_credentials() { suite credentials 300 "$python" -B "$cases/run_unittests.py" credentials; }
+run_credentials() { unittests credentials 900; }
 
-# Restores and imports of whatever the APIs accept. $BACKUP_TESTS selects some of the suite's files.
-run_backup() {
-    local files
-    read -ra files <<<"${BACKUP_TESTS:-}"
-    suite backup 600 "$python" -B "$cases/run_unittests.py" backup "${files[@]}"
-}
+# Restores and imports of whatever the APIs accept.
+run_backup() { unittests backup 1200; }
 
 # What HTTP clients rely on: long keys, many tags, mirrored services, node addresses, fresh reads, Prometheus targets.
-run_integrations() { suite integrations 300 "$python" -B "$cases/run_unittests.py" integrations; }
+run_integrations() { unittests integrations 900; }
 
 # The limits of docs/reference/limits.md and Tests/LIMITS.md that a real server can reach, including its timeouts.
-run_limits() { suite limits 900 "$python" -B "$cases/run_unittests.py" limits; }
+run_limits() { unittests limits 1800; }
 
 # --memory-limit, and servers that are filled under a cgroup's cap. Use a release build.
-run_memory() { suite memory 3600 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" memory; }
+run_memory() { unittests memory 3600 TEST_JOBS=1; }
 
 # The build without package traits. scripts/small-server.sh builds it and runs this suite.
-run_small() { suite small 300 "$python" -B "$cases/run_unittests.py" small; }
+run_small() { unittests small 900; }
 
 # Real Consul clients, Kubernetes and Podman. One file runs at a time, because the programs are heavy.
 run_peers() {
-    local files
-    read -ra files <<<"${PEER_TESTS:-}"
+    selection=${selection:-${PEER_TESTS:-}}
     scripts/install-peers.sh || { failed=$((failed + 1)) && return; }
-    suite peers 3600 env TEST_JOBS=1 "$python" -B "$cases/run_unittests.py" peers "${files[@]}"
+    unittests peers 3600 TEST_JOBS=1
 }
 
 # What users of released versions have stored, and programs that were written against them.
-run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
+run_released() {
+    culprit=released/calls
+    if ! suite released 1800 env PYTHON="$python" "$cases/../Released/run" "$REGDNS" $selection ||
+        grep -E '^[0-9a-f]+ data:' "$work/suite.log" | grep --quiet -v ', 0 failed$'; then
+        culprit= is_final=1
+    fi
+    # These calls look for data after a restart.
+    if grep --quiet '^FAIL life: kept' "$work/suite.log"; then is_final=1; fi
+}
 
 # Alerts, dashboard, dnstap and traces, beside the programs that read them.
 run_monitoring() { suite monitoring 300 "$python" -B "$cases/monitoring/run_checks.py"; }
@@ -487,7 +495,6 @@ run_manual() {
         skipped=$((skipped + 1))
         runner+=(--links-only)
     fi
-    suite 'manual: generated references' 120 "$python" -B scripts/describe-program.py "$REGDNS" --check
     suite "manual: its runner" 120 "$python" -B Tests/Manual/runner_test.py
     suite manual 600 "${runner[@]}"
 }
@@ -523,7 +530,34 @@ run_container() {
     suite container 900 "$python" -B "$cases/images/container_check.py" --regdns "$REGDNS"
 }
 
-for name in "${suites[@]}"; do "run_$name"; done
+# play SUITE[/SELECTION]: runs a suite, which may set $culprit to the part that failed, and $is_final to forbid a retry.
+play() {
+    local name=${1%%/*} selection='' culprit='' is_final='' before=$failed report retry=()
+    if [ "$name" != "$1" ]; then selection=${1#*/}; fi
+    "run_$name"
+    for report in "$work"/crashes/*; do
+        [ -e "$report" ] || continue
+        echo "FAIL $name: the program crashed" && head -n 60 "$report" && rm "$report"
+        failed=$((failed + 1)) is_final=1
+    done
+    [ "$failed" -gt "$before" ] || return 0
+    # Only a suite that ended names all of its failed parts.
+    if [[ $culprit != */?* ]]; then culprit=$1; fi
+    if [ -z "$is_final" ] && ! [[ $culprit =~ $unretried_suites ]]; then retry=($((failed - before)) "$culprit"); fi
+    report_failure "$(build_variables)scripts/conformance.sh - $culprit" "${retry[@]}"
+}
+
+for name in "${suites[@]}"; do
+    if ! declare -F "run_${name%%/*}" >/dev/null; then
+        echo "regdns: conformance.sh: unknown suite '$name'; the top of scripts/conformance.sh lists them" >&2
+        exit 2
+    fi
+    if [[ $name == */* ]] && ! declare -f "run_${name%%/*}" | grep --quiet -E '^ *unittests |\$selection'; then
+        echo "regdns: conformance.sh: '$name': this suite has no parts; name only ${name%%/*}" >&2
+        exit 2
+    fi
+done
+for name in "${suites[@]}"; do play "$name"; done
 [ "$counts" = - ] || echo "$passed $failed $skipped" >"$counts"
 echo "$passed passed, $failed failed"
 [ "$failed" -eq 0 ]

@@ -26,6 +26,11 @@ scripts/limit.sh 20 bash -c "$program exit 7" "$work/child"
 check 'a command that ends by itself' 7 $?
 scripts/limit.sh 1 bash -c "$program sleep 60" "$work/child"
 check 'a command that takes too long' 124 $?
+scripts/limit.sh --silent "$work/output" 3 bash -c "$program for _ in {1..25}; do echo; sleep 0.2; done; exit 7" \
+    "$work/child" >"$work/output"
+check 'a long command that keeps printing' 7 $?
+scripts/limit.sh --silent "$work/output" 1 bash -c "$program echo; sleep 60" "$work/child" >"$work/output"
+check 'a command that falls silent' 124 $?
 scripts/limit.sh 20 bash -c "$program sleep 60" "$work/child" &
 while [ ! -s "$work/child" ]; do sleep 0.02; done
 kill -TERM $!

@@ -2,7 +2,13 @@
 # limit.sh SECONDS COMMAND…: runs the command for so long at most; after that the status is 124. However it ends, and also
 # when a signal ends this script, all ends that it has started: `swift build` puts compilers into process groups of their
 # own, which no signal to it reaches. One session holds them all.
+# limit.sh --silent FILE SECONDS COMMAND…: the same, but the time starts again whenever FILE grows.
 set -uo pipefail
+watched=
+if [ "$1" = --silent ]; then
+    watched=$2
+    shift 2
+fi
 seconds=$1
 shift
 signal=
@@ -13,7 +19,15 @@ done
 # In the background a shell lets its commands ignore INT.
 setsid env --default-signal=INT,QUIT "$@" </dev/null &
 session=$!
-sleep "$seconds" &
+await_silence() {
+    local size last=0 silent=0
+    while ((silent++ < seconds)); do
+        sleep 1
+        size=$(stat --format %s "$watched")
+        if [ "$size" != "$last" ]; then last=$size silent=0; fi
+    done
+}
+if [ -n "$watched" ]; then await_silence & else sleep "$seconds" & fi
 clock=$!
 status=0
 wait -n "$session" "$clock" || status=$?

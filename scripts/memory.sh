@@ -18,7 +18,7 @@ export ASAN_OPTIONS=detect_leaks=0:log_path=$reports/report
 # Reports need line numbers.
 export DEBUG_INFO=dwarf
 # The debug builds here optimize no module, so that the sanitizer sees every access.
-export INCREMENTAL=1
+export INCREMENTAL=1 SILENT_SECONDS=${SILENT_SECONDS:-86400}
 
 run_suites() {
     local suites='skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance'

@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source scripts/scratch.sh
 scripts/install-build.sh
 scripts/build.sh --product regdnsPackageTests
-export REGDNS_FRESH_SEEDS=1
+export REGDNS_FRESH_SEEDS=1 SILENT_SECONDS=${SILENT_SECONDS:-86400}
 suites='PropertyTests|MalformedQueryTests|YAMLReaderTests|ZoneFileParserTests|JSONTests|SkyDNSMessageTests'
 suites+='|KeyLayoutTests|HTTPServerTests.ConnectionTests|EtcdAPITests.TextTests|RESPTests.ReaderTests'
 REGDNS_EFFORT=${1:-100} scripts/swift-test.sh properties "${2:-/dev/null}" --filter "$suites"

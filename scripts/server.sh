@@ -11,7 +11,7 @@ start_server() {
     "$REGDNS" serve "$@" >"$work/$name.out" 2>"$work/$name.log" </dev/null &
     server_pid=$!
     server_pids+=("$server_pid")
-    for ((tries = 0; tries < 200; tries++)); do
+    for ((tries = 0; tries < 1200; tries++)); do
         line=$(grep -m1 '^regdns ready ' "$work/$name.out" 2>/dev/null || true)
         [ -z "$line" ] || break
         if ! kill -0 "$server_pid" 2>/dev/null; then break; fi

@@ -8,6 +8,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/scratch.sh
 source scripts/scratch.sh
 seeds=${1:-${SEEDS:-200}}
+# All seeds run in one test, which prints nothing while they pass.
+export SILENT_SECONDS=${SILENT_SECONDS:-86400}
 if [ "${REGDNS_BUILT:-}" != 1 ]; then
     # For a long run, the optimised build saves more time than it takes.
     if [ -n "${NODES:-}" ] || [ "$seeds" -gt 200 ]; then export CONFIGURATION=${CONFIGURATION:-release}; fi

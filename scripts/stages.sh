@@ -2,6 +2,7 @@
 # Stages of a long run: sourced by test.sh and test-long.sh, which set $run_minutes, the time that the whole run may take.
 # Each stage says how many checks passed and failed, and how long it took.
 : "${run_minutes:?}"
+source scripts/retry.sh
 stage_names=() stage_seconds=() stage_passed=() stage_failed=() stage_skipped=()
 # What each stage prints is kept here.
 stage_logs=.build/stages
@@ -10,6 +11,8 @@ mkdir -p "$stage_logs"
 stage_counts=$(mktemp)
 # Lines that tell of failures, of the stages that failed.
 stage_faults=$(mktemp)
+# The lines of the stages that name a flaky test, or the command that repeats a failure.
+stage_commands=$(mktemp)
 # The stage that runs.
 stage_process=
 
@@ -20,7 +23,7 @@ interrupted() {
         kill -TERM "$stage_process"
         wait "$stage_process"
     fi
-    rm -f "$stage_counts" "$stage_faults"
+    rm -f "$stage_counts" "$stage_faults" "$stage_commands"
     printf '\ninterrupted; the next run goes on with what is compiled\n' >&2
     trap - "$1"
     kill -s "$1" $$
@@ -62,7 +65,12 @@ stage() {
     fi
     if [ "$failed" -gt 0 ] || { [ "${CI:-}" = true ] && [ "$skipped" -gt 0 ]; }; then
         grep -E '^ *(✘|↳|FAIL|error|skipped|simulator: |REGDNS_S)|: error: ' "$log" | grep -v ' may  ' |
-            head -n 40 | sed "s/^/$name: /" >>"$stage_faults"
+            awk '!seen[$0]++' | head -n 40 | sed "s/^/$name: /" >>"$stage_faults"
+    fi
+    grep -aE '^(repeat with|flaky): ' "$log" >>"$stage_commands"
+    if [ "$failed" -gt 0 ] && ! grep --quiet -a '^repeat with: ' "$log"; then
+        printf 'repeat with: %s%s\n' "$(build_variables)" "$(printf '%q ' "${@//$stage_counts//dev/null}" | sed 's/ $//')" |
+            tee --append "$stage_commands"
     fi
     if [ "$status" -eq 124 ]; then
         echo "error: $name was stopped after $limit s, with all that it had started; its output is in $log." \
@@ -93,7 +101,10 @@ finish_stages() {
     printf '%-14s %8d %7s %8d %8d %8d\n' total "$total" '' "$passed" "$failed" "$skipped"
     # A long run scrolls away; so what failed is said once more.
     if [ -s "$stage_faults" ]; then printf '\nwhat failed:\n' && cut -c 1-300 "$stage_faults"; fi
-    rm -f "$stage_counts" "$stage_faults"
+    # Each command once, and a flaky test's only as such.
+    awk '{ command = substr($0, index($0, ": ") + 2); if (!(command in line)) order[++count] = command; line[command] = $0 }
+        END { if (count) print ""; for (i = 1; i <= count; i++) print line[order[i]] }' "$stage_commands"
+    rm -f "$stage_counts" "$stage_faults" "$stage_commands"
     if [ "$skipped" -gt 0 ]; then
         echo "$skipped skipped, for the reasons above"
         if [ "${CI:-}" = true ]; then

@@ -5,10 +5,11 @@ test_options=(--configuration "${CONFIGURATION:-debug}" --enable-all-traits --di
 test_options+=(-debug-info-format "${DEBUG_INFO:-none}" -Xswiftc -use-ld=lld)
 # SwiftPM's test discovery needs the index, but only that of the tests.
 test_options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
+unset REGDNS_DEVELOPMENT TEST_BUILD
 if [ "${CONFIGURATION:-debug}" = release ]; then
     # Tests use `@testable import`, which only debug builds allow by default.
     test_options+=(-Xswiftc -enable-testing)
-elif [ -n "${INCREMENTAL:-}" ]; then
+elif [ "${INCREMENTAL:-0}" != 0 ]; then
     # An ordinary debug build, which recompiles only the files that a change affects.
     export TEST_BUILD=${REGDNS_SCRATCH:-.build}/incremental
     test_options+=(--scratch-path "$TEST_BUILD")
@@ -19,3 +20,5 @@ else
     test_options+=(-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
     test_options+=(-Xswiftc -disable-batch-mode -Xswiftc -no-emit-module-separately-wmo)
 fi
+# shellcheck disable=SC2034 # for the script that sources this
+built_regdns=$(realpath --canonicalize-missing --no-symlinks "${TEST_BUILD:-.build}/${CONFIGURATION:-debug}/regdns")

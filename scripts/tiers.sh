@@ -9,13 +9,30 @@ quick_targets=(
 )
 # Most suites of RegdnsTests start many servers, so `make test` runs only these.
 quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload Serve ServiceManager)
+# These compare exact lists of flags, variables, routes and output fields, which many changes must update.
+quick_regdns_suites+=(APIDescription DropInVariable OutputPage SettingValues TenantRoutes)
+
+# The suites of which `make test-more` runs only these files.
+health=health/test_api,test_backup,test_cli,test_consul,test_etcd_watch,test_policies,test_probes
+authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dnssec_forwarding,test_tsig,test_updates
+authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node
+integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
 more_lanes=(
-    'malformed manual health monitoring kubernetes amalgam8-clients authoritative'
-    'openapi redis eureka consul resolver crash docker credentials integrations backup'
+    "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative"
+    "openapi redis eureka consul resolver crash docker credentials $integrations backup/test_restore"
 )
+
+# The tiers retry a failure once (retry.sh), but not in the tests and suites that look for lost data or use seeded input,
+# where one failure in many runs is a real bug. swift-failures.py recognizes the other seeded Swift tests by their source.
+unretried_tests='^((Backup|Fuzzing|Memberlist|Persistence|Simulation)Tests\.'
+unretried_tests+='|ReplicationTests\.(Joining|Overflow|Preservation|Rejoin|Replicator)Tests/'
+unretried_tests+='|RegdnsTests\.(BackupRestore|Data|ExportImport|FullDisk|LosslessExport)Tests/)'
+unretried_suites='^(backup|crash|malformed|openapi)(/|$)'
+# Nothing is retried after output like this.
+crash_output='Fatal error|\*\*\* Signal|Sanitizer|the (server|program) crashed'
 
 # joined SEPARATOR WORD…
 joined() {

@@ -3,7 +3,7 @@
 Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so $TEST_JOBS
 files (default 3) run at once.
 Of the output of a file that passes, only the reasons for skipping and lines such as `measured: …` are shown.
-The last line of the output is `N passed, N failed`.
+The output ends with the lines `N skipped` and `N passed, N failed`.
 """
 
 import os
@@ -18,7 +18,7 @@ FOLDER = SUITES / sys.argv[1]
 
 
 def run(module):
-    """Returns the numbers of passed and failed tests."""
+    """Returns the numbers of passed, failed and skipped tests."""
     command = [sys.executable, "-B", "-m", "unittest", "--verbose", module]
     environment = {**os.environ, "PYTHONPATH": str(SUITES)}
     result = subprocess.run(
@@ -27,17 +27,18 @@ def run(module):
     for reason in re.findall(r"\b(?:skipped ['\"]|measured: ).*", result.stdout):
         print(f"{module}: {reason}")
     passed = len(re.findall(r"(?:^|\.\.\. )ok$", result.stdout, re.MULTILINE))
-    if result.returncode == 0 or "OK (skipped" in result.stdout:
-        return passed, 0
+    skipped = sum(map(int, re.findall(r"^(?:OK|FAILED) \(.*\bskipped=(\d+)", result.stdout, re.MULTILINE)))
+    if result.returncode == 0:
+        return passed, 0, skipped
     print(f"FAIL {module}\n{result.stdout}", flush=True)
-    return passed, max(1, len(re.findall(r"^(?:FAIL|ERROR): ", result.stdout, re.MULTILINE)))
+    return passed, max(1, len(re.findall(r"^(?:FAIL|ERROR): ", result.stdout, re.MULTILINE))), skipped
 
 
 def main():
     modules = sys.argv[2:] or sorted(path.stem for path in FOLDER.glob("test_*.py"))
     with ThreadPoolExecutor(int(os.environ.get("TEST_JOBS", 3))) as pool:
-        passed, failed = map(sum, zip(*pool.map(run, modules), strict=True))
-    print(f"{passed} passed, {failed} failed")
+        passed, failed, skipped = map(sum, zip(*pool.map(run, modules), strict=True))
+    print(f"{skipped} skipped\n{passed} passed, {failed} failed")
     return 1 if failed else 0
 
 

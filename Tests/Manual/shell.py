@@ -94,6 +94,8 @@ class Shell:
         path = os.pathsep.join([str(binaries), str(Path(sys.executable).parent), os.environ["PATH"]])
         environment = {"PATH": path, "HOME": str(home), "TMPDIR": str(scratch), "LANG": "C.UTF-8", "TZ": "UTC"}
         environment |= {"TERM": "xterm", "PAGER": "cat"}
+        if "SWIFT_BACKTRACE" in os.environ:
+            environment["SWIFT_BACKTRACE"] = os.environ["SWIFT_BACKTRACE"]
         self.process = subprocess.Popen(
             # Some containers do not allow a new /proc.
             isolated(["bash", "--norc"], mount_proc=isolation_error(mount_proc=True) is None),

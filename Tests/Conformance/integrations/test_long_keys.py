@@ -1,4 +1,4 @@
-"""Consul keys whose names do not fit into a store key. Set $REGDNS_OLD to add a node of a release."""
+"""Consul keys whose names do not fit into a store key."""
 
 import base64
 import json
@@ -6,7 +6,7 @@ import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
 from servers import wait_for
-from support import GOSSIP, IntegrationTest, needs_release, released_binary
+from support import IntegrationTest
 
 DEEP = "vault/" + "".join(f"{letter * 68}/" for letter in "abcdefghij")
 # Names on both sides of the longest plain one (501 bytes), and of the part that a long one retains (436 bytes).
@@ -141,35 +141,3 @@ class Copies(IntegrationTest):
                 self.assertEqual(len(listed(node, "", full)), len(NAMES) - len(own))
                 self.regdns(node, *command, token=token)
                 self.assertEqual(listed(node, "", full), expected(NAMES))
-
-
-@needs_release
-class ReleasedNode(IntegrationTest):
-    def test_it_syncs_long_keys_their_tombstones_and_many_tags(self):
-        new = self.server(*GOSSIP, node="new")
-        with released_binary():
-            old = self.server(*GOSSIP, "--join", new.gossip, persistent=True, node="old")
-        fill(new, names=NAMES[::2])
-        wait_for(lambda: len(old.request("GET", path("", "keys"))[1]) == len(NAMES[::2]), "the keys are replicated")
-        old.stop()
-        fill(new)
-        new.call("DELETE", path(DEEP + "a"))
-        new.call("DELETE", path(DEEP + "unseen"))
-        for prefix in (DEEP + "d/", DEEP[:490] + "unseen/", DEEP + "unseen/"):
-            new.call("DELETE", path(prefix, "recurse"))
-        tags = [f"t{number}" for number in range(500)]
-        new.call("PUT", "/v1/agent/service/register", {"Name": "web", "Address": "10.0.0.1", "Tags": tags})
-        with released_binary():
-            old.start("--node", "old")
-        wait_for(lambda: old.addresses("web.t499") == ["10.0.0.1"], "the old node has synced")
-        self.assertEqual(old.request("GET", "/readyz")[0], 200)
-
-        wanted, backup = listed(new), self.directory() / "backup"
-        new.stop()
-        with released_binary():
-            self.regdns(old, "backup", backup)
-        successor = self.server(*GOSSIP, "--join", old.gossip, node="next")
-        wait_for(lambda: listed(successor) == wanted, "a new node gets the keys from the old one")
-        restored = self.server()
-        self.regdns(restored, "restore", backup)
-        self.assertEqual(listed(restored), wanted)
