@@ -1,13 +1,14 @@
 # Every target installs what it needs (scripts/install-*.sh) and works from a fresh clone.
 # CONFIGURATION: debug (the development build, and the default) or release, for `make run` and the tests.
+# INCREMENTAL=1: use the incremental build for them instead, as `make unit` does.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help run release check unit test test-more test-long test-cost test-peers bench fuzz sim conformance lint format install package image
+.PHONY: help run release check unit test test-more test-long test-cost test-peers bench fuzz sim conformance lint format generate install package image
 
 help:
 	@echo 'make run          build a development binary and start a server with the sample zone'
 	@echo 'make release      build the optimized binary, .build/release/regdns'
-	@echo 'make check        run the linters, the format check and the tidy tests'
+	@echo 'make check        run the checks that need no build: lint, format, tidy tests, links, generated files'
 	@echo 'make unit T=NAME  build and test one module (FILTER=regex selects tests)'
 	@echo 'make test         run make check, and the tests that cover every feature'
 	@echo 'make test-more    run the second tier of tests'
@@ -20,6 +21,7 @@ help:
 	@echo 'make sim          run the cluster simulator with new random seeds (SEEDS=n, default 200; or NODES=n)'
 	@echo 'make lint         lint Python and shell files, and type-check Python source'
 	@echo 'make format       format the Swift sources in place'
+	@echo 'make generate     rewrite all generated files, such as the reference pages'
 	@echo 'make image        build the container image as .build/package/regdns-image.tar'
 	@echo 'make install      install the binary, systemd units, man pages and completions in $$PREFIX (default /usr/local)'
 	@echo 'make package      build a Debian package and a tarball in .build/package'
@@ -71,6 +73,9 @@ lint:
 format:
 	@swift format --in-place --parallel --recursive Package.swift Sources Tests
 	@echo 'formatted Package.swift, Sources and Tests'
+
+generate:
+	@scripts/generate.sh
 
 install:
 	@scripts/install-regdns.sh

@@ -1,22 +1,34 @@
 #!/usr/bin/env bash
-# check.sh [COUNTS]: runs the linters, the Swift format check and the tidy tests concurrently. None of them compiles the
-# product. Writes "passed failed skipped" to the file COUNTS.
+# check.sh [COUNTS]: runs the checks that do not compile the product, concurrently: the linters, the Swift format check,
+# the tidy tests, the links and the generated files. Writes "passed failed skipped" to the file COUNTS.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
-if [ "${1:-}" = --format ]; then
-    swift format lint --strict --parallel --recursive Package.swift Sources Tests || exit
-    echo 'format: ok'
-    echo '1 0 0' >"$2"
+# shellcheck source=scripts/retry.sh
+source scripts/retry.sh
+# check.sh --one NAME COUNTS COMMAND…: runs a command as one check, and shows its output only if it fails.
+if [ "${1:-}" = --one ]; then
+    if output=$("${@:4}" 2>&1); then
+        echo "$2: ok"
+        echo '1 0 0' >"$3"
+    else
+        grep -v '^ok ' <<<"$output"
+        echo "FAIL $2"
+        report_failure "${*:4}"
+        echo '0 1 0' >"$3"
+    fi
     exit
 fi
 # Two lanes cannot run apt at the same time.
-scripts/install-build.sh && scripts/install-packages.sh python3 python3-venv || exit
+scripts/install-build.sh && scripts/install-python.sh scripts/requirements.txt || exit
 # shellcheck source=scripts/lanes.sh
 source scripts/lanes.sh
+one() { start_lane "$1" scripts/check.sh --one "$1" "$lane_counts/$1" "${@:2}"; }
 start_lane lint scripts/lint.sh "$lane_counts/lint"
-start_lane format scripts/check.sh --format "$lane_counts/format"
-# The tidy tests use the directory of the development build, where `make test` needs the same packages.
-start_lane tidy env FILTER= INCREMENTAL= scripts/unit.sh Tidy "$lane_counts/tidy"
+one format swift format lint --strict --parallel --recursive Package.swift Sources Tests
+one links .venv/bin/python -B Tests/Manual/run.py --links-only
+one generated scripts/generate.sh --check api alerts protobuf
+# The tidy tests use the same directory as `make test`, which needs the same packages.
+start_lane tidy env FILTER= "INCREMENTAL=${INCREMENTAL:-0}" scripts/unit.sh Tidy "$lane_counts/tidy"
 counts=${1:-$lane_counts/total}
 finish_lanes "$counts"
 read -r passed failed _ <"$counts"

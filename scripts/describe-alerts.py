@@ -53,7 +53,7 @@ def main() -> int:
     if not options.check:
         page.write_text(text, encoding="utf-8")
     elif not page.exists() or page.read_text(encoding="utf-8") != text:
-        print(f"{PAGE} is out of date: run scripts/describe-alerts.py")
+        print(f"{PAGE} is out of date: run make generate")
         return 1
     return 0
 

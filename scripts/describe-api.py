@@ -207,7 +207,7 @@ def main():
     stale = [path for path, text in files.items() if not path.exists() or path.read_text() != text]
     if "--check" in sys.argv[1:]:
         for path in stale:
-            print("%s is out of date: run scripts/describe-api.py" % path.relative_to(root))
+            print("%s is out of date: run make generate" % path.relative_to(root))
         return 1 if stale else 0
     for path in stale:
         path.write_text(files[path])

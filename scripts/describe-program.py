@@ -57,7 +57,7 @@ def main() -> int:
             print(
                 *difflib.unified_diff(old.splitlines(), new.splitlines(), page, "generated", n=0, lineterm=""), sep="\n"
             )
-            print(f"FAIL {page} is out of date: run scripts/describe-program.py {options.binary}")
+            print(f"FAIL {page} is out of date: run make generate")
         elif new != old:
             (ROOT / page).write_text(new, encoding="utf-8")
             print(f"wrote {page}")

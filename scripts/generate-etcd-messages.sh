@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Generates Sources/Protocols/EtcdMessages/etcd.pb.swift from etcd.proto. Only needed when that file changes: the result is in the
+# Generates Sources/Protocols/EtcdMessages/etcd.pb.swift from etcd.proto, for `make generate`. The result is in the
 # repository. Builds swift-protobuf's plugin, which takes some minutes the first time.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

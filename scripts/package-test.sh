@@ -5,7 +5,7 @@
 # shellcheck disable=SC2016 # other shells expand it
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
-binary=$(realpath "${REGDNS:-.build/debug/regdns}")
+binary=$(realpath "${REGDNS:-$(source scripts/swift-options.sh && echo "$built_regdns")}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 passed=0 failed=0

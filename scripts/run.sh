@@ -8,7 +8,7 @@ if [ -z "$binary" ]; then
     echo '== Building regdns. The first build compiles all dependencies and takes a few minutes.'
     export CONFIGURATION=${CONFIGURATION:-debug}
     scripts/build.sh --product regdns
-    binary=$PWD/.build/$CONFIGURATION/regdns
+    binary=$(source scripts/swift-options.sh && echo "$built_regdns")
 fi
 
 cat <<TEXT

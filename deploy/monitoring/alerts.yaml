@@ -1,6 +1,6 @@
 # Prometheus alerting rules for regdns. Add `rule_files: [alerts.yaml]` to prometheus.yml.
 # Page on `critical`; `warning` can wait for working hours. Each `description` annotation explains what to do.
-# After a change, run scripts/describe-alerts.py, which generates docs/reference/alerts.md from this file.
+# After a change, run `make generate`, which generates docs/reference/alerts.md from this file.
 groups:
   - name: regdns
     rules:

@@ -10,7 +10,7 @@
 
 /// The part of etcd's v3 messages that regdns speaks: field numbers and names are etcd's, the rest of its files is left
 /// out. All messages are in one package, since only the path "/etcdserverpb.<Service>/<Method>" is on the wire.
-/// After a change: scripts/generate-etcd-messages.sh.
+/// After a change: make generate.
 
 #if canImport(FoundationEssentials)
 package import FoundationEssentials
@@ -5426,3 +5426,4 @@ nonisolated extension EtcdHealthCheckResponse: SwiftProtobuf.Message, SwiftProto
 nonisolated extension EtcdHealthCheckResponse.ServingStatus: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0UNKNOWN\0\u{1}SERVING\0\u{1}NOT_SERVING\0\u{1}SERVICE_UNKNOWN\0")
 }
+// Generated from etcd.proto with SHA-256 a95fc50bf7d9d40f4e21c9e8eb92e653af89c33259e6a94d902a95b8e4c08ae7

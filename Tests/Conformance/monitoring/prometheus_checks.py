@@ -5,7 +5,6 @@ import os
 import re
 import signal
 import subprocess
-import sys
 import urllib.parse
 
 import kit
@@ -34,9 +33,6 @@ def rules(check, _):
     check("each alert is fired by a test", set(names) == fired, set(names) ^ fired)
     missing = [name for name in names if f"runbook: docs/reference/alerts.md#{name.lower()}\n" not in read(ALERTS)]
     check("each alert links to its own section of the reference", not missing, missing)
-    done = subprocess.run([sys.executable, "-B", f"{ROOT}/scripts/describe-alerts.py", "--check"],
-                          capture_output=True, text=True, timeout=60, check=False)
-    check("the alert reference is up to date", done.returncode == 0, done.stdout + done.stderr)
 
 
 class Prometheus:
