@@ -38,7 +38,7 @@ mkdir "$work/crashes"
 export SWIFT_BACKTRACE=output-to=$work/crashes
 
 # suite NAME SECONDS COMMAND…: runs a runner that ends with `N passed, N failed` and adds its counts, and those of
-# a line `N skipped`.
+# a line `N tests skipped`.
 suite() {
     local name=$1 seconds=$2 start=$SECONDS status=0 line
     shift 2
@@ -46,9 +46,9 @@ suite() {
     scripts/limit.sh "$seconds" "$@" >"$work/suite.log" 2>&1 || status=$?
     line=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$work/suite.log" | tail -n 1)
     # Failures and remarks in full, successes as a number.
-    grep -vE '^(ok +|[0-9]+ passed, |[0-9]+ skipped$)' "$work/suite.log"
+    grep -vE '^(ok +|[0-9]+ passed, |0 tests skipped$)' "$work/suite.log"
     if grep --quiet -aE "$crash_output" "$work/suite.log"; then is_final=1; fi
-    skipped=$((skipped + $(awk '/^[0-9]+ skipped$/ { count = $1 } END { print count + 0 }' "$work/suite.log")))
+    skipped=$((skipped + $(awk '/^[0-9]+ tests skipped$/ { count = $1 } END { print count + 0 }' "$work/suite.log")))
     if [ -z "$line" ] || { [ "$status" -ne 0 ] && [[ $line == *', 0 failed' ]]; }; then
         echo "FAIL $name broke off with status $status"
         failed=$((failed + 1))

@@ -3,7 +3,7 @@
 Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so $TEST_JOBS
 files (default 3) run at once.
 Of the output of a file that passes, only the reasons for skipping and lines such as `measured: …` are shown.
-The output ends with the lines `N skipped` and `N passed, N failed`.
+The output ends with the lines `N tests skipped` and `N passed, N failed`.
 """
 
 import os
@@ -38,7 +38,7 @@ def main():
     modules = sys.argv[2:] or sorted(path.stem for path in FOLDER.glob("test_*.py"))
     with ThreadPoolExecutor(int(os.environ.get("TEST_JOBS", 3))) as pool:
         passed, failed, skipped = map(sum, zip(*pool.map(run, modules), strict=True))
-    print(f"{skipped} skipped\n{passed} passed, {failed} failed")
+    print(f"{skipped} tests skipped\n{passed} passed, {failed} failed")
     return 1 if failed else 0
 
 
