@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
-# as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul, docker, kubernetes,
-# malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard, monitoring, xdp, lab,
-# manual, archive, credentials, backup and integrations.
+# as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
+# docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
+# monitoring, xdp, lab, manual, archive, credentials, backup and integrations.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls one half of that.

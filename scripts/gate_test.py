@@ -82,7 +82,8 @@ class GateTests(unittest.TestCase):
         cls.tree = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / "scripts", cls.tree / "scripts")
         cls.write("scripts/install-test.sh", "#!/bin/sh\n")
-        cls.write("scripts/tiers.sh", (ROOT / "scripts/tiers.sh").read_text() + "more_lanes=(health backup)\n")
+        lanes = 'more_lanes=("health ${NEXT_SUITE:-}" backup)\nrun_exit() { exit 3; }\n'
+        cls.write("scripts/tiers.sh", (ROOT / "scripts/tiers.sh").read_text() + lanes)
         (cls.tree / ".venv/bin").mkdir(parents=True)
         (cls.tree / ".venv/bin/python").symlink_to(sys.executable)
         cls.write("Package.swift", MANIFEST)
@@ -153,6 +154,9 @@ class GateTests(unittest.TestCase):
 
     def test_a_retry_that_skips_does_not_count(self):
         self.check(SUITES, "health/test_b", "fail, then skip", 2, "5 passed, 1 failed")
+
+    def test_a_retry_does_not_hide_a_lane_that_stopped_early(self):
+        self.check(SUITES, "health/test_b", "once", 1, "2 passed, 1 failed", NEXT_SUITE="exit")
 
     def test_a_check_for_lost_data_is_not_retried(self):
         self.check(SUITES, "backup/test_a", "once", 1, "5 passed, 1 failed")

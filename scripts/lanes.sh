@@ -29,6 +29,8 @@ finish_lanes() {
         if [ "$failed" -eq 0 ] && { [ "$status" -ne 0 ] || [ ! -s "$counts" ]; }; then
             echo "FAIL ${lane_names[index]} did not complete (exit status $status)"
             failed=1
+            # This failure stands for tests that never ran, so no retry (retry.sh) may cancel it.
+            unset RETRY_LIST
         fi
         total_passed=$((total_passed + passed)) total_failed=$((total_failed + failed))
         total_skipped=$((total_skipped + skipped))
