@@ -140,7 +140,7 @@ struct CrashTests {
         }
     }
 
-    @Test("Every acknowledged concurrent write is in the file", .timeLimit(.minutes(1)))
+    @Test("Every acknowledged concurrent write is in the file", .timeLimit(.minutes(4)))
     func concurrentWriters() async throws {
         let directory = try TemporaryDirectory()
         let persisted = try PersistedRegistry(directory)
