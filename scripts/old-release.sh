@@ -4,7 +4,8 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 release=${1:-05b2778}
-source=$PWD/.build/old/$release binary=$PWD/.build/old/regdns-$release
+# The manifest of 05b2778 omits the executable if it is two levels below a build directory, as a dependency would be.
+source=$PWD/.build/old/sources/$release binary=$PWD/.build/old/regdns-$release
 if [ ! -x "$binary" ]; then
     if ! git cat-file -e "$release^{commit}" 2>/dev/null; then
         echo "regdns: the git history lacks $release; run 'git fetch --unshallow', or set REGDNS_OLD" >&2
