@@ -20,7 +20,8 @@ export REGDNS_FRESH_SEEDS=1 INCREMENTAL= SILENT_SECONDS=$((60 * run_minutes))
 
 # Each stage builds what it needs, so that any of them can run alone.
 with_tests=(bash -c 'scripts/build.sh --build-tests && exec "$@"' with_tests)
-with_release=(bash -c 'REGDNS_OLD=${REGDNS_OLD:-$(scripts/old-release.sh)} && export REGDNS_OLD && exec "$@"' with_release)
+with_releases=(bash -c 'REGDNS_OLD=$(scripts/old-release.sh 05b2778) && REGDNS_RECENT=$(scripts/old-release.sh 411651c) &&
+    export REGDNS_OLD REGDNS_RECENT && exec "$@"' with_releases)
 release=(env CONFIGURATION=release)
 store_tests='SoakTests|MergeTests|TombstoneTests|BatchTests|CrashTests|DamageTests'
 
@@ -30,7 +31,7 @@ list_stages() {
     "$1" tests 25 "${with_tests[@]}" scripts/all-tests.sh "$counts" long
     "$1" properties 25 scripts/property-tests.sh 30 "$counts"
     "$1" store 15 "${with_tests[@]}" env REGDNS_EFFORT=30 scripts/swift-test.sh store "$counts" --filter "$store_tests"
-    "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 "${with_release[@]}" "${suites[@]}" etcd cluster health authoritative \
+    "$1" conformance 25 env REGDNS_LONG_MEMBERS=1 "${with_releases[@]}" "${suites[@]}" etcd cluster health authoritative \
         dashboard limits backup integrations
     "$1" lab 15 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 "${suites[@]}" lab
     "$1" engines 30 env ENGINE_CYCLES=200 "${suites[@]}" engine images container ssdp

@@ -99,9 +99,9 @@ class GossipTest(ConfirmationCases, MachinesTest):
         second.register("web", backend.endpoint, CHECK, instance_id="a")
         self.expect_runner("a", "n2")
 
-    @unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of a release in $REGDNS_OLD")
+    @unittest.skipUnless(os.environ.get("REGDNS_RECENT"), "needs the binary of 411651c in $REGDNS_RECENT")
     def test_a_released_node_does_not_prevent_a_verdict(self):
-        home, _, _ = self.member(1), self.member(2, binary=os.environ["REGDNS_OLD"]), self.member(3)
+        home, _, _ = self.member(1), self.member(2, binary=os.environ["REGDNS_RECENT"]), self.member(3)
         backend = self.backend("10.77.0.2")
         home.register("web", backend.endpoint, CHECK, instance_id="a")
         self.expect("web", backend.host)

@@ -1,4 +1,4 @@
-"""Who renews and removes an instance: `run`, `add --keep` and holders. Set $REGDNS_OLD to test against a release."""
+"""Who renews and removes an instance: `run`, `add --keep` and holders. Set $REGDNS_RECENT to test against a release."""
 
 import os
 import signal
@@ -263,10 +263,10 @@ class DrainWait(CommandTest):
         self.assertIn("--wait: has no effect", self.regdns(server, "drain", "--wait", status=2).stderr)
 
 
-@unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of a release in $REGDNS_OLD")
+@unittest.skipUnless(os.environ.get("REGDNS_RECENT"), "needs the binary of 411651c in $REGDNS_RECENT")
 class Released(CopyTest):
     def released(self):
-        return mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_OLD"])
+        return mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_RECENT"])
 
     def renew_and_stop(self, server, keeper):
         before = server.instance("one")["last_heartbeat"]

@@ -12,11 +12,11 @@ from servers import ServerTest
 FREE_PORTS = Path(__file__).resolve().parents[3] / "scripts/free-ports.py"
 GOSSIP = ("--gossip", "127.0.0.1:0", "--gossip-profile", "local")
 
-needs_release = unittest.skipUnless(os.environ.get("REGDNS_OLD"), "needs the binary of a release in $REGDNS_OLD")
+needs_release = unittest.skipUnless(os.environ.get("REGDNS_RECENT"), "needs the binary of 411651c in $REGDNS_RECENT")
 
 
 def released_binary():
-    return mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_OLD"])
+    return mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_RECENT"])
 
 
 class IntegrationTest(ServerTest):

@@ -1,4 +1,4 @@
-"""Long Consul keys and many tags in a cluster with a node of a release, whose binary is $REGDNS_OLD."""
+"""Long Consul keys and many tags in a cluster with a node of a release, whose binary is $REGDNS_RECENT."""
 
 from servers import wait_for
 from support import GOSSIP, IntegrationTest, needs_release, released_binary
