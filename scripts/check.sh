@@ -29,8 +29,9 @@ one links .venv/bin/python -B Tests/Manual/run.py --links-only
 one generated scripts/generate.sh --check api alerts protobuf
 # The tidy tests use the same directory as `make test`, which needs the same packages.
 start_lane tidy env FILTER= "INCREMENTAL=${INCREMENTAL:-0}" scripts/unit.sh Tidy "$lane_counts/tidy"
-counts=${1:-$lane_counts/total}
-finish_lanes "$counts"
-read -r passed failed _ <"$counts"
+finish_lanes "$lane_counts/total"
+cat "$lane_counts/total" >"${1:-/dev/null}"
+read -r passed failed _ <"$lane_counts/total"
+if ! grep --quiet --no-messages ' 0 0$' "$lane_counts/lint"; then report_failure 'make lint'; fi
 echo "$passed passed, $failed failed"
 [ "$failed" -eq 0 ]
