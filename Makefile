@@ -8,7 +8,7 @@ SHELL := /bin/bash
 help:
 	@echo 'make run          build a development binary and start a server with the sample zone'
 	@echo 'make release      build the optimized binary, .build/release/regdns'
-	@echo 'make check        run the checks that need no build: lint, format, tidy tests, links, generated files'
+	@echo 'make check        check lint, format, tidy rules, links and generated files, without compiling regdns'
 	@echo 'make unit T=NAME  build and test one module (FILTER=regex selects tests)'
 	@echo 'make test         run make check, and the tests that cover every feature'
 	@echo 'make test-more    run the second tier of tests'

@@ -5,7 +5,7 @@
 # monitoring, xdp, lab, manual, archive, credentials, backup and integrations.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
-# SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls one half of that.
+# SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -541,7 +541,7 @@ play() {
         failed=$((failed + 1)) is_final=1
     done
     [ "$failed" -gt "$before" ] || return 0
-    # Only a suite that ended names all of its failed parts.
+    # Repeat the whole selection if the suite has no parts, or stopped before it could name the failed ones.
     if [[ $culprit != */?* ]]; then culprit=$1; fi
     if [ -z "$is_final" ] && ! [[ $culprit =~ $unretried_suites ]]; then retry=($((failed - before)) "$culprit"); fi
     report_failure "$(build_variables)scripts/conformance.sh - $culprit" "${retry[@]}"

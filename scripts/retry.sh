@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Tells a slow machine from a fault: the two tiers run each failed test or suite once more, after all lanes have ended.
+# The two tiers retry each failed test or suite once, after all lanes have ended, in case it failed because of their load.
 # A script calls collect_failures before it starts its lanes, and retry_failures after finish_lanes.
 
-# More failures than this are not chance.
+# With more failures than this, the change is broken, and nothing is retried.
 retries_max=10
 
 # report_failure COMMAND [COUNT SELECTOR]: prints the command that repeats a failed test or suite. With SELECTOR, it may

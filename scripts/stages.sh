@@ -11,7 +11,7 @@ mkdir -p "$stage_logs"
 stage_counts=$(mktemp)
 # Lines that tell of failures, of the stages that failed.
 stage_faults=$(mktemp)
-# The lines of the stages that name a flaky test, or the command that repeats a failure.
+# The `repeat with:` and `flaky:` lines of all stages.
 stage_commands=$(mktemp)
 # The stage that runs.
 stage_process=
@@ -101,7 +101,7 @@ finish_stages() {
     printf '%-14s %8d %7s %8d %8d %8d\n' total "$total" '' "$passed" "$failed" "$skipped"
     # A long run scrolls away; so what failed is said once more.
     if [ -s "$stage_faults" ]; then printf '\nwhat failed:\n' && cut -c 1-300 "$stage_faults"; fi
-    # Each command once, and a flaky test's only as such.
+    # Print only the last line for each command, so that `flaky:` replaces the `repeat with:` of the first attempt.
     awk '{ command = substr($0, index($0, ": ") + 2); if (!(command in line)) order[++count] = command; line[command] = $0 }
         END { if (count) print ""; for (i = 1; i <= count; i++) print line[order[i]] }' "$stage_commands"
     rm -f "$stage_counts" "$stage_faults" "$stage_commands"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # test.sh [quick|more]: runs one of the two tiers of tiers.sh, in one configuration ($CONFIGURATION, default debug).
-# With INCREMENTAL=1 it uses the incremental build.
 # Every change must pass the tier `quick`. The last line is `N passed, N failed`.
+# INCREMENTAL=1 selects the incremental build.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # A machine that checks changes gives a run 90 minutes.

@@ -12,7 +12,7 @@ quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload 
 # These compare exact lists of flags, variables, routes and output fields, which many changes must update.
 quick_regdns_suites+=(APIDescription DropInVariable OutputPage SettingValues TenantRoutes)
 
-# The suites of which `make test-more` runs only these files.
+# `make test-more` runs only these files of three suites. `make test-long` runs all of their files.
 health=health/test_api,test_backup,test_cli,test_consul,test_etcd_watch,test_policies,test_probes
 authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dnssec_forwarding,test_tsig,test_updates
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node
