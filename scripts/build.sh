@@ -7,6 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source scripts/scratch.sh
 # shellcheck source=scripts/swift-options.sh
 source scripts/swift-options.sh
+export REGDNS_DEVELOPMENT
 # SwiftPM passes the package traits to the compiler in the order of a hash set. With a random order, the command lines
 # change whenever it plans a build, and every module is compiled again.
 export SWIFT_DETERMINISTIC_HASHING=1

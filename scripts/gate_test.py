@@ -128,6 +128,10 @@ class GateTests(unittest.TestCase):
     def test_a_swift_test_that_fails_once_is_flaky(self):
         self.check(SWIFT, "Plain", "once", 2, "3 passed, 0 failed", f"flaky: {REPEAT_SWIFT}")
 
+    def test_the_build_options_export_no_variable_that_regdns_warns_about(self):
+        result = self.execute("bash", "-c", "source scripts/swift-options.sh && env", INCREMENTAL="0")
+        self.assertNotIn("REGDNS_", result.stdout)
+
     def test_a_broken_swift_test_fails(self):
         self.check(SWIFT, "Plain", "broken", 2, "2 passed, 1 failed", f"repeat with: {REPEAT_SWIFT}")
 

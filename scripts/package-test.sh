@@ -60,7 +60,8 @@ mapfile -t verbs < <("$binary" --help | sed -n 's/^  \([a-z][a-z-]*\)  .*/regdns
 mapfile -t settings < <("$binary" check-config --output json | grep -o '"name":"[^"]*"' | cut -d '"' -f 4)
 check 'regdns(1) has every verb' page_names man1/regdns.1.gz "${verbs[@]}"
 check 'regdns.yaml(5) has every setting' page_names man5/regdns.yaml.5.gz "${settings[@]}"
-check 'the settings file is accepted' bash -c '"$0" check-config --config "$1" --data-dir "$2" >/dev/null' \
+# The scripts' own variables, such as REGDNS_SEED, would cause a warning.
+check 'the settings file is accepted' bash -c 'env -i "$0" check-config --config "$1" --data-dir "$2" >/dev/null' \
     "$binary" "$root/etc/regdns/regdns.yaml" "$work"
 check 'bash completes' bash -c 'source "$0" && complete -p regdns >/dev/null' \
     "$root/usr/share/bash-completion/completions/regdns"

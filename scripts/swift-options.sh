@@ -16,7 +16,9 @@ elif [ "${INCREMENTAL:-0}" != 0 ]; then
 else
     # The development build. Package.swift optimizes the modules that answer DNS queries, and the others compile fastest
     # in one process each. With -num-threads, that process still writes one object file per source, as SwiftPM expects.
-    export REGDNS_DEVELOPMENT=1
+    # Only build.sh exports the variable, because regdns warns about names that are not its settings.
+    # shellcheck disable=SC2034
+    REGDNS_DEVELOPMENT=1
     test_options+=(-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
     test_options+=(-Xswiftc -disable-batch-mode -Xswiftc -no-emit-module-separately-wmo)
 fi
