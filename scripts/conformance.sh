@@ -39,6 +39,7 @@ export SWIFT_BACKTRACE=output-to=$work/crashes
 
 # suite NAME SECONDS COMMAND…: runs a runner that ends with `N passed, N failed` and adds its counts, and those of
 # a line `N tests skipped`.
+    if grep --quiet -aiE "^(FAIL|ERROR)\b.*($lost_data_words)" "$work/suite.log"; then is_final=1; fi
 suite() {
     local name=$1 seconds=$2 start=$SECONDS status=0 line
     shift 2
@@ -451,8 +452,6 @@ run_released() {
         grep -E '^[0-9a-f]+ data:' "$work/suite.log" | grep --quiet -v ', 0 failed$'; then
         culprit= is_final=1
     fi
-    # These calls look for data after a restart.
-    if grep --quiet '^FAIL life: kept' "$work/suite.log"; then is_final=1; fi
 }
 
 # Alerts, dashboard, dnstap and traces, beside the programs that read them.

@@ -59,7 +59,8 @@ class Case(unittest.TestCase):
             self.skipTest("no reason")
         if behavior == "crash" and is_first:
             subprocess.run([os.environ["REGDNS"]], capture_output=True)
-        self.assertFalse(behavior == "broken" or is_first)
+        with self.subTest(behavior):
+            self.assertFalse(behavior == "broken" or is_first)
 """
 RUN_STAGE = """run_minutes=10
 source scripts/stages.sh
@@ -91,6 +92,8 @@ class GateTests(unittest.TestCase):
         for target, name in zip(TARGETS, ("Plain", "Seeded", "Listed"), strict=True):
             remark = "// SeededRandom\n" if name == "Seeded" else ""
             cls.write(f"Tests/{target}/{name}.swift", SWIFT_TEST.replace("NAME", name) + remark)
+        titled = SWIFT_TEST.replace("@Test(", '@Test("Keys survive SIGTERM", ')
+        cls.write("Tests/TLSTests/Titled.swift", titled.replace("NAME", "Titled"))
         cls.write("Tests/Conformance/run_unittests.py", (ROOT / "Tests/Conformance/run_unittests.py").read_text())
         for name in ("health/test_a", "health/test_b", "backup/test_a"):
             cls.write(f"Tests/Conformance/{name}.py", PYTHON_TEST.replace("NAME", name))
@@ -125,29 +128,29 @@ class GateTests(unittest.TestCase):
         os.utime(self.tree / "Package.swift")
         self.assertNotIn("Compiling", self.build(REGDNS_ONLY="other"))
 
-    def test_a_swift_test_that_fails_once_is_flaky(self):
-        self.check(SWIFT, "Plain", "once", 2, "3 passed, 0 failed", f"flaky: {REPEAT_SWIFT}")
-
     def test_the_build_options_export_no_variable_that_regdns_warns_about(self):
         result = self.execute("bash", "-c", "source scripts/swift-options.sh && env", INCREMENTAL="0")
         self.assertNotIn("REGDNS_", result.stdout)
 
+    def test_a_swift_test_that_fails_once_is_flaky(self):
+        self.check(SWIFT, "Plain", "once", 2, "4 passed, 0 failed", f"flaky: {REPEAT_SWIFT}")
+
     def test_a_broken_swift_test_fails(self):
-        self.check(SWIFT, "Plain", "broken", 2, "2 passed, 1 failed", f"repeat with: {REPEAT_SWIFT}")
+        self.check(SWIFT, "Plain", "broken", 2, "3 passed, 1 failed", f"repeat with: {REPEAT_SWIFT}")
 
     def test_the_long_tier_retries_nothing(self):
-        self.check(SWIFT, "Plain", "once", 1, "2 passed, 1 failed", tier="long")
+        self.check(SWIFT, "Plain", "once", 1, "3 passed, 1 failed", tier="long")
 
     def test_seeded_and_listed_swift_tests_are_not_retried(self):
         for subject in ("Seeded", "Listed"):
-            self.check(SWIFT, subject, "once", 1, "2 passed, 1 failed")
+            self.check(SWIFT, subject, "once", 1, "3 passed, 1 failed")
 
     def test_a_crash_in_a_swift_test_is_not_retried(self):
         for behavior in ("crash", "child crash"):
-            self.check(SWIFT, "Plain", behavior, 1, "2 passed, 1 failed", f"repeat with: {REPEAT_SWIFT}")
+            self.check(SWIFT, "Plain", behavior, 1, "3 passed, 1 failed", f"repeat with: {REPEAT_SWIFT}")
 
     def test_a_silent_run_is_stopped_and_names_its_test(self):
-        output = self.check(SWIFT, "Plain", "hang", 1, "2 passed, 1 failed", SILENT_SECONDS="10")
+        output = self.check(SWIFT, "Plain", "hang", 1, "3 passed, 1 failed", SILENT_SECONDS="10")
         self.assertIn("ended while GRPCTests.Plain/subject(number:) was running", output)
 
     def test_a_file_that_fails_once_is_flaky(self):
@@ -164,6 +167,12 @@ class GateTests(unittest.TestCase):
 
     def test_a_check_for_lost_data_is_not_retried(self):
         self.check(SUITES, "backup/test_a", "once", 1, "5 passed, 1 failed")
+
+    def test_a_swift_test_whose_title_is_about_lost_data_is_not_retried(self):
+        self.check(SWIFT, "Titled", "once", 1, "3 passed, 1 failed")
+
+    def test_a_python_test_whose_name_is_about_lost_data_is_not_retried(self):
+        self.check(SUITES, "health/test_b", "once, after a restart", 1, "5 passed, 1 failed")
 
     def test_a_crash_that_the_suite_does_not_show_is_not_retried(self):
         self.assertIn("the program crashed", self.check(SUITES, "health/test_b", "crash", 1, "5 passed, 2 failed"))

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """swift-failures.py EVENTS: lists the tests in Swift Testing's event stream that failed or never ended.
 
-Each line has three fields, separated by tabs: `failed`, `seeded` (failed, in a file that uses seeded randomness) or
-`running`; the test's ID; and a regular expression that selects the test.
+Each line has four fields, separated by tabs: `failed`, `seeded` (failed, in a file that uses seeded randomness) or
+`running`; the test's ID; a regular expression that selects the test; and its title, if it has one.
 """
 
 import json
@@ -25,6 +25,7 @@ def records(path: Path) -> Iterator[Any]:
 
 def main() -> None:
     sources: dict[str, Path] = {}
+    titles: dict[str, str] = {}
     running: dict[str, None] = {}
     failed: dict[str, None] = {}
     for record in records(Path(sys.argv[1])):
@@ -32,6 +33,7 @@ def main() -> None:
         if kind == "function":
             location = record["sourceLocation"]
             sources[record["id"]] = Path(location.get("filePath") or location["_filePath"])
+            titles[record["id"]] = " ".join(record.get("displayName", "").split())
         elif test not in sources:
             continue
         elif kind == "testStarted":
@@ -47,7 +49,7 @@ def main() -> None:
             state = "seeded" if SEEDED.search(sources[test].read_text(encoding="utf-8")) else "failed"
         # The last part of an ID is the test's position in its file.
         name = test.rpartition("/")[0]
-        print(state, name, "^" + re.escape(name), sep="\t")
+        print(state, name, "^" + re.escape(name), titles[test], sep="\t")
 
 
 if __name__ == "__main__":

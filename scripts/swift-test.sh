@@ -47,10 +47,12 @@ variables=$(build_variables)
 # `make unit` uses the incremental build unless told otherwise.
 if [ "${INCREMENTAL:-0}" = 0 ]; then variables+='INCREMENTAL=0 '; fi
 for failure in "${failures[@]}"; do
-    IFS=$'\t' read -r state test filter <<<"$failure"
+    IFS=$'\t' read -r state test filter title <<<"$failure"
     if [ "$state" = running ]; then echo "error: $name ended while $test was running"; fi
     retry=()
-    if [ "$state" = failed ] && ! [[ $test =~ $unretried_tests ]]; then retry=(1 "$filter"); fi
+    if [ "$state" = failed ] && ! [[ $test =~ $unretried_tests || "${test,,} ${title,,}" =~ $lost_data_words ]]; then
+        retry=(1 "$filter")
+    fi
     report_failure "${variables}make unit T=${test%%Tests.*} FILTER=${filter@Q}" "${retry[@]}"
 done
 exit "$status"
