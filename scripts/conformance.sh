@@ -17,12 +17,6 @@ suites=("$@")
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
         backup integrations)
-scripts/install-test.sh || exit 2
-if [ -z "${REGDNS:-}" ]; then
-    scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
-    REGDNS=$(source scripts/swift-options.sh && echo "$built_regdns")
-fi
-export REGDNS
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -33,13 +27,9 @@ source scripts/tiers.sh
 trap 'stop_all_servers; rm -rf "$work"' EXIT
 
 passed=0 failed=0 skipped=0
-# A runner may see a crash only as a refused connection, so the Swift runtime writes its reports here.
-mkdir "$work/crashes"
-export SWIFT_BACKTRACE=output-to=$work/crashes
 
 # suite NAME SECONDS COMMAND…: runs a runner that ends with `N passed, N failed` and adds its counts, and those of
 # a line `N tests skipped`.
-    if grep --quiet -aiE "^(FAIL|ERROR)\b.*($lost_data_words)" "$work/suite.log"; then is_final=1; fi
 suite() {
     local name=$1 seconds=$2 start=$SECONDS status=0 line
     shift 2
@@ -49,6 +39,7 @@ suite() {
     # Failures and remarks in full, successes as a number.
     grep -vE '^(ok +|[0-9]+ passed, |0 tests skipped$)' "$work/suite.log"
     if grep --quiet -aE "$crash_output" "$work/suite.log"; then is_final=1; fi
+    if grep --quiet -aiE "^(FAIL|ERROR)\b.*($lost_data_words)" "$work/suite.log"; then is_final=1; fi
     skipped=$((skipped + $(awk '/^[0-9]+ tests skipped$/ { count = $1 } END { print count + 0 }' "$work/suite.log")))
     if [ -z "$line" ] || { [ "$status" -ne 0 ] && [[ $line == *', 0 failed' ]]; }; then
         echo "FAIL $name broke off with status $status"
@@ -449,7 +440,7 @@ run_peers() {
 run_released() {
     culprit=released/calls
     if ! suite released 1800 env PYTHON="$python" "$cases/../Released/run" "$REGDNS" $selection ||
-        grep -E '^[0-9a-f]+ data:' "$work/suite.log" | grep --quiet -v ', 0 failed$'; then
+        grep -E '^[0-9a-f]+ data:' "$work/suite.log" | grep -v ', 0 failed$' >/dev/null; then
         culprit= is_final=1
     fi
 }
@@ -546,16 +537,41 @@ play() {
     report_failure "$(build_variables)scripts/conformance.sh - $culprit" "${retry[@]}"
 }
 
-for name in "${suites[@]}"; do
-    if ! declare -F "run_${name%%/*}" >/dev/null; then
-        echo "regdns: conformance.sh: unknown suite '$name'; the top of scripts/conformance.sh lists them" >&2
-        exit 2
+# reject MESSAGE
+reject() {
+    echo "regdns: conformance.sh: $1" >&2
+    exit 2
+}
+
+# check_name SUITE[/SELECTION]: exits unless the suite and the selected parts exist.
+check_name() {
+    local name=${1%%/*} selection=${1#*/} parts part
+    declare -F "run_$name" >/dev/null ||
+        reject "unknown suite '$name'; expected one of: $(compgen -A function run_ | cut -c 5- | xargs)"
+    [ "$name" != "$1" ] || return 0
+    if [ "$name" = released ]; then
+        [[ $selection != *,* ]] || reject "'$1' selects more than one part; name only released"
+        parts='data calls'
+    elif [[ $(declare -f "run_$name") == *' unittests '* ]]; then
+        parts=$(basename --multiple --suffix=.py "$cases/$name"/test_*.py | xargs)
+    else
+        reject "'$1': this suite has no parts; name only $name"
     fi
-    if [[ $name == */* ]] && ! declare -f "run_${name%%/*}" | grep --quiet -E '^ *unittests |\$selection'; then
-        echo "regdns: conformance.sh: '$name': this suite has no parts; name only ${name%%/*}" >&2
-        exit 2
-    fi
-done
+    for part in ${selection//,/ }; do
+        [[ " $parts " == *" $part "* ]] || reject "'$name' has no part '$part'; expected one of: $parts"
+    done
+}
+
+for name in "${suites[@]}"; do check_name "$name"; done
+scripts/install-test.sh || exit 2
+if [ -z "${REGDNS:-}" ]; then
+    scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
+    REGDNS=$(source scripts/swift-options.sh && echo "$built_regdns")
+fi
+export REGDNS
+# A runner may see a crash only as a refused connection, so the Swift runtime writes its reports here.
+mkdir "$work/crashes"
+export SWIFT_BACKTRACE=output-to=$work/crashes
 for name in "${suites[@]}"; do play "$name"; done
 [ "$counts" = - ] || echo "$passed $failed $skipped" >"$counts"
 echo "$passed passed, $failed failed"

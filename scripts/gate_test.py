@@ -82,7 +82,7 @@ class GateTests(unittest.TestCase):
     def setUpClass(cls):
         cls.tree = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / "scripts", cls.tree / "scripts")
-        cls.write("scripts/install-test.sh", "#!/bin/sh\n")
+        cls.write("scripts/install-test.sh", "#!/bin/sh\necho installing\n")
         lanes = 'more_lanes=("health ${NEXT_SUITE:-}" backup)\nrun_exit() { exit 3; }\n'
         cls.write("scripts/tiers.sh", (ROOT / "scripts/tiers.sh").read_text() + lanes)
         (cls.tree / ".venv/bin").mkdir(parents=True)
@@ -173,6 +173,23 @@ class GateTests(unittest.TestCase):
 
     def test_a_python_test_whose_name_is_about_lost_data_is_not_retried(self):
         self.check(SUITES, "health/test_b", "once, after a restart", 1, "5 passed, 1 failed")
+
+    def test_an_unknown_suite_or_file_is_rejected_before_anything_is_installed(self):
+        for name, expected in {
+            "helth": "unknown suite 'helth'; expected one of: amalgam8 ",
+            "skydns/test_a": "this suite has no parts",
+            "health/test_a,test_c": "'health' has no part 'test_c'; expected one of: test_a test_b$",
+            "released/call": "'released' has no part 'call'; expected one of: data calls$",
+        }.items():
+            with self.subTest(name):
+                result = self.execute("scripts/conformance.sh", "-", "backup", name)
+                self.assertRegex(result.stdout, rf"\Aregdns: conformance.sh: .*{expected}")
+                self.assertEqual(result.returncode, 2)
+
+    def test_a_slow_machine_accepts_a_known_file(self):
+        slowly = "strace -f -o /dev/null -e trace=write -e inject=write:delay_enter=20000".split()
+        result = self.execute(*slowly, "scripts/conformance.sh", "-", "health/test_a", "helth")
+        self.assertIn("unknown suite 'helth'", result.stdout)
 
     def test_a_crash_that_the_suite_does_not_show_is_not_retried(self):
         self.assertIn("the program crashed", self.check(SUITES, "health/test_b", "crash", 1, "5 passed, 2 failed"))
