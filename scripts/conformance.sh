@@ -6,12 +6,12 @@
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
-# Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
+# Writes "passed failed skipped" to COUNTS, which is an absolute path, or "-" for none. The last line is
 # `N passed, N failed`.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
-counts=${1:--}
-[ $# -eq 0 ] || shift
+counts=-
+if [[ ${1:-} == - || ${1:-} == /* ]]; then counts=$1 && shift; fi
 suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd

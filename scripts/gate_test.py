@@ -186,6 +186,34 @@ class GateTests(unittest.TestCase):
                 self.assertRegex(result.stdout, rf"\Aregdns: conformance.sh: .*{expected}")
                 self.assertEqual(result.returncode, 2)
 
+    def test_the_first_argument_can_be_a_suite(self):
+        result = self.execute("scripts/conformance.sh", "health/test_a", SUBJECT="")
+        self.assertEqual(result.stdout.splitlines()[-1], "2 passed, 0 failed", result.stdout)
+
+    def test_a_file_without_tests_fails(self):
+        self.write("Tests/Conformance/resolver/test_empty.py", "def test_not_found():\n    assert False\n")
+        result = self.execute("scripts/conformance.sh", "-", "resolver")
+        self.assertIn("FAIL test_empty\n", result.stdout)
+        self.assertEqual(result.returncode, 1)
+
+    def test_a_filter_that_selects_nothing_says_why(self):
+        for pattern, reason in {"Nothing": "no test matches", "plain(": "expected ')'"}.items():
+            with self.subTest(pattern):
+                result = self.execute("scripts/swift-test.sh", "name", "/dev/null", "--filter", pattern)
+                self.assertIn(reason, result.stdout)
+                self.assertNotEqual(result.returncode, 0)
+
+    def test_a_failed_build_is_repeated_with_the_same_targets(self):
+        stubs = "for name in install-build check; do echo '#!/bin/sh' >scripts/$name.sh; done"
+        with tempfile.TemporaryDirectory() as other:
+            shutil.copytree(self.tree / "scripts", f"{other}/scripts")
+            result = self.execute("bash", "-c", f"cd {other} && {stubs} && scripts/test.sh quick")
+        self.assertRegex(result.stdout, r"repeat with: .*REGDNS_ONLY=AccessControlTests.* scripts/build.sh")
+
+    def test_incremental_must_be_0_or_1(self):
+        result = self.execute("scripts/build.sh", INCREMENTAL="no")
+        self.assertEqual((result.returncode, result.stdout), (2, "regdns: INCREMENTAL is 'no'; expected 0 or 1\n"))
+
     def test_a_slow_machine_accepts_a_known_file(self):
         slowly = "strace -f -o /dev/null -e trace=write -e inject=write:delay_enter=20000".split()
         result = self.execute(*slowly, "scripts/conformance.sh", "-", "health/test_a", "helth")

@@ -5,6 +5,10 @@ test_options=(--configuration "${CONFIGURATION:-debug}" --enable-all-traits --di
 test_options+=(-debug-info-format "${DEBUG_INFO:-none}" -Xswiftc -use-ld=lld)
 # SwiftPM's test discovery needs the index, but only that of the tests.
 test_options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
+if [[ ${INCREMENTAL:-0} != [01] ]]; then
+    echo "regdns: INCREMENTAL is '$INCREMENTAL'; expected 0 or 1" >&2
+    exit 2
+fi
 unset REGDNS_DEVELOPMENT TEST_BUILD
 if [ "${CONFIGURATION:-debug}" = release ]; then
     # Tests use `@testable import`, which only debug builds allow by default.

@@ -28,6 +28,12 @@ status=$?
 grep -aE '^(✘|↳|➜|simulator: |error:|.*: error: )|Fatal error|ERROR: AddressSanitizer|skipped' "$log" |
     grep -avE '^➜.*with 0 |^[✔◇]|^↳ (Testing Library Version|Target Platform)' || true
 if [ "$status" -eq 124 ]; then echo "error: $name was stopped after $silent_seconds s without output"; fi
+# Swift Testing exits with EX_UNAVAILABLE if it selects no test, and writes no event if it rejects its arguments.
+if [ "$status" -eq 69 ]; then
+    echo "error: no test matches: $*"
+elif [ "$status" -ne 0 ] && [ ! -s "$events" ]; then
+    echo "error: the tests did not start with: $*" && tail -n 5 "$log"
+fi
 failed=0
 : >"$counts"
 if tally=$(python3 scripts/count-tests.py "$report" 2>/dev/null); then

@@ -18,10 +18,11 @@ stage_logs+=/$TIER
 mkdir -p "$stage_logs"
 
 run() {
+    local targets=()
     stage install - bash -c 'scripts/install-build.sh && scripts/install-test.sh' || return
     if [ "$TIER" = quick ]; then
         stage check 15 scripts/check.sh "$stage_counts" || return
-        export REGDNS_ONLY=$(joined , "${quick_targets[@]/%/Tests}" RegdnsTests)
+        targets=(env "REGDNS_ONLY=$(joined , "${quick_targets[@]/%/Tests}" RegdnsTests)")
     else
         stage scripts 5 scripts/limit-test.sh "$stage_counts" || true
         stage resume 2 scripts/resume-test.sh "$stage_counts" || true
@@ -30,8 +31,7 @@ run() {
         stage harness 1 Benchmarks/harness_test.py "$stage_counts" || true
     fi
     # The remaining stages need the build.
-    stage build 100 scripts/build.sh --build-tests || return
-    unset REGDNS_ONLY
+    stage build 100 "${targets[@]}" scripts/build.sh --build-tests || return
     export REGDNS=$built_regdns
     if [ "$TIER" = quick ]; then stage pages 2 scripts/generate.sh --check program || true; fi
     stage tests 40 scripts/all-tests.sh "$stage_counts" "$TIER" || true

@@ -1,7 +1,7 @@
 """run_unittests.py SUITE [MODULE…]: runs a folder's test_*.py files, or the named ones, against $REGDNS.
 
 Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so $TEST_JOBS
-files (default 3) run at once.
+files (default 3) run at once. A file in which unittest finds no test fails.
 Of the output of a file that passes, only the reasons for skipping and lines such as `measured: …` are shown.
 The output ends with the lines `N tests skipped` and `N passed, N failed`.
 """
@@ -28,7 +28,8 @@ def run(module):
         print(f"{module}: {reason}")
     passed = len(re.findall(r"(?:^|\.\.\. )ok$", result.stdout, re.MULTILINE))
     skipped = sum(map(int, re.findall(r"^(?:OK|FAILED) \(.*\bskipped=(\d+)", result.stdout, re.MULTILINE)))
-    if result.returncode == 0:
+    is_empty = skipped == 0 and "\nRan 0 tests " in result.stdout
+    if result.returncode == 0 and not is_empty:
         return passed, 0, skipped
     print(f"FAIL {module}\n{result.stdout}", flush=True)
     return passed, max(1, len(re.findall(r"^(?:FAIL|ERROR): ", result.stdout, re.MULTILINE))), skipped
