@@ -53,7 +53,9 @@ class UpdateTest(ServerTest):
 
     def nsupdate(self, server, *commands, key=None, options=(), signed=True):
         """Sends one update with nsupdate. Returns "NOERROR", or the reason for its failure."""
-        script = "\n".join(["server {} {}".format(*dnsraw.hostport(server.dns)), *commands, "send", ""])
+        # nsupdate may choose the server's port as its own, and would then receive its own message at 127.0.0.1.
+        addresses = "local 127.0.0.2", "server {} {}".format(*dnsraw.hostport(server.dns))
+        script = "\n".join([*addresses, *commands, "send", ""])
         command = ["nsupdate", *options, *(["-k", (key or self.key).path] if signed else [])]
         result = subprocess.run(command, input=script, capture_output=True, text=True, timeout=60)
         output = result.stdout + result.stderr
