@@ -93,7 +93,12 @@ class ClusterTest(HealthTest):
         passing = {"serfHealth": "passing", "service:web": "passing"}
         for node in (self.peer, self.agent):
             wait_for(lambda node=node: node.addresses("web") and node.addresses("plain"), "the services are back")
-            wait_for(lambda node=node: checks(node, "web") == passing, "the agent is listed as alive")
+            try:
+                wait_for(lambda node=node: checks(node, "web") == passing, "the agent is listed as alive")
+            except AssertionError as error:
+                members = {member["Name"]: member["Status"] for member in node.call("GET", "/v1/agent/members")}
+                error.add_note(f"{node.name}: {checks(node, 'web')}, {members}\n{self.peer.log()}\n{self.agent.log()}")
+                raise
             wait_for(lambda node=node: checks(node, "retired") is None, "the deregistration has arrived")
 
     def test_failed_agent(self):
