@@ -439,6 +439,7 @@ run_peers() {
 # What users of released versions have stored, and programs that were written against them.
 run_released() {
     culprit=released/calls
+    # With --quiet, the second grep could close the pipe early, and pipefail would hide its match.
     if ! suite released 1800 env PYTHON="$python" "$cases/../Released/run" "$REGDNS" $selection ||
         grep -E '^[0-9a-f]+ data:' "$work/suite.log" | grep -v ', 0 failed$' >/dev/null; then
         culprit= is_final=1
@@ -537,7 +538,7 @@ play() {
     report_failure "$(build_variables)scripts/conformance.sh - $culprit" "${retry[@]}"
 }
 
-# reject MESSAGE
+# reject MESSAGE: reports a wrong argument and exits.
 reject() {
     echo "regdns: conformance.sh: $1" >&2
     exit 2

@@ -31,7 +31,7 @@ unretried_tests='^((Backup|Fuzzing|Memberlist|Persistence|Simulation)Tests\.'
 unretried_tests+='|ReplicationTests\.(Joining|Overflow|Preservation|Rejoin|Replicator)Tests/'
 unretried_tests+='|RegdnsTests\.(BackupRestore|Data|ExportImport|FullDisk|LosslessExport)Tests/)'
 unretried_suites='^(backup|crash|malformed|openapi)(/|$)'
-# In other files, a test counts as a check for lost data if its name or title has one of these words, in any case.
+# In other files, a test counts as a check for lost data if its name or title has one of these words, ignoring case.
 lost_data_words='restart|restor|surviv|reopen|persist|kill -9|life: kept'
 # Nothing is retried after output like this.
 crash_output='Fatal error|\*\*\* Signal|Sanitizer|the (server|program) crashed'
