@@ -13,8 +13,10 @@ struct ClockSkewMonitorTests {
 
     private static func watch(_ offsets: [Int64], allowsSkew: Bool = false, at time: Int64 = 0) -> ClockSkewMonitor {
         var watch = ClockSkewMonitor(allowsSkew: allowsSkew)
-        for (peer, offset) in offsets.enumerated() {
-            watch.recordSample(from: "p\(peer)", sentUnix: moment(time).unix + offset, now: moment(time))
+        for sent in [moment(time - 1_000), moment(time)] {
+            for (peer, offset) in offsets.enumerated() {
+                watch.recordSample(from: "p\(peer)", sentUnix: sent.unix + offset, now: sent)
+            }
         }
         return watch
     }
@@ -113,6 +115,33 @@ struct ClockSkewMonitorTests {
             watch.recordSample(from: "p", sentUnix: Self.moment(0).unix - delay, now: Self.moment(0))
         }
         #expect(watch.offset(now: Self.moment(0)) == -40)
+    }
+
+    @Test("Digests that waited during a pause do not fence the node", arguments: [1, 4])
+    func backlog(peers: Int) {
+        var watch = ClockSkewMonitor(allowsSkew: false)
+        for resumed in [70_000, 200_000] as [Int64] {
+            for number in 0..<Int64(20) {
+                let sent = Self.moment(resumed - 65_000 + number * 250).unix
+                watch.recordSample(
+                    from: "p\(number % Int64(peers))", sentUnix: sent, now: Self.moment(resumed + number))
+            }
+            #expect(watch.verdict(now: Self.moment(resumed + 5_000)) == .fine)
+            let fresh = Self.moment(resumed + 6_000)
+            watch.recordSample(from: "p0", sentUnix: fresh.unix, now: fresh)
+            #expect(watch.verdict(now: fresh) == .fine)
+        }
+    }
+
+    @Test("A node that starts ahead is fenced by a later digest from any peer")
+    func startsAhead() {
+        var watch = ClockSkewMonitor(allowsSkew: false)
+        for (peer, time) in [("p0", 0), ("p1", 1_000)] as [(String, Int64)] {
+            watch.recordSample(from: peer, sentUnix: Self.moment(time).unix - 90_000, now: Self.moment(time))
+        }
+        #expect(watch.verdict(now: Self.moment(1_000)) == .fence(WriteFence(offsetMilliseconds: -90_000)))
+        let sent = Self.moment(1_000).unix
+        #expect(watch.ownTime(of: sent - 90_000, from: "p0", now: Self.moment(1_000)) == sent)
     }
 
     @Test("A fenced node rejects writes but still renews, expires, merges and reads")

@@ -11,6 +11,8 @@ package struct ClockSkewMonitor: Sendable {
     package static let unfenceAt: Int64 = 4500
     /// How long a sample remains valid, in milliseconds.
     static let window: Int64 = 60_000
+    /// How long after the first late message another must arrive to confirm it, in milliseconds.
+    static let confirmationDelay: Int64 = 1000
     static let maxSamples = 16
     static let maxPeers = 4096
 
@@ -28,12 +30,16 @@ package struct ClockSkewMonitor: Sendable {
     private var isFenced = false
     /// This node's wall clock minus its monotonic clock, as of the last `noticeStep`.
     private var ownDifference: Int64?
+    /// When the current series of late messages began and last continued, in monotonic milliseconds.
+    private var lateMessages: (first: Int64, last: Int64)?
 
     private struct Sample: Sendable {
         let at: Int64
         /// The peer's wall clock minus this node's monotonic clock, which stays valid if the local wall clock is
         /// stepped.
         let difference: Int64
+        /// Whether the message may have waited in a queue, so that it says nothing about the clocks.
+        let mayBeDelayed: Bool
     }
 
     package init(allowsSkew: Bool) { self.allowsSkew = allowsSkew }
@@ -43,9 +49,20 @@ package struct ClockSkewMonitor: Sendable {
         guard samples[peer] != nil || samples.count < Self.maxPeers else { return }
         let difference = sentUnix.subtractingReportingOverflow(now.monotonic)
         guard !difference.overflow else { return }
+        let isLate = offset(of: difference.partialValue, now: now).map { $0 < -Self.fenceAt } ?? false
+        let mayBeDelayed = isLate && !recordLateMessage(at: now.monotonic)
         var window = recent(samples[peer] ?? [], now: now.monotonic).suffix(Self.maxSamples - 1)
-        window.append(Sample(at: now.monotonic, difference: difference.partialValue))
+        window.append(Sample(at: now.monotonic, difference: difference.partialValue, mayBeDelayed: mayBeDelayed))
         samples[peer] = Array(window)
+    }
+
+    /// Records a message that seems older than `fenceAt`, and returns whether it is evidence of skew.
+    ///
+    /// Messages that waited during a pause arrive in one burst, whereas skew also affects the later ones.
+    private mutating func recordLateMessage(at time: Int64) -> Bool {
+        let first = lateMessages.flatMap { time &- $0.last < Self.window ? $0.first : nil } ?? time
+        lateMessages = (first, time)
+        return time &- first >= Self.confirmationDelay
     }
 
     private func recent(_ samples: [Sample], now: Int64) -> [Sample] {
@@ -66,6 +83,7 @@ package struct ClockSkewMonitor: Sendable {
     /// Transit time makes a peer's clock seem behind, so the largest sample is the most accurate. But it may predate a
     /// backward step of that clock, so a peer counts as ahead only as far as its newest sample confirms.
     private func offset(ofPeer samples: [Sample], now: Moment) -> Int64? {
+        let samples = samples.filter { !$0.mayBeDelayed }
         guard let largest = samples.map(\.difference).max().flatMap({ offset(of: $0, now: now) }) else { return nil }
         let newest = samples.last.flatMap { offset(of: $0.difference, now: now) } ?? largest
         return min(largest, max(newest, 0))
