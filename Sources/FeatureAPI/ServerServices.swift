@@ -11,6 +11,8 @@ package protocol LocalStorage: Sendable {
     var directory: String { get }
     /// Whether the directory had no database from an earlier run.
     var isNew: Bool { get }
+    /// Whether the database was damaged, so that entries may have been lost.
+    var wasDamaged: Bool { get }
     var durability: any RegistryDurability { get }
 
     /// Returns a writer whose calls complete once the write has been persisted.

@@ -11,8 +11,8 @@ package final class Completeness: Sendable {
         case refusedEntries = 1
         /// The initial state has not been loaded. The node serves no registry data.
         case loading = 2
-        /// The node started empty and has never reached the peers that it expects. It may be the first of a new
-        /// cluster, so it serves queries and requests, but it gives out no zone, backup or export.
+        /// The node started empty or with a damaged database, and has not reached the peers that it expects. It may be
+        /// the first of a new cluster, so it serves queries and requests, but it gives out no zone, backup or export.
         case neverSynced = 4
 
         /// The name in the status, in HTTP headers and in the data directory.
@@ -31,8 +31,8 @@ package final class Completeness: Sendable {
                 "this node lacks entries that did not fit in its memory; use another node, or raise --memory-limit"
             case .loading: "this node has not loaded its initial state yet; retry or use another node"
             case .neverSynced:
-                "this node started empty and has never synced with a peer; if it is the first of a new cluster, run "
-                    + "'regdns members --declare-complete'"
+                "this node has never synced with a peer since it started empty or with a damaged database; if no peer "
+                    + "has the data, as in a new cluster, run 'regdns members --declare-complete'"
             }
         }
     }

@@ -60,10 +60,18 @@ struct DamageTests {
         #expect("\(damage)".contains(damage.movedTo))
         #expect(persisted.registry.counts().entries == persisted.start.entries)
         #expect(persisted.registry.inconsistency == nil)
+        expectNoLostOperationInContext(persisted.registry)
         // The next start finds an intact file with the same content.
         let again = try PersistedRegistry(try directory.copy())
         #expect(again.start.damage == nil && again.start.entries == persisted.start.entries)
+        expectNoLostOperationInContext(again.registry)
         return persisted.start
+    }
+
+    /// A peer deletes an entry that this node claims to have seen but does not have.
+    private func expectNoLostOperationInContext(_ registry: Registry) {
+        let (seen, counts) = (registry.digest().origins.map { Int($0.head) - $0.missing }, registry.counts())
+        #expect(seen.reduce(0, +) <= counts.entries + counts.tombstones)
     }
 
     @Test("Overwriting a page loses only the registrations on it", arguments: [0, 0xff, 0x5a] as [UInt8])

@@ -20,10 +20,11 @@ extension GossipService {
         var settings = configuration.replicatorSettings(
             node: context.node, knowsPeers: GossipFiles(dataDirectory)?.knowsPeers ?? false)
         settings.maxQueuedBytes = context.memory.scaled(settings.maxQueuedBytes, like: .sync, minimum: 512 << 10)
+        let expectsPeers: Bool = settings.expectsPeers || configuration.minPeers > 0 || configuration.size > 1
         settings.initialGaps = CompletenessFile.initialGaps(
             in: server.storage?.isNew == true ? nil : dataDirectory,
-            startsEmpty: registry.counts().entries == 0
-                && (settings.expectsPeers || configuration.minPeers > 0 || configuration.size > 1))
+            startsEmpty: expectsPeers && registry.counts().entries == 0)
+        if expectsPeers, server.storage?.wasDamaged == true { settings.initialGaps.insert(.neverSynced) }
         let replication = ReplicationService(
             settings,
             registry: registry, clock: clock,

@@ -30,6 +30,8 @@ package final class RegistryPersister: Sendable {
         /// The number of persisted entries that did not fit within the registry's limits.
         package let refused: Int
         package let damage: DataDirectory.Damage?
+        /// False if the file was damaged, even if a full disk has delayed its salvage.
+        package let isIntact: Bool
         /// The metadata that the file had before this start.
         package let metadata: DatabaseMetadata
     }
@@ -132,7 +134,7 @@ package final class RegistryPersister: Sendable {
         if let outOfSpace { _ = persister.finish(0, outOfSpace, isScheduled: false) }
         let start = Start(
             entries: reading.content.entries.count - refused, tombstones: reading.content.tombstones.count,
-            refused: refused, damage: damage, metadata: reading.metadata)
+            refused: refused, damage: damage, isIntact: isIntact, metadata: reading.metadata)
         BackgroundResult.free(consume reading)
         return (persister, start)
     }

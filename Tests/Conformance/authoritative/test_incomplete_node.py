@@ -1,6 +1,7 @@
-"""A node that started empty and cannot reach its peers gives out no zone, backup or export."""
+"""A node that started empty or damaged and cannot reach its peers gives out no zone, backup or export."""
 
 import os
+import re
 import signal
 import subprocess
 
@@ -64,6 +65,33 @@ class IncompleteNode(TransferTest):
         lone.kill()
         lone.start("--node", "lone")
         wait_for(lambda: self.is_complete(lone), "the node is still complete")
+
+    def test_a_damaged_node_restores_its_lost_entries_from_a_peer(self):
+        # Of two diverged nodes, the one with the greater name would copy the other.
+        flags = (*self.key_flags(), "--transfer", "mirror", "--join-timeout", "1s")
+        damaged, healthy = self.cluster(2, *flags, persistent=True)
+
+        def count(node):
+            return len(node.call("GET", "/api/v1/services")["services"])
+
+        for number in range(300):
+            (damaged, healthy)[number % 2].register(f"s{number}", "10.0.0.1:80", lease="never", tags=["x" * 200])
+        wait_for(lambda: count(damaged) == count(healthy) == 300, "both nodes have everything")
+        healthy.kill()
+        damaged.register("unreplicated", "10.0.0.2:80", lease="never")
+        damaged.stop()
+        database = damaged.directory / "data/registry.db"
+        database.write_bytes(re.sub(rb"/s1[0-4][0-9]/", b"/lost/", database.read_bytes()))
+
+        damaged.flags += ["--join", healthy.gossip]
+        damaged.start("--node", "n1")
+        self.assertEqual(count(damaged), 251)
+        self.assertIs(self.is_complete(damaged), False)
+        damaged.kill()
+        self.assertIs(self.is_complete(damaged.start("--node", "n1")), False)
+        healthy.start("--node", "n2", "--join", damaged.gossip)
+        wait_for(lambda: count(damaged) == count(healthy) == 301, "both nodes have everything again", 60)
+        wait_for(lambda: self.is_complete(damaged), "the node is complete")
 
     def test_seeds_that_name_only_the_node_itself(self):
         node = self.primary("only", *GOSSIP, "--gossip", self.peer, "--join", self.peer)

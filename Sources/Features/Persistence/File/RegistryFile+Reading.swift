@@ -33,6 +33,7 @@ extension SQLiteDatabase {
             try loaded.recordingDamage("history") { (loaded) throws(SQLiteError) in try readHistory(&loaded) }
             try loaded.recordingDamage("notes") { (loaded) throws(SQLiteError) in try readNotes(&loaded) }
         }
+        if !loaded.problems.isEmpty { loaded.content.forgetLostOperations() }
         return loaded
     }
 

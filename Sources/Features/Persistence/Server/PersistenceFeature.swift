@@ -35,6 +35,7 @@ package struct PersistenceFeature: Feature {
 extension DataService: LocalStorage {
     package var directory: String { settings.directory }
     package var isNew: Bool { start.metadata.node == nil }
+    package var wasDamaged: Bool { !start.isIntact }
     package var durability: any RegistryDurability { persister }
 
     package func saveDiscarded(_ entries: [DurableEntry]) throws -> String {
