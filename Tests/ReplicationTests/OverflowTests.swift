@@ -48,6 +48,24 @@ struct OverflowTests {
         #expect(try net.run(atMost: 10_000) { !net[1].replicator.lacksRoom } != nil)
     }
 
+    @Test("Empty nodes that know of it do not take themselves for a new cluster")
+    func emptyPeers() throws {
+        let net = try ReplicatorCluster(count: 1) { $0.initialGaps = [.refusedEntries] }
+        for _ in 1...2 { net.add(expectsPeers: true) { $0.initialGaps = [.neverSynced] } }
+        let names = (0..<3).map(ReplicatorCluster.name)
+        for node in 0..<3 {
+            net.give(.fullPeers(node == 0 ? [] : [names[0]]), to: node)
+            net.give(.neverSyncedPeers(Array(names[1...])), to: node)
+            net.give(.peers(names, ready: []), to: node)
+        }
+        try net.run(milliseconds: 30_000)
+        #expect((1...2).allSatisfy { net[$0].replicator.phase == .ready && net[$0].replicator.hasNeverSynced })
+        net.give(.declareComplete, to: 0)
+        net.give(.fullPeers([]), to: 1)
+        net.give(.peers(names, ready: names), to: 1)
+        #expect(try net.run(atMost: 10_000) { !net[1].replicator.hasNeverSynced } != nil)
+    }
+
     @Test("A later write that fits does not hide the missing ones")
     func missingWrites() throws {
         let net = try overflowingCluster(lease: .permanent)

@@ -193,6 +193,22 @@ struct ReplicatorTests {
         #expect(net.areEqual && net.shows("kept", at: 0) && !net.shows("lost", at: 0))
     }
 
+    @Test("An empty node whose first sync is interrupted does not become ready alone", arguments: [false, true])
+    func interruptedFirstSync(peerReturns: Bool) throws {
+        let net = try ReplicatorCluster(count: 1)
+        try net.put("a", at: 0, lease: .permanent)
+        let new = net.add(expectsPeers: true) { $0.initialGaps = [.neverSynced] }
+        net.updatePeers()
+        net.hide(0)
+        try net.run(milliseconds: 1_000)
+        net.updatePeers()
+        try net.run(milliseconds: 60_000)
+        #expect(net[new].replicator.notReady?.contains("--declare-complete") == true)
+        if peerReturns { net.set(0, isUp: true) } else { net.give(.declareComplete, to: new) }
+        #expect(try net.run(atMost: 10_000) { net[new].replicator.notReady == nil } != nil)
+        #expect(net.shows("a", at: new) == peerReturns && !net[new].replicator.hasNeverSynced)
+    }
+
     @Test("A node with more than five seconds of clock skew rejects writes until its clock is corrected")
     func fence() throws {
         let net = try ReplicatorCluster(count: 3)

@@ -6,13 +6,15 @@ extension Replicator {
     /// The peers that advertise being ready and having the cluster's data.
     var completePeers: [String] { peers.filter { bootstrap.isReady($0) && !neverSyncedPeers.containsSorted($0) } }
 
-    /// Whether a peer advertises that it lacks writes that did not fit.
-    func isFull(_ peer: String) -> Bool { leaseManager.fullMembers.containsSorted(peer) }
+    /// Whether no peer is known to have data. A peer that lacks writes that did not fit proves that there is more.
+    var mayBeNewCluster: Bool {
+        completePeers.isEmpty && !peers.contains { leaseManager.fullMembers.containsSorted($0) }
+    }
 
     /// Syncs a node that became ready alone and has met peers since.
     mutating func tickFirstSync() {
         guard hasNeverSynced, phase == .ready else { return }
-        if confirmData(since: .min, with: peers.filter { !isFull($0) }) { hasNeverSynced = false }
+        if confirmData(since: .min, with: mayBeNewCluster ? peers : []) { hasNeverSynced = false }
     }
 
     /// Returns whether the node has been in sync after `time` with a complete peer or, if there is none, with all of

@@ -10,6 +10,8 @@ struct BootstrapState: Sendable {
     var failures = 0
     /// Why the last pull did not complete.
     var problem: String?
+    /// Whether a node without the cluster's data has met a peer that has it, so that it is not the first of a cluster.
+    var awaitsKnownData = false
 
     func isReady(_ peer: String) -> Bool { readyPeers.containsSorted(peer) }
     func isSynced(_ peer: String) -> Bool { synced.contains { sameName($0, peer) } }
@@ -33,6 +35,9 @@ extension Replicator {
         if lacksRoom { return "gossip: " + MemoryCeilings.lacksRoomText(for: "the cluster") }
         return switch phase {
         case .ready: nil
+        case .joining where bootstrap.awaitsKnownData && settings.minPeers == 0:
+            "gossip: the peers that have the data were lost before the first sync ended; if none will return, run "
+                + "'regdns members --declare-complete'"
         case .joining:
             settings.minPeers > 0
                 ? "gossip: \(peers.count) of \(settings.minPeers) required peers have joined (--min-peers)"
@@ -54,7 +59,7 @@ extension Replicator {
             if !peers.isEmpty, peers.count >= settings.minPeers {
                 phase = .syncing
                 continueSyncing()
-            } else if peers.isEmpty, settings.minPeers == 0, time >= settings.soloAfter {
+            } else if peers.isEmpty, settings.minPeers == 0, time >= settings.soloAfter, !bootstrap.awaitsKnownData {
                 phase = .ready
             }
         case .syncing: continueSyncing()
@@ -66,6 +71,7 @@ extension Replicator {
             phase = .joining
             return
         }
+        if hasNeverSynced, !completePeers.isEmpty { bootstrap.awaitsKnownData = true }
         let synced = peers.filter(bootstrap.isSynced)
         let hasFailedTooOften = bootstrap.failures >= ReplicatorSettings.maxBootstrapFailures
         // If any peer is ready, at least one synced peer must be a ready one.
@@ -73,10 +79,8 @@ extension Replicator {
         let isEnough = synced.count >= min(ReplicatorSettings.bootstrapPeers, peers.count)
         guard !hasContent || !(isEnough || hasFailedTooOften && !synced.isEmpty) else {
             phase = .ready
-            let complete = completePeers
-            if synced.contains(where: { complete.isEmpty ? !isFull($0) : complete.containsSorted($0) }) {
-                hasNeverSynced = false
-            }
+            bootstrap.awaitsKnownData = false
+            if mayBeNewCluster || completePeers.contains(where: bootstrap.isSynced) { hasNeverSynced = false }
             return
         }
         guard !isBootstrapping else { return }

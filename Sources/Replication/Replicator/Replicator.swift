@@ -101,7 +101,7 @@ package struct Replicator: Sendable {
         case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
         case .neverSyncedPeers(let names): neverSyncedPeers = names.sorted(by: precedes)
         case .declareComplete:
-            hasNeverSynced = false
+            (hasNeverSynced, bootstrap.awaitsKnownData) = (false, false)
             endOverflow()
         case .tick: tick()
         case .message(let bytes): receive(bytes)

@@ -320,8 +320,12 @@ package final class ReplicationService: GossipApplication {
     ///
     /// - Returns: Why that was refused, or nil on success.
     package func declareComplete(on node: GossipNode) -> String? {
-        let (phase, source) = state.withLock { ($0.replicator.phase, $0.replicator.completePeers.first) }
-        guard phase == .ready else { return "this node is still \(phase.rawValue); 'regdns ready' shows why" }
+        let (phase, source, awaitsData) = state.withLock {
+            ($0.replicator.phase, $0.replicator.completePeers.first, $0.replicator.bootstrap.awaitsKnownData)
+        }
+        guard phase == .ready || phase == .joining && awaitsData else {
+            return "this node is still \(phase.rawValue); 'regdns ready' shows why"
+        }
         if let source, let gap = registry.completeness.gap {
             let remedy = gap == .refusedEntries ? "delete entries or raise --memory-limit" : "wait for the sync"
             return "\(source) has the cluster's data, and this node lacks some of it; \(remedy)"
