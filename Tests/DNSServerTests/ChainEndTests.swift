@@ -104,6 +104,24 @@ import Testing
         try Self.check(unknown, server)
     }
 
+    @Test(arguments: [false, true], [false, true])
+    func aGapDeniesNoNameThatTheRegistryMayAddToAZoneFile(isLoading: Bool, allowsUpdates: Bool) throws {
+        let server = try Self.serve(["corp.test": "there A 192.0.2.1\nalias CNAME laptop\n", "10.in-addr.arpa": ""])
+        server.view.changeAuthority(rebuilding: true) { $0.allowsUpdates = allowsUpdates }
+        func rcodes(hasGap: Bool) throws -> [RCODE] {
+            if isLoading { server.view.setHasContent(!hasGap) } else { server.view.setLacksEntries(hasGap) }
+            server.time.advance(51)
+            let queries: [(String, RRType)] = [
+                ("there.corp.test", .a), ("there.corp.test", .aaaa), ("laptop.corp.test", .a), ("alias.corp.test", .a),
+                ("1.0.0.10.in-addr.arpa", .ptr),
+            ]
+            return try queries.map { try server.sendQuery($0, $1).rcode }
+        }
+        let dynamic: RCODE = allowsUpdates ? .servFail : .nxDomain
+        #expect(try rcodes(hasGap: true) == [.noError, .noError, dynamic, dynamic, .servFail])
+        #expect(try rcodes(hasGap: false) == [.noError, .noError, .nxDomain, .nxDomain, .nxDomain])
+    }
+
     @Test func theSOAHasTheNegativeTTLAndTheCurrentSerial() throws {
         let server = try Self.serve(["corp.test": "a CNAME missing\ngone CNAME gone.skydns.local.\n"])
         let own = try server.sendQuery("a.corp.test", .a).authorities

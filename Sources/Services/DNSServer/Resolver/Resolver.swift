@@ -46,12 +46,16 @@ package struct Resolver {
     /// Whether a name is in a registry domain, as opposed to a zone served only from a file.
     func isInRegistryDomain(_ name: [UInt8]) -> Bool { servedZone(of: name)?.authority.isDomain ?? false }
 
-    /// Whether a missing name may belong to a source that has not been loaded yet, or to an entry that did not fit.
+    /// Whether a missing name may belong to a registry or source that has not been loaded yet, or to an entry that did
+    /// not fit.
     func mayBeUnknownEntry(_ name: [UInt8], _ lookup: Lookup) -> Bool {
-        guard lookup.awaitsSource || lookup.lacksEntries, let zone = servedZone(of: name)
-        else { return false }
+        let lacksEntries: Bool = lookup.lacksEntries || !lookup.knowsRegistry
+        guard lookup.awaitsSource || lacksEntries, let zone = servedZone(of: name) else { return false }
         if let scheme = zone.authority.scheme { return !(scheme is ProvidedDomain) }
-        return zone.authority.isDomain && (lookup.lacksEntries || domains.owner(of: name) == Domains.defaultTenant)
+        if zone.authority.isDomain { return lacksEntries || domains.owner(of: name) == Domains.defaultTenant }
+        // The registry adds dynamic records and the PTR records of instances to a zone file.
+        return lacksEntries && !zone.isPresigned
+            && (zones.authoritySettings.allowsUpdates || ReverseName.isReverse(name))
     }
 
     /// Whether a negative result may be wrong because the registry has a gap. The apex, and names with registrations,
