@@ -5,14 +5,21 @@ package import RegistryStore
 
 /// What a scoped token may do with Consul's checks, sessions and nodes.
 extension ConsulAPI: ScopedAccess.Rule {
-    /// A check's ID is unique on its node, so a new check must not take that of the node or of another service.
+    /// A check's ID is unique on its node, so a new check must not take that of the node or of another service. An
+    /// imported service also carries its node's address.
     package func check(
         _ registration: Registration, over previous: Entry?, _ access: ScopedAccess
     ) throws(RegistryError) {
         guard let instance = registration.instance, instance.origin == ServiceRecord.origin,
             let record = ServiceRecord(importing: instance)
         else { return }
-        let known: [String: Check] = previous.flatMap { ServiceRecord(consul: $0) }?.checks.byID ?? [:]
+        let old: ServiceRecord? = previous.flatMap { ServiceRecord(consul: $0) }
+        if record.node != agent.node, record.nodeAddress != old?.nodeAddress,
+            existingNode(named: record.node, in: access.namespace) == nil
+        {
+            try Self.checkIsUnchanged(NodeRecord(name: record.node, address: record.nodeAddress), existing: nil, access)
+        }
+        let known: [String: Check] = old?.checks.byID ?? [:]
         let added: [Check] = record.checks.filter { known[$0.id] == nil }
         for check in added where check.id != Check.serviceMaintenance + record.id {
             guard check.isMaintenance || check.id.lowercased() == Check.agentFailure.id.lowercased() else { continue }

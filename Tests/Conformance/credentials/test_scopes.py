@@ -154,6 +154,26 @@ class Writes(ScopeTest):
             self.ok(token, "POST", "/api/v1/instances", instance(service, "mail1"))
             self.assertEqual(self.node.addresses(service), addresses)
 
+    def test_a_key_cannot_join_a_derived_name(self):
+        self.ok(self.full, "POST", "/api/v1/instances", instance("東京", "tokyo1"))
+
+        def put(path):
+            return "POST", "/v3/kv/put", {"key": b64(f"{SKY}/{path}"), "value": b64('{"host":"10.6.6.6"}')}
+
+        self.assert_denied(self.web, [
+            ("'Web.pay'", *put("web-pay/web/x")),
+            ("'Web.pay'", *put("WEB-PAY/eu/web/x")),
+            ("another service", *put("xn--1lqs71d/web/x")),
+            (DB, *put("_tcp/_db/web/x")),
+        ])  # fmt: skip
+        self.assert_denied(self.token("--service", "_*"), [
+            (DB, *put("_tcp/_db/x")),
+            (DB, *put("_tcp/_db")),
+            (DB, "POST", "/api/v1/instances", instance("_db", "x", tags=["_tcp"])),
+        ])  # fmt: skip
+        self.ok(self.web, *put("us-east/web/x"))
+        self.ok(self.web, *put("_tcp/_web/web/x"))
+
     def test_consul_services_and_nodes(self):
         register, catalog = "/v1/agent/service/register", "/v1/catalog/register"
         self.ok(self.web, "PUT", register, {"Name": "web", "Check": {"TTL": "1h"}})
@@ -345,6 +365,29 @@ class Writes(ScopeTest):
             self.assertNotEqual(result.returncode, 0)
             self.assertIn("needs a token", result.stdout + result.stderr)
         self.assertEqual(self.state(), before)
+
+    def test_own_drains_and_directories_can_be_restored(self):
+        for name, lease in (("w1", "never"), ("w2", 600)):
+            self.ok(self.web, "POST", "/api/v1/instances", instance("web", name, lease=lease))
+            self.ok(self.web, "PUT", f"/api/v1/instances/{name}/drain")
+        self.ok(self.web, "PUT", "/v2/keys/app/empty", "dir=true", FORM)
+        for command in ("backup", "export"):
+            self.assertEqual(self.regdns(command, self.files / command, token=self.web).returncode, 0)
+        for command, file in (("restore", "backup"), ("import", "export")):
+            self.node = self.server(*self.auth, "--etcd", "127.0.0.1:0")
+            result = self.regdns(command, self.files / file, token=self.web)
+            self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+            self.ok(self.web, "GET", "/api/v1/instances/w1")
+            self.assertEqual(self.node.addresses("web"), [])
+            self.assertTrue(self.ok(self.web, "GET", "/v2/keys/app/empty")["node"]["dir"])
+
+    def test_an_import_cannot_move_the_node_of_another_service(self):
+        def line(address):
+            extra = {"Node": "127.0.0.1", "NodeAddress": address, "ID": "a", "Checks": []}
+            return {"instance": instance("web", "127.0.0.1:a"), "details": {"origin": "consul", "extra": extra}}
+
+        self.assert_denied(self.web, [(UNSCOPED, "POST", "/api/v1/import", line("10.6.6.6"))])
+        self.ok(self.web, "POST", "/api/v1/import", line("127.0.0.1"))
 
 
 class EtcdStore(ScopeTest):

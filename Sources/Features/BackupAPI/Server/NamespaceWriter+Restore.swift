@@ -107,7 +107,14 @@ extension NamespaceWriter {
             let registration = try entry.registration(details)
             return try await commit { () throws(APIError) in try planPut(registration, of: entry) }
         case .drain(let record):
-            if !isDryRun { try await write(record) }
+            guard !isDryRun else { return RestoreResult(.ok) }
+            // A backup has the drains of leased instances, but not the instances.
+            if ScopedAccess.current != nil, case .instance(let id) = record.target,
+                registry.entry(namespace: tenant, id: id) == nil
+            {
+                return RestoreResult(.skipped, reason: "a scoped token can drain only a registered instance")
+            }
+            try await write(record)
             return RestoreResult(.ok)
         case .policy(let service, let policy):
             return try await commit { () throws(APIError) in .write([try put(policy, of: service)]) }

@@ -64,13 +64,24 @@ struct RegistryReader: Sendable {
             if let entry, !isBackup || entry.isPermanent, isInScope(entry) { try await body(entry) }
         }
         let sections = StoredAPI.all.compactMap { owner in api.sections[owner].map { (owner: owner, section: $0) } }
-        for kind in [.definitions] + sections.compactMap(\.owner.recordKind) + [.health, .policies, .records] {
+        func listRecords(of kind: Namespace.Kind) async throws {
             let section = sections.first { $0.owner.recordKind == kind }?.section
             for entry in snapshot.entries(in: tenant.with(kind)) { try await emit(record(entry, section)) }
         }
+        // Drains come before their instances, so that those never resolve. But a scoped token can drain only an
+        // instance that is registered.
+        let listsDrainsLast: Bool = ScopedAccess.current != nil
+        for kind in [.definitions] + sections.compactMap(\.owner.recordKind) + [.health, .policies, .records]
+        where kind != .health || !listsDrainsLast {
+            try await listRecords(of: kind)
+        }
         let keyNamespaces: [Namespace] = sections.map { $0.section.keyNamespace(of: tenant) }
-        if isBackup { return try await listPermanent(in: tenant, apiKeysIn: keyNamespaces, emit) }
-        try await listAll(in: tenant, apiKeysIn: keyNamespaces.filter { $0 != tenant }, emit)
+        if isBackup {
+            try await listPermanent(in: tenant, apiKeysIn: keyNamespaces, emit)
+        } else {
+            try await listAll(in: tenant, apiKeysIn: keyNamespaces.filter { $0 != tenant }, emit)
+        }
+        if listsDrainsLast { try await listRecords(of: .health) }
     }
 
     /// Lists the directories, instances and keys of a backup.

@@ -98,7 +98,7 @@ extension ConsulAPI {
         return .boolean(true)
     }
 
-    private func existingNode(named name: String, in namespace: Namespace) -> NodeRecord? {
+    func existingNode(named name: String, in namespace: Namespace) -> NodeRecord? {
         NodeLookup(registry: changes.registry, members: agent.members).node(named: name, in: namespace)
     }
 

@@ -59,7 +59,9 @@ extension ScopedAccess {
                 throw .needsUnscopedToken("the drain of an instance that is not registered")
             }
             try check(instance: entry)
-        case .directories: try checkWrite(KeyRange(prefix: key.last == Self.slash ? key : key + [Self.slash]))
+        case .directories:
+            guard let path = DirectoryMarker.path(of: key) else { throw Self.internalWrite }
+            try checkWrite(KeyRange(prefix: path.last == Self.slash ? path : path + [Self.slash]))
         case .records: throw .needsUnscopedToken("writing a dynamic DNS record")
         default:
             for rule in rules where try rule.check(key: key, value: bytes, in: target, self) { return }

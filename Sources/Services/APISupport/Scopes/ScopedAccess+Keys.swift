@@ -59,6 +59,8 @@ extension ScopedAccess {
         for tag in names.tags {
             try checkNotShared(tag, with: registry.serviceNames(namespace: namespace, inAnyCaseOf: tag))
         }
+        // A key that ends in `_tcp/_SERVICE` is an RFC 2782 name itself.
+        if previous == nil { try checkLabels(of: names.tags + (names.id.hasPrefix("_") ? [names.id] : [])) }
         guard let registration = value.flatMap({ try? SkyDNSMessage.decode($0) }) else { return }
         if let instance = registration.instance,
             instance.storedExtra != nil || instance.origin != SkyDNSMessage.etcdOrigin

@@ -106,13 +106,24 @@ package final class ScopedAccess: Sendable {
     package func check(service name: String, origin: String? = nil) throws(RegistryError) {
         try checkIsWritable()
         guard scope.includes(service: name, origin: origin) else { throw .denied(service: name) }
-        // Names that differ in other ways can also share a label. Finding those takes a scan, so it is done only once.
         let spellings: [String] = registry.serviceNames(namespace: namespace, inAnyCaseOf: name)
-        let label: [UInt8] = KeyLayout.dnsLabel(name)
-        let others: [String] =
-            spellings.isEmpty
-            ? registry.serviceNames(namespace: namespace).filter { KeyLayout.dnsLabel($0) == label } : spellings
-        try checkNotShared(name, with: others)
+        if spellings.isEmpty { try checkLabels(of: [name]) } else { try checkNotShared(name, with: spellings) }
+    }
+
+    /// Throws if a name has the DNS label of another service, or the `_SERVICE` label of its RFC 2782 name.
+    ///
+    /// This scans all services, so call it only for names that are new.
+    func checkLabels(of names: [String]) throws(RegistryError) {
+        guard !names.isEmpty else { return }
+        var namesByLabel: [[UInt8]: String] = [:]
+        for name in names {
+            let label: [UInt8] = KeyLayout.dnsLabel(name)
+            namesByLabel[label] = name
+            if label.first == UInt8(ascii: "_") { namesByLabel[Array(label.dropFirst())] = name }
+        }
+        for service in registry.serviceNames(namespace: namespace) {
+            if let name = namesByLabel[KeyLayout.dnsLabel(service)] { try checkNotShared(name, with: [service]) }
+        }
     }
 
     /// Throws if one of `services` exists and is not the token's.
