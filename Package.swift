@@ -365,8 +365,8 @@ let testTargets: [Target] = [
     tests(
         "DNSServerTests",
         [
-            "Basics", "ConsulAPI", "DNSClient", "DNSForwarder", "DNSHosts", "DNSServer", "DNSTransfer", "DNSUpdate",
-            "DNSWire", "DNSZones", "FeatureAPI", "HTTPAdmin", "RegdnsTestKit", "RegistryStore", "Settings",
+            "APISupport", "Basics", "ConsulAPI", "DNSClient", "DNSForwarder", "DNSHosts", "DNSServer", "DNSTransfer",
+            "DNSUpdate", "DNSWire", "DNSZones", "FeatureAPI", "HTTPAdmin", "RegdnsTestKit", "RegistryStore", "Settings",
             "SignedResponses", "Telemetry", "Logging", "NIOCore", "NIOPosix",
         ]),
     tests("DNSWireTests", ["DNSWire", "RegdnsTestKit"]),

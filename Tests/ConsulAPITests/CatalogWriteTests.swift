@@ -4,6 +4,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import ConsulAPI
 @testable import HTTPServer
 
@@ -21,6 +22,26 @@ struct CatalogWriteTests {
 
     private func list(_ path: String, _ field: String) async throws -> [String] {
         try await fixture.json("/v1/\(path)").arrayValue?.compactMap { $0.at(field)?.stringValue } ?? []
+    }
+
+    @Test(
+        "A change of a node lets other tasks run between its services",
+        arguments: [("10.1.0.1", #""Check":{"Name":"disk","Status":"critical"}"#), ("10.1.0.2", #""ID":"""#)])
+    func sharesItsThread(address: String, fields: String) async throws {
+        for number in 0..<10 { try await write(#""Service":{"Service":"s\#(number)"}"#) }
+        let (thread, start) = (ThreadExecutor(label: "test"), fixture.registry.revision)
+        func changedCount() -> Int { fixture.registry.instances(namespace: .default).count { $0.modRevision > start } }
+        let seen = try await withTaskExecutorPreference(thread) {
+            async let change: Void = write(fields, address: address)
+            var seen: Set<Int> = []
+            while !seen.contains(10), !Task.isCancelled {
+                await Task.yield()
+                seen.insert(changedCount())
+            }
+            try await change
+            return seen
+        }
+        #expect(!seen.isDisjoint(with: 1..<10))
     }
 
     private func supervise(after milliseconds: Int64) async {

@@ -2,6 +2,7 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import DNSForwarder
 @testable import DNSServer
 @testable import HTTPAdmin
@@ -9,6 +10,8 @@ import Testing
 /// Explanations of responses. The `openapi` conformance suite compares the responses themselves with dig.
 @Suite("Explanations")
 struct ExplanationTests {
+    private let limiter = LargeListLimiter(1)
+
     private func explain(
         _ server: ViewHarness, _ name: String, _ type: RRType = .a, for namespace: Namespace = .default,
         from client: [UInt8] = [127, 0, 0, 1], allowed: [IPNetwork] = []
@@ -23,7 +26,7 @@ struct ExplanationTests {
             stubs: nil, allowed: allowed, clock: clock,
             udpSizes: UDPSizes())
         let explainer = Explainer(
-            registry: server.registry, engine: try engine(), deferred: deferred)
+            registry: server.registry, engine: try engine(), deferred: deferred, limiter: limiter)
         return await explainer.explain(
             Question(name: try DomainName(name), type: type), for: namespace, from: IPAddress(octets: client))
     }
@@ -165,6 +168,22 @@ struct ExplanationTests {
         }
         // Local names need no recursion.
         #expect(try await explain(server, "none.skydns.local", from: [192, 0, 2, 1]).message.rcode == .nxDomain)
+    }
+
+    @Test("A lookup waits for a thread of its own tenant only", .timeLimit(.minutes(1)))
+    func waitsForItsTenant() async throws {
+        let busy = Namespace("looking-up")
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for _ in 0..<2 {
+                group.addTask { await limiter.run(for: busy) { _ = try? await Task.sleep(for: .seconds(300)) } }
+            }
+            while limiter.waitingCount == 0 { await Task.yield() }
+            #expect(try await explain(ViewHarness(), "web.skydns.local").message.rcode == .nxDomain)
+            let queued = Task { try await explain(ViewHarness(), "web.skydns.local", for: busy).message.rcode }
+            queued.cancel()
+            #expect(try await queued.value == .servFail)
+            group.cancelAll()
+        }
     }
 
     @Test("An explanation reports that the registry has not loaded")

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import DNSServer
 import DNSWire
@@ -12,14 +13,16 @@ import Synchronization
 final class Explainer: Sendable {
     private let registry: Registry
     private let engine: Mutex<EngineBox>
+    private let limiter: LargeListLimiter
     let deferred: DeferredAnswers
 
     private var view: DNSView { deferred.view }
 
-    init(registry: Registry, engine: EngineBox, deferred: DeferredAnswers) {
+    init(registry: Registry, engine: EngineBox, deferred: DeferredAnswers, limiter: LargeListLimiter = .shared) {
         self.registry = registry
         self.engine = Mutex(engine)
         self.deferred = deferred
+        self.limiter = limiter
     }
 
     /// - Parameter client: The caller's address.
@@ -29,7 +32,7 @@ final class Explainer: Sendable {
         let notes = AnswerNotes(
             question.name.folded.wire, domains: view.domains, derivedNames: view.names.derivedNames,
             tenant: view.domains.number(of: namespace), client: client)
-        guard let message = try? Message(reading: await answer(question, notes)) else {
+        guard let message = try? Message(reading: await answer(question, notes, for: namespace)) else {
             // Not expected: the engine stays silent only for messages that are not queries.
             let failure = Message(id: 0, flags: .response, rcode: .servFail, questions: [question])
             return AnswerExplanation(message: failure, source: .none, reasons: [])
@@ -40,7 +43,7 @@ final class Explainer: Sendable {
 
     // MARK: Resolving
 
-    private func answer(_ question: Question, _ notes: AnswerNotes) async -> [UInt8] {
+    private func answer(_ question: Question, _ notes: AnswerNotes, for namespace: Namespace) async -> [UInt8] {
         let bytes = ResponseWriter(limit: 512, id: 0, flags: .recursionDesired, question: question, edns: EDNS())
             .finish()
         let query = DeferredQuery(
@@ -48,7 +51,11 @@ final class Explainer: Sendable {
             path: .tcp(MessageEndpoints(from: notes.caller.client), { _ in }))
         var known: [ExternalQuestion: ExternalAnswer] = [:]
         for _ in 0...DeferredAnswers.maxRounds {
-            let outcome = engine.withLock { deferred.run($0) { $0.explain(bytes, externals: known, notes: notes) } }
+            // A wildcard query can take long, and waiting for the engine must not block the shared task pool.
+            let outcome = await limiter.run(for: namespace) {
+                engine.withLock { deferred.run($0) { $0.explain(bytes, externals: known, notes: notes) } }
+            }
+            guard let outcome else { break }
             switch outcome {
             case .response(let response): return response
             case .drop: return []

@@ -127,6 +127,7 @@ struct AgentFailures {
             for key in keys.contains(where: \.isNode) ? Array(inventory.records(ofNode: name)) : keys {
                 guard case .service(let storeID) = key.holder, key.namespace == namespace else { continue }
                 try await changes.update(service: storeID, in: namespace, cause: .health)
+                await Task.yield()
             }
         }
     }

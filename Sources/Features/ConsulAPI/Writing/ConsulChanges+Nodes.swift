@@ -86,6 +86,7 @@ extension ConsulChanges {
                 record.nodeAddress = address
                 return registrationIntents(record, over: entry, known, heartbeats: [], in: namespace)
             }
+            await Task.yield()
         }
     }
 
@@ -94,6 +95,8 @@ extension ConsulChanges {
         for entry in ServiceRecord.entries(onNode: name, of: namespace, in: registry) {
             guard let instance = entry.instance, instance.origin == ServiceRecord.origin else { continue }
             try await update(service: instance.id, in: namespace, cause: .health, updatesTTL: true)
+            // A write need not suspend, and each one parses all of the node's checks.
+            await Task.yield()
         }
     }
 
