@@ -1,6 +1,8 @@
 """A node whose memory limit is too low for the data of its gossip cluster, etcd or Redis."""
 
 import json
+import os
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from ballast import (
@@ -55,6 +57,9 @@ class ReplicaTest(ServerTest):
         small.call("PUT", f"/api/v1/instances/{job}/checks/alive", {"state": "passing", "output": "x" * 500})
         wait_for(lambda: large.addresses("job") == ["10.0.0.2"], "its health change reaches the other node", SECONDS)
         self.assertLess(entries(small), entries(large))
+        command = [os.environ["REGDNS"], "delete", f"job/{job}", "--server", small.http]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=SECONDS)
+        self.assertEqual(result.returncode, 0, result.stderr)
 
         # Delete the definitions that the small node has, so that it must fetch those that it rejected.
         missing = [n for n in range(LARGE_COUNT) if small.request("GET", f"/api/v1/definitions/large{n}")[0] != 200][:3]

@@ -18,7 +18,7 @@ struct DeleteCommand: AsyncParsableCommand {
         let api = try client.api()
         let target = try await InstanceTarget(target).resolved(with: api)
         let service = target.service
-        let instances = try await api.instances(service: service)
+        let instances = try await target.candidates(with: api)
         var deleted: [String] = []
         for instance in target.matches(among: instances) where try await api.deregister(instance.id) {
             deleted.append(instance.id)

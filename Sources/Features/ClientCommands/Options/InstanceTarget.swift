@@ -32,6 +32,20 @@ struct InstanceTarget: Sendable {
         return self
     }
 
+    /// Returns the service's instances or, if the server cannot list them, the one that the target names. An overfull
+    /// node lists nothing, but must be able to delete.
+    func candidates(with api: APIClient) async throws(UserError) -> [ServiceInstance] {
+        do throws(UserError) {
+            return try await api.instances(service: service)
+        } catch {
+            guard let id,
+                let instance = try? await api.call({ client throws(RegdnsError) in try await client.instance(id) }),
+                instance.service == service
+            else { throw error }
+            return [instance]
+        }
+    }
+
     var text: String { id.map { "\(service)/\($0)" } ?? service }
 
     /// Returns those of the service's instances that the target selects.
