@@ -126,6 +126,7 @@ extension ConsulAPI {
             } catch  where error.status == .notFound {
                 // The other service has just been deregistered.
             }
+            await Task.yield()
         }
     }
 
@@ -183,6 +184,7 @@ extension ConsulAPI {
             if let holder = inventory.holder(ofCheck: id, in: request.namespace) { try Self.check(holder, access) }
             if id.hasPrefix("service:") { try access.check(instanceID: String(id.trimmingPrefix("service:"))) }
         }
+        let output: String = changes.registry.affordable(output: output, in: request.namespace)
         // The TTL check of a discovered container has the ID that Registrator would give it in Consul.
         if id.hasPrefix("service:"), let state = HealthState(rawValue: status.rawValue),
             checks.running.report(

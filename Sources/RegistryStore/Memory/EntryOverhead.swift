@@ -14,6 +14,11 @@ struct EntryOverhead {
     private static let tagNameBytes = 350
     /// An instance's leaf below one of its tags.
     private static let tagBytes = 120
+    /// A name with a part that is not a valid DNS label, such as `Key=value` or Consul's `NODE:ID`, is also in the view
+    /// in its mapped form. These are the additional sizes of a leaf and of a name, apart from their text.
+    private static let (mappedLeafBytes, mappedNameBytes): (Int, Int) = (380, 350)
+    /// The longest text that a label in the view retains.
+    private static let maxLabelText = 190
     /// The box for `RareFields` and the headers of its arrays.
     private static let rareFieldsBytes = 160
     /// A decoded check and result, and the health monitor's timer and state for them.
@@ -36,18 +41,18 @@ struct EntryOverhead {
 
     mutating func add(_ entry: Entry) {
         bytes += ownBytes(of: entry)
-        Self.forEachTagName(of: entry) { name in
+        Self.forEachTagName(of: entry) { name, size in
             let count = tagNames[name, default: 0]
-            if count == 0 { bytes += Self.tagNameBytes }
+            if count == 0 { bytes += size }
             tagNames[name] = count + 1
         }
     }
 
     mutating func remove(_ entry: Entry) {
         bytes -= ownBytes(of: entry)
-        Self.forEachTagName(of: entry) { name in
+        Self.forEachTagName(of: entry) { name, size in
             guard let count = tagNames[name] else { return }
-            if count == 1 { bytes -= Self.tagNameBytes }
+            if count == 1 { bytes -= size }
             tagNames[name] = count == 1 ? nil : count - 1
         }
     }
@@ -55,7 +60,7 @@ struct EntryOverhead {
     /// Returns an upper bound on the growth of `bytes` when `current` replaces `previous`.
     func growth(from previous: Entry?, to current: Entry) -> Int {
         var growth = ownBytes(of: current) - (previous.map(ownBytes) ?? 0)
-        Self.forEachTagName(of: current) { if tagNames[$0] == nil { growth += Self.tagNameBytes } }
+        Self.forEachTagName(of: current) { name, size in if tagNames[name] == nil { growth += size } }
         return growth
     }
 
@@ -64,7 +69,7 @@ struct EntryOverhead {
 
     /// The part of `ownBytes` in the store, the DNS view and the health monitor.
     private static func decodedBytes(of entry: Entry) -> Int {
-        var bytes = entry.common.tags.count * tagBytes
+        var bytes = leafBytes(of: entry)
         guard let rare = entry.rare else { return bytes }
         bytes += rareFieldsBytes + unusedBytes(of: rare.metadata) + unusedBytes(of: rare.extra)
         bytes += unusedBytes(of: rare.storedValue)
@@ -81,6 +86,21 @@ struct EntryOverhead {
             ? bytes + nameBytes(of: entry.key, separator: ".", usualCount: 2) : bytes
     }
 
+    /// The size of an instance's leaves below its tags.
+    private static func leafBytes(of entry: Entry) -> Int {
+        let tags: [String] = entry.common.tags
+        guard !tags.isEmpty else { return 0 }
+        let idText: Int? = entry.indexedID.flatMap(mappedLength)
+        let isMapped: Bool = idText != nil || mappedLength(of: entry.common.service) != nil
+        let mappedCount: Int = isMapped ? tags.count : tags.count { mappedLength(of: $0) != nil }
+        return tags.count * tagBytes + mappedCount * (mappedLeafBytes + 4 * (idText ?? 0))
+    }
+
+    /// Returns nil if the text is a valid label.
+    private static func mappedLength(of text: String) -> Int? {
+        KeyLayout.isLabel(text.utf8Span.span) ? nil : min(text.utf8.count, maxLabelText)
+    }
+
     /// An instance has only the results here if its API stores the check definitions in `extra`.
     private static func probeCount(of health: InstanceHealth) -> Int {
         guard health.checks.isEmpty else { return health.checks.count { $0.kind != .ttl } }
@@ -94,15 +114,20 @@ struct EntryOverhead {
         keyNameBytes + max(0, key.count { $0 == UInt8(ascii: separator) } - usualCount) * labelBytes
     }
 
-    private static func forEachTagName(of entry: Entry, _ body: (Int) -> Void) {
+    /// Calls `body` with the hash and the size of each `SERVICE.TAG` name.
+    private static func forEachTagName(of entry: Entry, _ body: (Int, Int) -> Void) {
         guard !entry.common.tags.isEmpty else { return }
+        // Bytes are hashed, because `String` equates canonically equivalent names, whose sizes differ.
         var service = Hasher()
         service.combine(entry.namespace)
-        service.combine(entry.common.service)
+        for byte in entry.common.service.utf8 { service.combine(byte) }
+        service.combine(UInt8.max)
+        let serviceSize: Int = mappedLength(of: entry.common.service).map { mappedNameBytes + 4 * $0 } ?? 0
         for tag in entry.common.tags {
             var name = service
-            name.combine(tag)
-            body(name.finalize())
+            for byte in tag.utf8 { name.combine(byte) }
+            let tagSize: Int? = mappedLength(of: tag).map { 2 * mappedNameBytes + 12 * $0 }
+            body(name.finalize(), tagNameBytes + max(serviceSize, tagSize ?? 0))
         }
     }
 }

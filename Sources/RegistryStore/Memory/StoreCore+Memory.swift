@@ -54,6 +54,13 @@ extension StoreCore {
         try checkShare(of: tenant, growth: EntryOverhead.grantedLeaseBytes, ceilings)
     }
 
+    /// Returns whether a tenant can add `growth` bytes without using the reserve.
+    func hasRoom(for growth: Int, in tenant: Namespace) -> Bool {
+        guard let ceilings = limits.ceilings else { return true }
+        return usedBytes + growth <= ceilings.clientBytes - (borrower?.borrowed ?? 0)
+            && (try? checkShare(of: tenant, growth: growth, ceilings)) != nil
+    }
+
     /// Throws `limitExceeded` if a tenant would take more than its share of what is free.
     private func checkShare(of tenant: Namespace, growth: Int, _ ceilings: MemoryCeilings) throws(RegistryError) {
         guard limits.hasTenants else { return }

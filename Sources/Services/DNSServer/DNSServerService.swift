@@ -325,7 +325,7 @@ package final class DNSServerService: Service {
                 tcp.accepted.load(ordering: .relaxed)
             ),
             (
-                "tcp_connections_refused_total", "DNS TCP connections rejected because of the connection limit.",
+                "tcp_connections_refused_total", "DNS TCP connections rejected by the connection or memory limit.",
                 tcp.refused.load(ordering: .relaxed)
             ),
             (

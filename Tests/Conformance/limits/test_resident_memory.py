@@ -18,6 +18,7 @@ from servers import wait_for
 SOURCES = Path(__file__).resolve().parents[3] / "Sources"
 JSON, FORM = "application/json", "application/x-www-form-urlencoded"
 CONNECTIONS = "regdns_memory_connections_bytes"
+REFUSED_DNS = "regdns_dns_tcp_connections_refused_total"
 
 
 def dense_bodies(size):
@@ -129,6 +130,14 @@ class ResidentMemory(LimitTest):
         self.assertEqual(self.get(self.node.etcd, "/version")[1], 200)
         self.assert_within_limit()
 
+    def test_incomplete_dns_messages(self):
+        for _ in range(200):
+            with contextlib.suppress(ConnectionError):
+                self.connect(self.node.dns).sendall(b"\xff\xff" + b"x" * 60_000)
+        # The budget is 2 MiB, and the connections would otherwise stay until they time out.
+        wait_for(lambda: self.node.metric(REFUSED_DNS) >= 200 - 2 * MIB // 60_000, "the others are closed", 60)
+        self.assertEqual(self.node.addresses("none"), [])
+
     def test_large_bodies_on_all_routes(self):
         all_routes = [(address, *route) for address in (self.node.http, self.node.etcd) for route in routes(address)]
         found = {(method, path) for _, method, path in all_routes}
@@ -221,6 +230,23 @@ class ResidentMemory(LimitTest):
 
     def test_keys_that_do_not_compress(self):
         self.check_lists(self.fill_with_keys(), {"/v1/kv/fill/?recurse": b'"Key"'})
+
+    def test_long_outputs_do_not_keep_failing_instances_in_dns(self):
+        self.node = self.server("--memory-limit", "64MiB", "--log-level", "error")
+        reports, check = [], {"type": "ttl", "ttl": "1h", "id": "a"}
+        for number in range(800):
+            name = self.node.register(f"job{number}", "10.0.0.1:80", check, lease="never")
+            self.node.call("PUT", f"/api/v1/instances/{name}/checks/a")
+            reports.append((f"/api/v1/instances/{name}/checks/a", {"state": "critical", "output": "é" * 2000}))
+        for number in range(400):
+            service = {"Name": f"c{number}", "Address": "10.0.0.2", "Check": {"TTL": "1h", "Status": "passing"}}
+            self.node.call("PUT", "/v1/agent/service/register", service)
+            reports.append((f"/v1/agent/check/update/service:c{number}", {"Status": "critical", "Output": "x" * 4000}))
+        self.fill_with_keys()
+        self.fill(lambda n: self.node.request("PUT", f"/v1/kv/small/{n}", "1"))
+        for path, body in reports:
+            self.node.call("PUT", path, body)
+        self.assertEqual((self.node.addresses("job799"), self.node.addresses("c399")), ([], []))
 
     def test_a_full_registry_releases_locks(self):
         session = self.node.call("PUT", "/v1/session/create")["ID"]

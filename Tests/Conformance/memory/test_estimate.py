@@ -36,6 +36,12 @@ SHAPES = [
     native("own-services", lambda n: {"service_name": f"a-service-of-its-own-{n}"}),
     native("shared-tags", lambda n: {"service_name": f"s{n % 20}", "tags": [f"t{tag}" for tag in range(8)]}),
     native("own-tags", lambda n: {"tags": [f"t{tag}-{n}" for tag in range(8)]}),
+    native("own-mapped-tags", lambda n: {"tags": [f"Key{tag}={n}" for tag in range(8)]}),
+    native("own-long-tags", lambda n: {"tags": [f"r{n}.rule{tag}=Host(`{'w' * 60}`)" for tag in range(8)]}),
+    native("shared-mapped-tags", lambda n: {"service_name": f"s{n % 20}", "tags": [f"K={tag}" for tag in range(8)]}),
+    native("mapped-ids", lambda n: {"instance_id": f"N:{n}", "service_name": "s", "tags": list("abcdefgh")}),
+    native("long-ids", lambda n: {"instance_id": f"N:{n:090}", "service_name": "s", "tags": list("abcdefgh")}),
+    native("mapped-services", lambda n: {"service_name": f"S.{n % 20}", "tags": [f"t{tag}-{n}" for tag in range(8)]}),
     native("probes", lambda n: {"checks": [{"type": "http", "host": "127.0.0.1", "port": 1, "interval": "24h"}]}),
     Workload("deep-keys", "etcd", deep_key, None, 0),
 ]

@@ -45,6 +45,8 @@ package final class DNSPart: Service, ServerPart {
             remote: configuration.udpSize, near: configuration.udpSizeLocal, nearNetworks: IPNetwork.privateUse)
         options.viewLimits = ViewLimits(context.memory)
         options.tcp.connections = context.memory.scaled(options.tcp.connections, like: .connections)
+        // Few messages are large, so this small amount comes out of the plan's reserve.
+        options.tcp.input = context.memory.limit.map { MemoryBudget(limit: $0 / 64) }
         options.taps = taps
         options.protection = configuration.protection
         options.nodeName = context.node

@@ -1,3 +1,4 @@
+import Basics
 import NIOCore
 import RegistryStore
 import ServiceLifecycle
@@ -25,6 +26,9 @@ final class TCPConnection: ChannelInboundHandler {
     /// How long a handler may continue to send after shutdown has begun. A slow zone transfer would otherwise delay it.
     private static let shutdownGracePeriod: TimeAmount = .seconds(2)
 
+    /// The unprocessed input that a connection may hold without `TCPLimits.input`.
+    private static let freeInputBytes = 4096
+
     private let engine: EngineBox
     private let deferred: DeferredAnswers
     private let totals: EngineTotals
@@ -34,6 +38,7 @@ final class TCPConnection: ChannelInboundHandler {
     private let endpoints: MessageEndpoints
     /// Unprocessed input: a partial message, or queries held back until the client reads its responses.
     private var pending = ByteBuffer()
+    private var pendingReservation: MemoryBudget.Reservation?
     private var deferredCount = 0
     /// How many of the deferred queries have a handler that is waiting for the client to read.
     private var blockedStreams = 0
@@ -121,8 +126,21 @@ final class TCPConnection: ChannelInboundHandler {
                 clearSilent()
             }
         }
+        guard reservePending() else {
+            counters.refused.add(1, ordering: .relaxed)
+            (input, pending) = (.broken, ByteBuffer())
+            return context.close(promise: nil)
+        }
         updateAutoRead(context)
         closeWhenDone(context)
+    }
+
+    /// Charges the unprocessed input to the budget. Returns false if it does not fit.
+    private func reservePending() -> Bool {
+        pendingReservation = nil
+        guard let budget = limits.input, pending.readableBytes > Self.freeInputBytes else { return true }
+        pendingReservation = budget.reservation(of: pending.storageCapacity)
+        return pendingReservation != nil
     }
 
     /// Passes the pending input to the engine and retains what it does not consume.

@@ -1,3 +1,4 @@
+package import Basics
 import Glibc
 import Logging
 package import NIOCore
@@ -15,6 +16,8 @@ package struct TCPLimits: Sendable {
     package var idle: TimeAmount = .seconds(10)
     /// The maximum number of deferred queries per connection. Reading pauses at the limit.
     package var deferred = 64
+    /// The memory for large unprocessed input. A connection whose input does not fit is closed. Nil means no limit.
+    package var input: MemoryBudget?
 
     package init() {}
 }

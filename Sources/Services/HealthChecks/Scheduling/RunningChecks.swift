@@ -70,13 +70,19 @@ package final class RunningChecks: Sendable {
 
     package let scheduler: any ProbeScheduling
     private let clock: RegistryClock
+    private let shorten: @Sendable (String, Namespace) -> String
     private let state = Mutex(State())
     /// Yields when a deadline is set that may be earlier than all others.
     private let (newDeadlines, newDeadline) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    package init(scheduler: any ProbeScheduling = CheckScheduler(), clock: RegistryClock = .system) {
+    /// - Parameter shorten: Returns as much of a probe's output as can be stored.
+    package init(
+        scheduler: any ProbeScheduling = CheckScheduler(), clock: RegistryClock = .system,
+        shorten: @escaping @Sendable (String, Namespace) -> String = { output, _ in output }
+    ) {
         self.scheduler = scheduler
         self.clock = clock
+        self.shorten = shorten
     }
 
     /// Starts a group's new and changed checks, stops those that it no longer has, and returns their status by ID.
@@ -195,10 +201,11 @@ package final class RunningChecks: Sendable {
     }
 
     private func record(_ transition: CheckTransition, ofRun run: UInt64) {
+        let output: String? = transition.output.map { shorten($0, transition.key.namespace) }
         change { state in
             guard state[transition.key]?.run == run else { return [] }
             state[transition.key]?.status.history = transition.history
-            if let output = transition.output { record(transition.state, output: output, at: transition.key, &state) }
+            if let output { record(transition.state, output: output, at: transition.key, &state) }
             return [transition.key]
         }
     }

@@ -23,6 +23,7 @@ extension HealthService {
                 field: "check", value: String(checkID.prefix(64)),
                 expected: "the ID of one of the instance's TTL checks (\(ids))")
         }
+        let output: String = registry.affordable(output: output, in: namespace)
         let report = CheckReport(
             state: state, output: String(decoding: output.utf8.prefix(CheckReport.maxOutputBytes), as: UTF8.self),
             pendingSince: entry.health?.result(of: check).flatMap { $0.isPending ? $0.since : nil })

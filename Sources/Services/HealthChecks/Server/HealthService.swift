@@ -54,7 +54,9 @@ package final class HealthService: Service, ServerPart {
         self.writer = writer
         self.clock = clock
         self.targetPolicy = targetPolicy
-        checks = RunningChecks(scheduler: scheduler ?? CheckScheduler(policy: targetPolicy), clock: clock)
+        checks = RunningChecks(scheduler: scheduler ?? CheckScheduler(policy: targetPolicy), clock: clock) {
+            registry.affordable(output: $0, in: $1)
+        }
         self.membership = membership ?? .standalone(registry.node)
         self.signer = signer
         self.defaultTTL = defaultTTL
