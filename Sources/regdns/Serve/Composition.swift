@@ -77,6 +77,11 @@ struct Composition: Sendable {
         var features: [any Feature] = settings.features
         let server: Server = makeServer()
         for index in features.indices { try features[index].prepare(server) }
+        // The report warns about stored data that exceeds the limit, so it follows the load.
+        server.add(
+            MemoryReport(
+                plan.runtime.memoryLimit, plan: context.memory, registry: server.registry,
+                connections: context.connectionMemory, logger: logs.logger("store")))
         let dns: DNSPart = makeDNS(server)
         for index in features.indices { try await features[index].connect(server, dns: dns) }
         try await dns.bind()
@@ -116,10 +121,6 @@ struct Composition: Sendable {
         server.add(RegistrySettingsPart(registry: registry, leases: server.leases), .runtime)
         let (domains, logger) = (plan.dns.tenants.defaultTenant.domains, logs.logger("store"))
         server.add(RegistryReport(registry, store: plan.store.rawValue, domains: domains, logger: logger))
-        server.add(
-            MemoryReport(
-                plan.runtime.memoryLimit, plan: context.memory, registry: registry,
-                connections: context.connectionMemory, logger: logger))
         return server
     }
 
