@@ -178,10 +178,11 @@ struct ExplanationTests {
                 group.addTask { await limiter.run(for: busy) { _ = try? await Task.sleep(for: .seconds(300)) } }
             }
             while limiter.waitingCount == 0 { await Task.yield() }
-            #expect(try await explain(ViewHarness(), "web.skydns.local").message.rcode == .nxDomain)
+            let other = try await explain(ViewHarness(), "web.skydns.local").message.rcode
             let queued = Task { try await explain(ViewHarness(), "web.skydns.local", for: busy).message.rcode }
             queued.cancel()
-            #expect(try await queued.value == .servFail)
+            let own = try await queued.value
+            #expect(other == .nxDomain && own == .servFail)
             group.cancelAll()
         }
     }

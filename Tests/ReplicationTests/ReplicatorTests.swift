@@ -197,6 +197,7 @@ struct ReplicatorTests {
     func interruptedFirstSync(peerReturns: Bool) throws {
         let net = try ReplicatorCluster(count: 1)
         try net.put("a", at: 0, lease: .permanent)
+        try net.run(milliseconds: 1_000)
         let new = net.add(expectsPeers: true) { $0.initialGaps = [.neverSynced] }
         net.updatePeers()
         net.hide(0)
