@@ -78,6 +78,8 @@ class ProbeTest(HealthTest):
 class ClusterTest(HealthTest):
     def setUp(self):
         self.peer, self.agent = self.cluster(2, persistent=True)
+        # Peers accept a killed node at another address only after its old entry has expired.
+        self.agent.flags[self.agent.flags.index("--gossip") + 1] = self.agent.gossip
         register(self.agent, "web", Check=http_check(self.backend()))
         register(self.agent, "plain")
         register(self.agent, "retired")
