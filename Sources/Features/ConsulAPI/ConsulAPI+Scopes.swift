@@ -6,7 +6,7 @@ package import RegistryStore
 /// What a scoped token may do with Consul's checks, sessions and nodes.
 extension ConsulAPI: ScopedAccess.Rule {
     /// A check's ID is unique on its node, so a new check must not take that of the node or of another service. An
-    /// imported service also carries its node's address.
+    /// imported service must not change the address of a node that other services use.
     package func check(
         _ registration: Registration, over previous: Entry?, _ access: ScopedAccess
     ) throws(RegistryError) {

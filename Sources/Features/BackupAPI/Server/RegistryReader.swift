@@ -68,8 +68,8 @@ struct RegistryReader: Sendable {
             let section = sections.first { $0.owner.recordKind == kind }?.section
             for entry in snapshot.entries(in: tenant.with(kind)) { try await emit(record(entry, section)) }
         }
-        // Drains come before their instances, so that those never resolve. But a scoped token can drain only an
-        // instance that is registered.
+        // Drains normally come first, so that a restored instance does not resolve before its drain arrives. A scoped
+        // token can drain only a registered instance, so its files have the drains last.
         let listsDrainsLast: Bool = ScopedAccess.current != nil
         for kind in [.definitions] + sections.compactMap(\.owner.recordKind) + [.health, .policies, .records]
         where kind != .health || !listsDrainsLast {

@@ -95,7 +95,7 @@ extension ConsulChanges {
         for entry in ServiceRecord.entries(onNode: name, of: namespace, in: registry) {
             guard let instance = entry.instance, instance.origin == ServiceRecord.origin else { continue }
             try await update(service: instance.id, in: namespace, cause: .health, updatesTTL: true)
-            // A write need not suspend, and each one parses all of the node's checks.
+            // Each update parses all of the node's checks, and may finish without letting other requests run.
             await Task.yield()
         }
     }
