@@ -24,6 +24,8 @@ struct RedirectTests {
         "A same-origin redirect keeps the credentials",
         arguments: [
             ("/d?e", "/d?e"), ("d", "/a/d"), ("?e", "/a/b?e"), ("", "/a/b?c"), ("/d#f", "/d"), ("/ü", "/%C3%BC"),
+            ("./d", "/a/d"), ("../d", "/d"), ("../../d", "/d"), (".", "/a/"), ("..", "/"), ("/d/./e/../f/", "/d/f/"),
+            ("d/..?e=../f", "/a/?e=../f"), ("..d/.e", "/a/..d/.e"), ("/d//e/%2e%2e", "/d//e/%2e%2e"),
         ])
     func sameServer(location: String, target: String) async throws {
         try await RawServer.run([Self.redirect(location), Self.answer]) { server in

@@ -41,19 +41,33 @@ struct Redirect {
 }
 
 extension HTTPURL {
-    /// Resolves a `Location` against the request target (RFC 3986 §5.2). `..` segments are left to the server.
+    /// Resolves a `Location` against the request target (RFC 3986 §5.2).
     package static func resolving(_ location: String, against target: String, at origin: HTTPOrigin) -> HTTPURL? {
         let reference = location.prefix { $0 != "#" }
-        if reference.prefix(while: { !"/?".contains($0) }).contains(":") { return HTTPURL(String(reference)) }
-        if reference.hasPrefix("//") { return HTTPURL((origin.isSecure ? "https:" : "http:") + reference) }
         let path = target.prefix { $0 != "?" }
-        let base =
-            switch reference.first {
-            case "/": Substring()
-            case "?": path
-            case nil: Substring(target)
-            default: path[...(path.lastIndex(of: "/") ?? path.startIndex)]
-            }
-        return HTTPURL(origin: origin, target: String(base + reference))
+        let url: HTTPURL?
+        if reference.prefix(while: { !"/?".contains($0) }).contains(":") {
+            url = HTTPURL(String(reference))
+        } else if reference.hasPrefix("//") {
+            url = HTTPURL((origin.isSecure ? "https:" : "http:") + reference)
+        } else if reference.isEmpty || reference.hasPrefix("?") {
+            return HTTPURL(origin: origin, target: reference.isEmpty ? target : String(path + reference))
+        } else {
+            let directory: Substring = path.lastIndex(of: "/").map { path[...$0] } ?? "/"
+            url = HTTPURL(origin: origin, target: String(reference.hasPrefix("/") ? reference : directory + reference))
+        }
+        return url.map { HTTPURL(origin: $0.origin, target: removingDotSegments(from: $0.target)) }
+    }
+
+    /// Applies the `.` and `..` segments of a request target's path (RFC 3986 §5.2.4).
+    private static func removingDotSegments(from target: String) -> String {
+        let path: Substring = target.prefix { $0 != "?" }
+        let given: [Substring] = path.dropFirst().split(separator: "/", omittingEmptySubsequences: false)
+        var segments: [Substring] = []
+        for segment in given where segment != "." {
+            if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
+        }
+        if given.last == "." || given.last == ".." { segments.append("") }
+        return "/" + segments.joined(separator: "/") + target[path.endIndex...]
     }
 }
