@@ -100,7 +100,7 @@ struct ContainerTests {
 
     private func container(
         image: String = "web", state: String = #""Running":true"#, network: String = "default",
-        healthCheck: String = "null",
+        healthCheck: String = "null", isFromPodman: Bool = false,
         environment: String = "[]", published: String = #"{"80/tcp":[{"HostIp":"0.0.0.0","HostPort":"8000"}]}"#
     ) throws -> Container {
         let text = """
@@ -108,7 +108,7 @@ struct ContainerTests {
              "State":{\(state)},"HostConfig":{"NetworkMode":"\(network)"},
              "NetworkSettings":{"Ports":\(published),"Networks":{"\(network)":{"IPAddress":"172.18.0.2"}}}}
             """
-        return try #require(Container(try JSONValue.parse(Array(text.utf8))))
+        return try #require(Container(try JSONValue.parse(Array(text.utf8)), isFromPodman: isFromPodman))
     }
 
     private func read(_ container: Container) -> SourceReading {
@@ -116,17 +116,46 @@ struct ContainerTests {
     }
 
     @Test(
-        "A paused or unhealthy container is registered as out of service",
+        "A paused, starting or unhealthy container is registered as out of service",
         arguments: [
             (#""Running":true"#, "UP"),
             (#""Running":true,"Paused":true"#, "OUT_OF_SERVICE"),
             (#""Running":true,"Health":{"Status":"unhealthy"}"#, "OUT_OF_SERVICE"),
             (#""Running":true,"Health":{"Status":"healthy"}"#, "UP"),
-            (#""Running":true,"Health":{"Status":"starting"}"#, "UP"),
+            (#""Running":true,"Health":{"Status":"starting"}"#, "OUT_OF_SERVICE"),
         ])
     func status(_ state: String, _ expected: String) throws {
         let items = read(try container(state: state)).items
         #expect(items.map { $0.registration.instance?.status } == [expected])
+    }
+
+    @Test(
+        "A starting Podman container is out of service only if its check has run since it started",
+        arguments: [
+            (#""Log":null"#, "UP"), (#""FailingStreak":1"#, "OUT_OF_SERVICE"),
+            (#""Log":[{"Start":"2026-01-01T12:00:01.5+02:00"}]"#, "OUT_OF_SERVICE"),
+            (#""FailingStreak":1,"Log":[{"Start":"2026-01-01T11:59:00+02:00"}]"#, "UP"),
+        ])
+    func startingOnPodman(_ health: String, _ expected: String) throws {
+        let state = #""Running":true,"StartedAt":"2026-01-01T10:00:00.25Z","Health":{"Status":"starting",\#(health)}"#
+        let items = read(try container(state: state, isFromPodman: true)).items
+        #expect(items.map { $0.registration.instance?.status } == [expected])
+    }
+
+    @Test("A service check decides whether a starting container resolves")
+    func startingWithServiceCheck() throws {
+        let starting = try container(
+            state: #""Running":true,"Health":{"Status":"starting"}"#, environment: #"["SERVICE_CHECK_TCP=true"]"#)
+        var seen = ContainerRules.Observation(starting, hostAddress: "10.0.0.1", networkOwner: nil)
+        func status() -> String? { ContainerRules(hostName: "h").read(seen).items.first?.registration.instance?.status }
+        for (state, expected) in [(HealthState.critical, "DOWN"), (.passing, "UP")] {
+            seen.checks.byInstance["h:c1:80"] = CheckResult(id: "tcp", type: "tcp", state: state, output: "", since: 0)
+            #expect(status() == expected)
+        }
+        seen.checks.byInstance = [:]
+        #expect(status() == "OUT_OF_SERVICE")
+        seen.areChecksExternal = true
+        #expect(status() == "UP")
     }
 
     @Test(

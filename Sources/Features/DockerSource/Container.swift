@@ -24,7 +24,8 @@ struct Container: Hashable, Sendable {
     /// True for a paused container. False while it is restarting, since it has no ports then.
     let isRunning: Bool
     let isPaused: Bool
-    /// The `HEALTHCHECK` status: `healthy`, `unhealthy` or `starting`; empty without a check.
+    /// The `HEALTHCHECK` status: `healthy`, `unhealthy` or `starting`. Empty without a check, or if the engine may
+    /// never run it.
     let health: String
     /// The interval of its `HEALTHCHECK`; nil without one.
     let healthCheckInterval: Duration?
@@ -33,7 +34,7 @@ struct Container: Hashable, Sendable {
     let endedAt: Int64?
 
     /// Returns nil if `json` does not describe a container.
-    init?(_ json: JSONValue, tags: TagTemplate = .none) {
+    init?(_ json: JSONValue, tags: TagTemplate = .none, isFromPodman: Bool = false) {
         guard let id = json.member("Id")?.stringValue, let name = json.member("Name")?.stringValue, !id.isEmpty,
             let config = json.member("Config"), let networkSettings = json.member("NetworkSettings")
         else { return nil }
@@ -57,12 +58,26 @@ struct Container: Hashable, Sendable {
         let isRestarting = state?.member("Restarting")?.boolValue ?? false
         isRunning = state?.member("Running")?.boolValue ?? false && !isRestarting
         isPaused = state?.member("Paused")?.boolValue ?? false
-        health = state?.member("Health")?.text("Status") ?? ""
+        health = state.map { Self.health(in: $0, isFromPodman: isFromPodman) } ?? ""
         healthCheckInterval = config.member("Healthcheck").flatMap(Self.interval)
         exitCode = state?.member("ExitCode")?.int64Value ?? 0
         // Docker reports the year 1 for a container that never exited.
         let end = CivilTime.unixMilliseconds(rfc3339: state?.text("FinishedAt") ?? "") ?? 0
         endedAt = end > 0 ? end : nil
+    }
+
+    /// Podman runs a `HEALTHCHECK` as soon as the container starts, but only with systemd. Without it, the status stays
+    /// `starting`.
+    private static func health(in state: JSONValue, isFromPodman: Bool) -> String {
+        guard let health = state.member("Health") else { return "" }
+        let status: String = health.text("Status")
+        guard isFromPodman, status == "starting" else { return status }
+        func time(_ text: String) -> Int64? { CivilTime.unixMilliseconds(rfc3339: text) }
+        // The log also has the runs from before a restart.
+        guard let lastRun = health.elements("Log").last else {
+            return health.member("FailingStreak")?.int64Value ?? 0 > 0 ? status : ""
+        }
+        return time(lastRun.text("Start")) ?? .max >= time(state.text("StartedAt")) ?? .min ? status : ""
     }
 
     private static func interval(ofHealthCheck check: JSONValue) -> Duration? {

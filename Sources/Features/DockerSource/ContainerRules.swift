@@ -13,6 +13,8 @@ package struct ContainerRules: Hashable, Sendable {
         let networkOwner: Container?
         /// The results of the container's `SERVICE_CHECK_*` checks.
         var checks = ContainerChecks.Results()
+        /// Whether the registry that gets the instances runs those checks instead.
+        var areChecksExternal: Bool = false
 
         init(_ container: Container, hostAddress: String?, networkOwner: Container?) {
             self.container = container
@@ -94,18 +96,21 @@ package struct ContainerRules: Hashable, Sendable {
         if isOneOfMany, !variables.namesPort { service += "-\(port.number)" }
         let isDatagram = port.transport == "udp"
         let tags = Self.tags(variables.take("tags")) + Self.tags(container.commonTags) + (isDatagram ? ["udp"] : [])
-        let isOutOfService = container.isPaused || container.health == "unhealthy"
         let checkIntervals = [container.healthCheckInterval, variables.checkInterval].compactMap { $0 }
 
         for (instanceID, address) in zip([id, id + Self.ipv6Suffix], endpoint.addresses) {
             let checkedID = variables.hasTTLCheck ? id : instanceID
             guard !seen.checks.deregistered.contains(checkedID) else { continue }
+            let result = seen.checks.byInstance[checkedID]
+            // A check of the service itself decides whether a starting container is ready.
+            let isChecked: Bool = result != nil || seen.areChecksExternal && variables.checkInterval != nil
+            let isStarting: Bool = container.health == "starting" && !isChecked
+            let isOutOfService: Bool = container.isPaused || container.health == "unhealthy" || isStarting
             let item = SourceItem(
                 service: service, id: instanceID, endpointType: isDatagram ? "udp" : "tcp",
                 endpoint: HostPort.text(address, Int(endpoint.port) ?? 0), tags: tags,
                 status: isOutOfService ? "OUT_OF_SERVICE" : "UP", metadata: variables.json,
                 dnsTTL: checkIntervals.map(SourceItem.dnsTTL).reduce(dnsTTL, min))
-            let result = seen.checks.byInstance[checkedID]
             reading.items.append(result.map { item.withHealth(InstanceHealth(results: [$0])) } ?? item)
         }
         guard !seen.checks.deregistered.contains(id) else { return }

@@ -61,7 +61,7 @@ extension DockerClient {
         }
         return Listing(
             containers: list.compactMap { json in json.member("Id")?.stringValue.map { ($0, json.text("Status")) } },
-            isFromPodman: reply.headers.contains(name: "Libpod-Api-Version"))
+            isFromPodman: reply.isFromPodman)
     }
 
     private static func jsonArray(_ strings: [String]) -> String {
@@ -73,7 +73,7 @@ extension DockerClient {
         let (reply, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
         switch reply.status {
         case 200:
-            let container = json.flatMap { Container($0, tags: tags) }
+            let container = json.flatMap { Container($0, tags: tags, isFromPodman: reply.isFromPodman) }
             return container.map(Inspection.found) ?? .unreadable("the inspect response is incomplete")
         case 404: return .absent
         default: return .unreadable(requestError(reply.status, json, "inspect the container").reason)
@@ -140,4 +140,8 @@ extension DockerClient {
         guard event.text("Action") != "remove", event.text("Action") != "destroy" else { return nil }
         return (actor.member("Attributes")?.member("container") ?? actor.member("ID"))?.stringValue
     }
+}
+
+extension HTTPReply {
+    fileprivate var isFromPodman: Bool { headers.contains(name: "Libpod-Api-Version") }
 }

@@ -137,7 +137,7 @@ package final class DockerFeed: SourceFeed {
 
     private func sourceObject(_ id: String, _ one: TrackedObject) -> SourceObject? {
         var seen = one.seen
-        if let checks { seen?.checks = checks.results(of: id) }
+        if let checks { seen?.checks = checks.results(of: id) } else { seen?.areChecksExternal = true }
         if let inspectError = one.inspectError { return .unreadable(id: id, why: inspectError, before: seen) }
         return seen.map { .container($0, warnings: $0.checks.warnings) } ?? one.failed.map(SourceObject.failed)
     }
