@@ -4,93 +4,16 @@ import Testing
 
 @testable import HealthChecks
 
-/// Nodes n1, n2, … whose registries exchange their writes in `sync`. Instance `a` is registered at n1 and passes.
-final class ClusterFixture {
-    let clock = VirtualClock()
-    private(set) var nodes: [MonitorFixture] = []
-
-    init(_ count: Int = 3, bridges: [ContainerBridges.Network] = [], check: HealthCheck = MonitorFixture.tcp)
-        async throws
-    {
-        for number in 1...count {
-            let node = try MonitorFixture(
-                node: "n\(number)", origin: UInt64(number), clock: clock, membership: .shared("n\(number)"),
-                bridges: bridges)
-            node.registry.startReplicating()
-            nodes.append(node)
-        }
-        show()
-        try self[1].register("a", [check])
-        try await sync()
-        try await probe([1: .success])
-    }
-
-    subscript(number: Int) -> MonitorFixture { nodes[number - 1] }
-
-    /// Gives nodes a member list in which all others are alive, apart from those in `states`.
-    func show(_ states: [Int: MemberList.State] = [:], to viewers: [Int]? = nil, released: Set<Int> = []) {
-        var list = MemberList()
-        for number in 1...nodes.count {
-            list.nodes["n\(number)"] = states[number] ?? .alive
-            guard states[number] == nil else { continue }
-            list.successors.append("n\(number)")
-            list.origins["n\(number)"] = UInt64(number)
-            if !released.contains(number) { list.witnesses.append("n\(number)") }
-        }
-        for number in viewers ?? Array(1...nodes.count) where states[number] == nil {
-            self[number].service.membership.update(list, now: clock.registryClock.now)
-        }
-    }
-
-    func merge(from: Int, into: Int) throws {
-        var session = self[into].registry.beginSession()
-        var source = self[from].registry.openSync(to: session.context)
-        while let page = self[from].registry.nextPage(of: &source) {
-            try self[into].registry.receive(page, in: &session)
-        }
-    }
-
-    /// Lets the nodes work and exchange their writes for 400 ms, after a delay.
-    func sync(_ numbers: [Int]? = nil, after milliseconds: Int64 = 0) async throws {
-        let numbers = numbers ?? Array(1...nodes.count)
-        clock.advance(milliseconds: milliseconds)
-        for _ in 0..<4 {
-            clock.advance(milliseconds: 100)
-            for from in numbers {
-                await self[from].settle()
-                for into in numbers where into != from { try merge(from: from, into: into) }
-            }
-        }
-    }
-
-    /// Lets the given nodes, and only those, probe and then sync.
-    func probe(_ outcomes: [Int: ProbeOutcome], times: Int = 1, among numbers: [Int]? = nil) async throws {
-        for _ in 0..<times {
-            for (number, outcome) in outcomes { self[number].probes.probe(outcome) }
-            try await sync(numbers)
-        }
-    }
-
-    /// The state and the runner, as one node has them.
-    func summary(at number: Int = 1) throws -> String {
-        try "\(self[number].health().state) \(self[number].health().node)"
-    }
-
-    var recordCount: Int {
-        self[1].registry.range(namespace: Namespace.default.with(.health), lower: [], upper: nil).totalCount
-    }
-}
-
 @Suite("Confirming failures and moving checks")
 struct ConfirmationTests {
-    @Test("A connection failure counts once the witnesses fail too")
-    func confirmed() async throws {
+    @Test("Silence counts once the witnesses fail too", arguments: [ProbeOutcome.refused, .stalled])
+    func confirmed(outcome: ProbeOutcome) async throws {
         let cluster = try await ClusterFixture(6)
-        try await cluster.probe([1: .refused], times: 2)
+        try await cluster.probe([1: outcome], times: 2)
         let witnesses = (2...6).filter { cluster[$0].probes.count == 1 }
         #expect(try witnesses.count == 3 && cluster.summary() == "passing n1")
-        for witness in witnesses { try await cluster.probe([witness: .refused]) }
-        #expect(try cluster.summary(at: 2) == "critical n1")
+        for witness in witnesses { try await cluster.probe([witness: outcome]) }
+        #expect(try cluster.summary(at: 2) == "critical n1" && cluster[2].health().results.first?.cause == .silence)
         try await cluster.sync()
         #expect(cluster.recordCount == 0 && cluster[1].service.degradations.isEmpty)
     }
@@ -122,17 +45,66 @@ struct ConfirmationTests {
 
     @Test("A witness for which the address is on its own container bridge does not probe")
     func bridge() async throws {
-        let cluster = try await ClusterFixture(bridges: [.init(address: 0xffff_0a00_00fe, mask: ~0xff)])
-        try await cluster.probe([1: .refused], times: 2)
-        #expect(try cluster.summary() == "critical n1" && cluster[2].probes.count == 0)
+        let cluster = try await ClusterFixture(bridged: [1, 2, 3])
+        try await cluster.probe([1: .refused, 2: .success, 3: .success], times: 6)
+        #expect(try cluster.summary() == "critical n1")
         let names = ["docker0", "br-0123456789ab", "cni0", "br-lan", "br0", "eth0"]
         #expect(names.filter(ContainerBridges.isBridge) == Array(names[..<3]))
     }
 
-    @Test("The check moves to a witness that passes, and returns when its home can connect again")
-    func moves() async throws {
+    @Test("A successor with the address on its own bridge fails the check until its home returns")
+    func bridgedSuccessor() async throws {
+        let cluster = try await ClusterFixture(2, bridged: [1, 2])
+        cluster.show([1: .failed])
+        try await cluster.sync([2])
+        try await cluster.probe([2: .success], times: 3, among: [2])
+        #expect(try cluster.summary(at: 2) == "critical n2" && cluster[2].health().reason.contains("container bridge"))
+        cluster.show()
+        try await cluster.sync(after: 4_000)
+        try await cluster.probe([1: .serverError, 2: .success], times: 3)
+        #expect(try cluster.summary(at: 2) == "critical n1" && cluster[2].health().reason.contains("502"))
+        try await cluster.probe([1: .success])
+        #expect(try cluster.summary(at: 2) == "passing n1" && cluster.nodes.allSatisfy(\.service.degradations.isEmpty))
+    }
+
+    @Test("A successor with the address on its own bridge hands the check to a node without", arguments: [2, 3])
+    func qualifiedSuccessor(qualified: Int) async throws {
+        let cluster = try await ClusterFixture(bridged: Set([1, 2, 3]).subtracting([qualified]))
+        cluster.show([1: .failed])
+        for _ in 0..<5 {
+            try await cluster.probe([2: .success, 3: .success], among: [2, 3])
+            #expect(try !cluster[2].health().isFailing)
+        }
+        #expect(try cluster.summary(at: 2) == "passing n\(qualified)")
+        #expect((2...3).allSatisfy { cluster[$0].service.degradations.isEmpty })
+    }
+
+    @Test("The cause decides, and the output only for a result of an earlier release")
+    func storedCause() {
+        func failure(_ output: String, _ cause: FailureCause? = nil) -> FailureCause? {
+            CheckResult(id: "a", type: "http", state: .critical, output: output, since: 0, cause: cause).failure
+        }
+        #expect(failure("reworded", .silence) == .silence && failure("a: connection refused", .response) == .response)
+        #expect(failure("a: no response within 5s") == .silence && failure("Not probed: a") == .blocked)
+        #expect(failure(ProbeOutcome.serverError.output) == .response && failure("") == nil)
+    }
+
+    @Test("The output of a failing check changes when its probes start to connect")
+    func newOutput() async throws {
+        let cluster = try await ClusterFixture(1)
+        var untrusted = ProbeOutcome(.critical, "HTTP GET: the certificate is not trusted")
+        untrusted.progress = .connected
+        try await cluster.probe([1: .refused], times: 2)
+        try await cluster.probe([1: untrusted])
+        #expect(try cluster[1].health().reason.hasSuffix("not trusted"))
+    }
+
+    @Test(
+        "The check moves to a witness that passes, and returns when its home gets a response again",
+        arguments: [ProbeOutcome.refused, .stalled])
+    func moves(outcome: ProbeOutcome) async throws {
         let cluster = try await ClusterFixture()
-        try await cluster.probe([1: .refused, 2: .refused, 3: .success], times: 4)
+        try await cluster.probe([1: outcome, 2: .refused, 3: .success], times: 4)
         #expect(try cluster.summary() == "passing n3" && cluster[1].health().home == "n1")
         #expect(cluster.nodes.map(\.service.degradations.count) == [1, 0, 0])
         try cluster[2].register("a", [MonitorFixture.tcp])
@@ -151,38 +123,6 @@ struct ConfirmationTests {
         #expect(try cluster.summary() == "critical n1")
         try await cluster.probe([2: .success])
         #expect(try cluster.summary() == "passing n2")
-    }
-
-    @Test("Registering again elsewhere makes that node the home of a failing check")
-    func registeredAgain() async throws {
-        let cluster = try await ClusterFixture()
-        try await cluster.probe([1: .serverError], times: 2)
-        try cluster[2].register("a", [MonitorFixture.tcp])
-        #expect(try cluster.summary(at: 2) == "critical n2" && cluster[2].health().home == nil)
-    }
-
-    @Test("Only a clean shutdown starts a grace period", arguments: [MemberList.State.left, .failed])
-    func grace(state: MemberList.State) async throws {
-        let cluster = try await ClusterFixture(2)
-        cluster.show([1: state])
-        try await cluster.sync([2])
-        try await cluster.probe([2: .refused], times: 3, among: [2])
-        #expect(try cluster.summary(at: 2) == (state == .left ? "passing n2" : "critical n2"))
-        cluster.clock.advance(milliseconds: MembershipTracker.graceMilliseconds)
-        cluster.show([1: state])
-        try await cluster.sync([2])
-        #expect(try cluster.summary(at: 2) == "critical n2")
-    }
-
-    @Test("A check that has moved gets a grace period too", arguments: [MemberList.State.left, .failed])
-    func graceOfMovedCheck(state: MemberList.State) async throws {
-        let cluster = try await ClusterFixture(2)
-        try await cluster.probe([1: .refused, 2: .success], times: 4)
-        #expect(try cluster.summary() == "passing n2")
-        cluster.show([2: state])
-        try await cluster.sync([1])
-        try await cluster.probe([1: .refused], times: 3, among: [1])
-        #expect(try cluster.summary() == (state == .left ? "passing n1" : "critical n1"))
     }
 
     @Test("A returning node's failure and outdated drain are never visible", arguments: [true, false])

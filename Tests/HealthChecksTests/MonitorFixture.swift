@@ -26,7 +26,7 @@ final class ManualProbes: ProbeScheduling {
     func probe(_ outcome: ProbeOutcome) {
         for (key, (target, old, report)) in checks.withLock({ $0 }) {
             var state = old
-            let transition = state.record(outcome, of: target, at: key)
+            let transition = state.record(policy.blockedOutcome(of: target) ?? outcome, of: target, at: key)
             checks.withLock { $0[key] = (target, state, report) }
             if let transition { report(transition) }
         }
@@ -36,7 +36,8 @@ final class ManualProbes: ProbeScheduling {
 extension ProbeOutcome {
     static let success = ProbeOutcome(.passing, "TCP connect: Success")
     static let refused = ProbeOutcome(.critical, "TCP connect: connection refused")
-    static let serverError = ProbeOutcome(.critical, "HTTP GET: 502 Bad Gateway Output: connection refused")
+    static let stalled = ProbeOutcome(.timeout, "HTTP GET: no response within 5s")
+    static let serverError = ProbeOutcome.errorResponse("HTTP GET: 502 Bad Gateway Output: connection refused")
 }
 
 /// One node whose monitor runs only in `settle`.

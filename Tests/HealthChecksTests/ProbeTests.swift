@@ -61,7 +61,8 @@ struct ProbeTests {
         ] as [(Int, [ClosedRange<Int>], ProbeOutcome.Kind)])
     func statuses(_ status: Int, _ expected: [ClosedRange<Int>], _ kind: ProbeOutcome.Kind) async throws {
         let server = try await ProbeServer { _ in ProbeServer.response(status) }
-        #expect(try await server.probe(server.target(.http) { $0.expectedStatuses = expected }).kind == kind)
+        let outcome = try await server.probe(server.target(.http) { $0.expectedStatuses = expected })
+        #expect(outcome.kind == kind && outcome.cause == (kind == .critical ? .response : nil))
     }
 
     @Test("A request has the check's method, body and single Host header, and the output has no credentials")
@@ -104,14 +105,33 @@ struct ProbeTests {
     @Test("A probe times out, and its timeout is capped", arguments: [HealthCheck.Kind.http, .https, .grpc])
     func timeout(_ kind: HealthCheck.Kind) async throws {
         let server = try await ProbeServer(setup: { _ in })
-        #expect(try await server.probe(server.target(kind) { $0.timeout = .milliseconds(50) }).kind == .timeout)
+        let outcome = try await server.probe(server.target(kind) { $0.timeout = .milliseconds(50) })
+        #expect(outcome.kind == .timeout && outcome.cause == .silence)
         #expect(server.target(kind) { $0.timeout = .seconds(3_600_000) }.timeout == HealthCheck.maxTimeout)
+    }
+
+    @Test("A connection that closes without a response is silence", arguments: [HealthCheck.Kind.http, .https, .grpc])
+    func closed(_ kind: HealthCheck.Kind) async throws {
+        let server = try await ProbeServer(setup: { channel in
+            channel.eventLoop.execute { channel.close(promise: nil) }
+        })
+        #expect(try await server.probe(server.target(kind)).cause == .silence)
+    }
+
+    @Test("A name that resolves to an address on a local container bridge is not probed for another node")
+    func nameOnBridge() async throws {
+        let server = try await ProbeServer()
+        var target = server.target(.tcp) { $0.host = "web.test" }
+        target.localBridges = [.init(address: 0xffff_7f00_0001, mask: ~0xff)]
+        let outcome = try await server.probe(target, network: .loopback(resolve: { _ in ["127.0.0.1"] }))
+        #expect(outcome.cause == .blocked && outcome.output.contains("on a container bridge"), "\(outcome)")
     }
 
     @Test(
         "Redirects are followed on the same host only",
         arguments: [
-            ("ok", .passing, "200 OK"), ("http://web.test/ok", .passing, "200 OK"),
+            ("ok", .passing, "200 OK"), ("http://web.test/ok", .passing, "200 OK"), ("./ok", .passing, "200 OK"),
+            ("http://web.test/a/../ok", .passing, "200 OK"), ("//web.test/./ok", .passing, "200 OK"),
             ("/", .critical, "302: more than 10 redirects"), ("ftp://web.test/", .critical, "an invalid URL"),
             ("http://user:secret@web.test/ok", .critical, "an invalid URL"),
             ("http://127.0.0.2/ok", .critical, "302: redirect to another host, 127.0.0.2, is not followed"),
@@ -205,6 +225,7 @@ struct ProbeTests {
         #expect(try await probe("") == ProbeOutcome(.passing, "gRPC check 127.0.0.1:\(server.port): success"))
         #expect(try await probe(longName).kind == .passing)
         #expect(try await probe("db").output.hasSuffix("/db: service is not serving (NOT_SERVING)"))
+        #expect(try await probe("db").cause == .response)
         #expect(try await probe("other").output.hasSuffix("the server does not know this service"))
         #expect(try await probe("", serverName: "db.test").kind == (usesTLS ? .critical : .passing))
     }

@@ -39,6 +39,9 @@ struct ClusterSimulationTests {
         print(figures.text)
         print("simulator: \(Int(Double(count) / seconds * 100)) seeds in 100 s")
         for result in failed.prefix(5) { try await report(result) }
+        for result in failed.dropFirst(5) {
+            print("REGDNS_SEED=\(result.scenario.seed): \(result.violation?.description ?? "")")
+        }
         #expect(failed.isEmpty, "seeds \(failed.map(\.scenario.seed))")
     }
 

@@ -218,7 +218,7 @@ groups:
           summary: regdns on {{ $labels.instance }} cannot connect to {{ $value }} instances that other nodes reach
           description: >-
             The instances still resolve, because other nodes have taken over their checks. Check this node's routes,
-            firewall and `--check-targets`. The checks return when it can connect again.
+            MTU, firewall and `--check-targets`. The checks return when it gets responses again.
           runbook: docs/reference/alerts.md#regdnsbackendsunreachable
 
       - alert: RegdnsRegistryNearlyFull

@@ -17,6 +17,16 @@ package enum HealthState: String, CaseIterable, Comparable, Sendable {
     }
 }
 
+/// Why a probe failed, as far as that decides whether another node could have passed.
+package enum FailureCause: String, Sendable {
+    /// The backend responded with an error.
+    case response
+    /// No response arrived, which may be the fault of the probing node or its network.
+    case silence
+    /// The node must not probe the address.
+    case blocked
+}
+
 /// The state of one check as of its last transition. Probes that confirm the state are not stored or replicated.
 package struct CheckResult: Hashable, Sendable {
     /// The ID of the check.
@@ -30,17 +40,26 @@ package struct CheckResult: Hashable, Sendable {
     package var since: Int64
     /// Whether the check has never succeeded. A fail-open policy does not apply to such an instance.
     package var isPending: Bool
+    /// Why the probes fail. Nil for any other result, and for one that an earlier release wrote.
+    package var cause: FailureCause?
+    /// How many probes in a row a failing check has passed, so that another node can continue the count. It is 0 from
+    /// a move until the first probe after it, and nil if the latest probe failed.
+    package var passes: Int?
 
     /// The type of the result that an instance gets when the only node that can check it has failed.
     package static let nodeType = "node"
 
-    package init(id: String, type: String, state: HealthState, output: String, since: Int64, isPending: Bool = false) {
+    package init(
+        id: String, type: String, state: HealthState, output: String, since: Int64, isPending: Bool = false,
+        cause: FailureCause? = nil
+    ) {
         self.id = id
         self.type = type
         self.state = state
         self.output = output
         self.since = since
         self.isPending = isPending
+        self.cause = cause
     }
 
     /// Returns the result of a check that has not run yet.

@@ -1,5 +1,18 @@
 /// An instance's checks, their results and its drain. It is separate from the status that the instance's owner sets.
 package struct InstanceHealth: Hashable, Sendable {
+    /// The time in which silence does not count, because the only node that reaches the backend may be restarting.
+    package struct GracePeriod: Hashable, Sendable {
+        /// The node that ran the checks until it shut down.
+        package let node: String
+        /// In Unix milliseconds.
+        package let endsAt: Int64
+
+        package init(node: String, endsAt: Int64) {
+            self.node = node
+            self.endsAt = endsAt
+        }
+    }
+
     /// The check definitions. Empty if the instance's API stores them in `extra`.
     package var checks: [HealthCheck]
     /// The result of each check, and of the node if it has failed.
@@ -8,6 +21,8 @@ package struct InstanceHealth: Hashable, Sendable {
     package var node: String
     /// The node that received the registration, while another node runs the checks.
     package private(set) var home: String?
+    /// It stays until the checks pass again, even after it has ended, so that they get no second one.
+    package var grace: GracePeriod?
     /// Proof that a client on the machine of `node` registered the checks, which lets them probe loopback addresses.
     /// Such checks never move to another node.
     package var localRegistrant: String?

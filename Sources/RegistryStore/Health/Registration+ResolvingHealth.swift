@@ -5,8 +5,8 @@ extension Registration {
     /// - Each check inherits its result from `previous` if the address and the check's target are the same. Otherwise
     ///   it keeps the result that the put gives, or else is pending.
     /// - Results without a definition are kept as given.
-    /// - An empty `node` becomes the previous one if the checks are unchanged and none has failed, and otherwise
-    ///   `localNode`, which is then their home.
+    /// - An empty `node` becomes the previous one if the checks are unchanged, unless they have failed there and
+    ///   none may be recovering. Otherwise it becomes `localNode`, which is then their home.
     ///
     /// - Parameters:
     ///   - previous: The registration that had this instance ID.
@@ -21,8 +21,10 @@ extension Registration {
         var health = given ?? InstanceHealth()
         health.drain = drain
         let isSameAddress = previous?.host.canonical == host.canonical && previous?.port == port
-        if health.node.isEmpty { health.chooseNode(after: isSameAddress ? old : nil, localNode: localNode) }
+        let choosesNode: Bool = health.node.isEmpty
+        if choosesNode { health.chooseNode(after: isSameAddress ? old : nil, localNode: localNode) }
         health.results = health.resolvedResults(after: isSameAddress ? old : nil, now: now)
+        if choosesNode, isSameAddress, let old, old.node != health.node { health.awaitFirstProbes() }
         return health == given ? self : withHealth(health)
     }
 
@@ -40,12 +42,24 @@ extension InstanceHealth {
         let isUnchanged = old?.checks == checks && (localRegistrant == nil || localRegistrant == old?.localRegistrant)
         // A result without output is that of a check that has not run yet.
         let hasFailed = old?.results.contains { !$0.state.isHealthy && !$0.output.isEmpty } == true
-        let moves = hasFailed && !checks.isEmpty && localRegistrant == nil
+        let mayRecover: Bool = old?.results.contains { $0.passes != nil } == true
+        let moves = hasFailed && !mayRecover && !checks.isEmpty && localRegistrant == nil
         guard isUnchanged, !moves, let old, !old.node.isEmpty else {
             return move(to: checks.isEmpty && results.isEmpty ? "" : localNode, isHome: true)
         }
         move(to: old.home ?? old.node, isHome: true)
         move(to: old.node)
+        grace = old.grace
+    }
+
+    /// Holds failing checks on their new node until it has probed them. Frequent registrations would otherwise cancel
+    /// every probe.
+    fileprivate mutating func awaitFirstProbes() {
+        for (index, result) in results.enumerated() where !result.state.isHealthy && !result.output.isEmpty {
+            if checks.contains(where: { $0.id == result.id && $0.isActive }) {
+                results[index].passes = result.passes ?? 0
+            }
+        }
     }
 
     fileprivate func resolvedResults(after old: InstanceHealth?, now: Int64) -> [CheckResult] {

@@ -23,6 +23,9 @@ final class StoredHealth: Sendable {
         self.ownerStatus = ownerStatus
         var fields: [(String, JSONValue)] = [("status", .string(ownerStatus)), ("node", .string(value.node))]
         if let home = value.home { fields.append(("home", .string(home))) }
+        if let grace = value.grace {
+            fields.append(("grace", .object([("node", .string(grace.node)), ("until", .integer(Int(grace.endsAt)))])))
+        }
         if let registrant = value.localRegistrant { fields.append(("registrant", .string(registrant))) }
         if !value.checks.isEmpty { fields.append(("checks", .array(value.checks.map(\.json)))) }
         if !value.results.isEmpty { fields.append(("results", .array(value.results.map(Self.json)))) }
@@ -46,10 +49,13 @@ final class StoredHealth: Sendable {
         guard let json = try? reader.readValue(), let ownerStatus = json.member("status")?.stringValue,
             let checks = try? HealthCheck.list(from: json.member("checks") ?? .null)
         else { return nil }
-        let health = InstanceHealth(
+        var health = InstanceHealth(
             checks: checks, results: json.elements("results").compactMap(result),
             node: json.text("node"), home: json.member("home")?.stringValue,
             localRegistrant: json.member("registrant")?.stringValue, drain: json.member("drain").flatMap { Drain($0) })
+        health.grace = json.member("grace").map {
+            InstanceHealth.GracePeriod(node: $0.text("node"), endsAt: $0.member("until")?.int64Value ?? 0)
+        }
         let rest = document.dropFirst(prefix.count + reader.offset)
         // If the status is not the one that health implies, an owner changed it through an earlier version.
         let isOverridden = health.effectiveStatus(ownerStatus: ownerStatus) == status
@@ -60,19 +66,25 @@ final class StoredHealth: Sendable {
     }
 
     private static func json(_ result: CheckResult) -> JSONValue {
-        let fields: [(String, JSONValue)] = [
+        var fields: [(String, JSONValue)] = [
             ("id", .string(result.id)), ("type", .string(result.type)), ("state", .string(result.state.rawValue)),
             ("output", .string(result.output)), ("since", .integer(Int(result.since))),
         ]
-        return .object(result.isPending ? fields + [("pending", .bool(true))] : fields)
+        if result.isPending { fields.append(("pending", .bool(true))) }
+        if let cause = result.cause { fields.append(("cause", .string(cause.rawValue))) }
+        if let passes = result.passes { fields.append(("passes", .integer(passes))) }
+        return .object(fields)
     }
 
     private static func result(_ json: JSONValue) -> CheckResult? {
         guard let id = json.member("id")?.stringValue else { return nil }
-        return CheckResult(
+        var result = CheckResult(
             id: id, type: json.text("type"),
             state: json.member("state")?.stringValue.flatMap(HealthState.init) ?? .critical,
             output: json.text("output"), since: json.member("since")?.int64Value ?? 0,
-            isPending: json.member("pending")?.boolValue ?? false)
+            isPending: json.member("pending")?.boolValue ?? false,
+            cause: json.member("cause")?.stringValue.flatMap(FailureCause.init))
+        result.passes = json.member("passes")?.int64Value.map { Int(clamping: max(0, $0)) }
+        return result
     }
 }

@@ -11,6 +11,8 @@ class Backend:
 
     def __init__(self, host="127.0.0.1"):
         self.host, self.port, self.status, self.paths, self.server = host, 0, 200, [], None
+        # The client addresses that can connect, and then get no response.
+        self.ignored = set()
 
     @property
     def endpoint(self):
@@ -25,6 +27,9 @@ class Backend:
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 backend.paths.append(self.path)
+                if self.client_address[0] in backend.ignored:
+                    self.rfile.read()
+                    return
                 self.send_response(backend.next_status())
                 self.send_header("Content-Length", "0")
                 self.end_headers()

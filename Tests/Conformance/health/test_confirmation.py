@@ -1,4 +1,4 @@
-"""A node that cannot connect to a backend asks the others, with gossip, etcd and Redis."""
+"""A node that gets no response from a backend asks the others, with gossip, etcd and Redis."""
 
 import itertools
 import os
@@ -41,6 +41,18 @@ class ConfirmationCases:
         self.expect_runner("a", "n1")
         wait_for(lambda: not home.is_degraded(), "the node has recovered")
         self.assertEqual(others[0].metric(FAILURES), failures + 1)
+
+    def test_a_node_whose_probes_stall_hands_over_its_checks(self):
+        home, *others = self.start()
+        backend = self.backend("10.77.0.2")
+        home.register("web", backend.endpoint, CHECK, instance_id="a")
+        self.expect("web", backend.host)
+        failures = others[0].metric(FAILURES)
+        backend.ignored.add(home.address)
+        self.expect_runner("a", "n2", "n3")
+        self.assertEqual(others[0].metric(FAILURES), failures)
+        backend.ignored.update(node.address for node in others)
+        self.expect("web")
 
 
 class GossipTest(ConfirmationCases, MachinesTest):

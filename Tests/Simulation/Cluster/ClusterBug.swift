@@ -68,6 +68,8 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case amendmentAsPut
     /// A node that cannot connect to a backend asks no other node.
     case failuresUnconfirmed
+    /// A node that has restarted is not asked about a backend, so the grace period runs to its end.
+    case restartedNodeUnasked
     /// The health that a node wrote while it was cut off is merged like any other write.
     case returningNodeTrusted
 
@@ -161,6 +163,9 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             (scenario.nodes, scenario.checked, scenario.chaos) = (3, 6, 90_000)
             scenario.faults =
                 self == .failuresUnconfirmed ? [] : [ClusterFault(.isolate, at: warm + 9_000, length: 30_000)]
+        case .restartedNodeUnasked:
+            (scenario.nodes, scenario.checked, scenario.hasVariedBackends) = (3, 4, true)
+            scenario.faults = [ClusterFault(.leave, at: calm - 6_000, length: 6_000)]
         case .equalWriteIgnored, .unseenDeleteIgnored, .oldDiskWiped:
             scenario.writers = ClusterResource.API.allCases.count
             scenario.hasDisk = true

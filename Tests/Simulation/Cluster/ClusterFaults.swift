@@ -161,6 +161,7 @@ extension ClusterWorld {
 
     private func leave(_ node: ClusterNode, _ place: Int) {
         guard let process = node.process else { return }
+        stopBackend(probedBy: process)
         node.isLeaving = true
         node.trouble = place
         give(.leaving, to: node)

@@ -3,20 +3,6 @@ import Memberlist
 import RegdnsTestKit
 import RegistryStore
 
-/// The program behind a checked instance. Times are in microseconds.
-struct SimulatedBackend {
-    enum State: CaseIterable { case up, down, failingRequests }
-
-    var state = State.up
-    /// The nodes that have no route to it.
-    var blindNodes: Set<Int> = []
-    var stateChangedAt: Int64 = 0
-    /// When its routes or its registration last changed.
-    var disturbedAt: Int64 = 0
-    /// When it was last registered, or changed its routes while some node had none.
-    var confusedAt: Int64 = 0
-}
-
 /// The backends, and what the health invariants remember. Times are in microseconds.
 struct ClusterHealth {
     var backends: [SimulatedBackend] = []
@@ -41,10 +27,12 @@ extension ClusterWorld {
     /// clients, so that leases, raw values and every API are exposed to amendments.
     func makeHealthWriters() {
         guard scenario.checked > 0 else { return }
-        health.backends = Array(repeating: SimulatedBackend(), count: scenario.checked)
+        let kinds = scenario.hasVariedBackends ? SimulatedBackend.Kind.allCases : [.plain, .plain, .pinned]
+        health.backends = (0..<scenario.checked).map { SimulatedBackend(kind: kinds[$0 % kinds.count]) }
         var resources: [HealthResource] = (0..<scenario.checked).map { number in
             let id = "h\(number)"
-            return .instance(id: id, key: layout.primaryKey(service: "checked", id: id), isPinned: number % 3 == 2)
+            let key = layout.primaryKey(service: "checked", id: id)
+            return .instance(id: id, key: key, kind: health.backends[number].kind)
         }
         resources += ["10.0.0.1", "10.0.0.7", "10.0.1.7"].map { .drain(.host(ServiceHost(text: $0))) }
         let renewing = clients.filter { $0.kind == .renewing && $0.resource?.api != .eureka }.prefix(2)
@@ -64,9 +52,10 @@ extension ClusterWorld {
                 _ = try? registry.apply([.put(namespace: namespace, key: key, value: value, lease: lease)])
                 return .notFound(key: key)
             })
+        let bridges = SimulatedBackend.hasBridge(node: node.number) ? [SimulatedBackend.bridge] : []
         let service = HealthService(
             registry: process.registry, writer: writer, clock: node.registryClock, scheduler: process.probes,
-            membership: process.membership)
+            membership: process.membership, listBridges: { bridges })
         process.monitor = HealthMonitor(service)
     }
 
@@ -79,10 +68,12 @@ extension ClusterWorld {
         // Backends also change early in the quiet phase, when the tighter time limits apply.
         if now < (scenario.calmAt + 25_000) * 1_000 { changeBackend() }
         if now < scenario.calmAt * 1_000 { await operate() }
+        if now < (scenario.calmAt + 30_000) * 1_000 { await repeatRegistrations() }
         for (node, process) in live {
             node.setClock(now)
             var list = process.isReady && !node.isLeaving ? memberList(of: node, process) : nil
             if bug == .failuresUnconfirmed { list?.witnesses = [] }
+            if bug == .restartedNodeUnasked { list?.witnesses.removeAll { process.missedAt[$0] != nil } }
             process.membership.update(list, now: node.moment)
             if bug == .returningNodeTrusted { process.registry.setSeniority(NodeSeniority()) }
             process.probes.probe(at: now) { outcome(ofProbing: $0, from: node) }
@@ -102,6 +93,7 @@ extension ClusterWorld {
         guard healthRandom.oneIn(12) else { return }
         let number = healthRandom.below(health.backends.count)
         var backend = health.backends[number]
+        guard now >= backend.heldUntil else { return }
         if healthRandom.oneIn(3) {
             // Every node has a route, one has none, or only one has.
             let node = healthRandom.below(nodes.count)
@@ -109,27 +101,51 @@ extension ClusterWorld {
             backend.blindNodes =
                 [[], [], [node], [node], Set(nodes.indices).subtracting([node])][healthRandom.below(5)]
             backend.disturbedAt = now
+            backend.pathsStall = scenario.hasVariedBackends && healthRandom.oneIn(2)
         } else if backend.state != .up || healthRandom.oneIn(2) {
             backend.state = backend.state != .up ? .up : healthRandom.oneIn(3) ? .failingRequests : .down
+            if backend.state == .down, scenario.hasVariedBackends, healthRandom.oneIn(2) { backend.state = .hung }
             backend.stateChangedAt = now
         }
         tell("h\(number) is \(backend.state), and has no route from \(backend.blindNodes.sorted())")
         (health.backends[number], health.causedAt) = (backend, now)
     }
 
+    /// Sometimes stops a backend for a long time, just as the node that probes it shuts down.
+    func stopBackend(probedBy process: ClusterProcess) {
+        guard scenario.hasVariedBackends, healthRandom.oneIn(2) else { return }
+        let probed = health.backends.indices.filter {
+            process.registry.entry(namespace: .default, id: "h\($0)")?.health?.node == process.registry.node
+        }
+        guard let number = probed.randomElement(using: &healthRandom) else { return }
+        var backend = health.backends[number]
+        (backend.state, backend.stateChangedAt, backend.heldUntil) = (.down, now, now + 60_000_000)
+        tell("h\(number) is down")
+        (health.backends[number], health.causedAt) = (backend, now)
+    }
+
     /// An isolated node loses its backends together with its peers.
     func hasRoute(from node: ClusterNode, to backend: SimulatedBackend) -> Bool {
-        !backend.blindNodes.contains(node.number)
+        !backend.blindNodes.contains(node.number) && !backend.isShadowed(on: node.number)
             && !active.contains { scenario.faults[$0].kind == .isolate && scenario.faults[$0].node == node.number }
     }
 
-    private func outcome(ofProbing key: CheckKey, from node: ClusterNode) -> ProbeOutcome {
+    private func outcome(ofProbing key: CheckKey, from node: ClusterNode) -> (ProbeOutcome, duration: Int64) {
         let backend = health.backends[Int(key.instance.split(separator: "h").last ?? "") ?? 0]
-        guard hasRoute(from: node, to: backend) else { return ProbeOutcome(.critical, "probe: no route to host") }
-        return switch backend.state {
-        case .up: ProbeOutcome(.passing, "probe: Success")
-        case .down: ProbeOutcome(.critical, "probe: connection refused")
-        case .failingRequests: ProbeOutcome(.critical, "probe: 500 Internal Server Error")
+        return backend.probe(from: node.number, hasRoute: hasRoute(from: node, to: backend))
+    }
+
+    /// Registers instances again with the value that a random node has, about once a second.
+    private func repeatRegistrations() async {
+        for number in health.backends.indices where health.backends[number].kind == .repeating {
+            let index = scenario.writers + number
+            guard healthRandom.oneIn(4), let (node, process) = live.randomElement(using: &healthRandom),
+                process.isReady, !node.isLeaving, case .health(let resource) = writers[index].subject,
+                let value = resource.value(in: process.registry), value == writers[index].history.writes.last?.value
+            else { continue }
+            let disturbedAt = health.backends[number].disturbedAt
+            await write(value, as: index, at: node)
+            (health.backends[number].disturbedAt, health.causedAt) = (disturbedAt, now)
         }
     }
 

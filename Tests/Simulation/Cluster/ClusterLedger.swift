@@ -35,6 +35,8 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case confirmation = "H3"
         /// A returning node's failures and drains do not replace current ones.
         case healing = "H4"
+        /// A backend that recovers is served within the documented time.
+        case recovery = "H5"
     }
 
     package let invariant: Invariant

@@ -59,6 +59,8 @@ package struct ClusterScenario: Hashable, Sendable {
     package var writers = 0
     /// The number of instances with a health check. With any of them, there are drains too.
     package var checked = 0
+    /// Whether backends also hang, have paths that stall, are on a container bridge, and are registered repeatedly.
+    package var hasVariedBackends = false
     /// The lease duration in milliseconds.
     package var lease: Int64 = 9_000
     /// The number of client actions per minute, excluding heartbeats.
@@ -112,7 +114,8 @@ package struct ClusterScenario: Hashable, Sendable {
         var random = SeededRandom(seed: seed ^ 0xa915_01dd_15c5)
         drawn.writers = ClusterResource.API.allCases.count
         if drawn.hasDisk, random.oneIn(3) { drawn.drawOldDisks(&random) }
-        if !random.oneIn(3) { drawn.checked = 3 }
+        if !random.oneIn(3) { (drawn.checked, drawn.hasVariedBackends) = (SimulatedBackend.Kind.allCases.count, true) }
+        if drawn.checked > 0, random.oneIn(4) { drawn.drawRollingRestart(&random) }
         return drawn
     }
 
@@ -187,6 +190,17 @@ package struct ClusterScenario: Hashable, Sendable {
         }
         for empty in 0..<nodes where variant == 2 && empty != node {
             faults.append(ClusterFault(.crash, at: at - 1, length: 3_000 + Int64(random.below(16_000)), node: empty))
+        }
+        sortFaults()
+    }
+
+    /// Restarts one node after another cleanly, until the fault phase ends.
+    private mutating func drawRollingRestart(_ random: inout SeededRandom) {
+        let (downtime, pause) = (3_000 + Int64(random.below(6_000)), 2_000 + Int64(random.below(8_000)))
+        var at = calmAt - downtime
+        for node in Array(0..<nodes).shuffled(using: &random) where at >= warmUp {
+            faults.append(ClusterFault(.leave, at: at, length: downtime, node: node))
+            at -= downtime + pause
         }
         sortFaults()
     }
@@ -269,6 +283,7 @@ extension ClusterScenario {
     package var text: String {
         var words = numbers.map { "\($0.name)=\(self[keyPath: $0.path])" }
         words += ["timing=\(timing.rawValue)", "serf=\(isSerf)", "sealed=\(isSealed)", "disk=\(hasDisk)"]
+        words.append("varied=\(hasVariedBackends)")
         words.append("faults=" + faults.map(\.text).joined(separator: ";"))
         return "seed=\(seed) " + words.joined(separator: " ")
     }
@@ -300,6 +315,7 @@ extension ClusterScenario {
         case "serf": return Bool(value).map { isSerf = $0 } != nil
         case "sealed": return Bool(value).map { isSealed = $0 } != nil
         case "disk": return Bool(value).map { hasDisk = $0 } != nil
+        case "varied": return Bool(value).map { hasVariedBackends = $0 } != nil
         case "faults":
             let read = value.split(separator: ";").map { ClusterFault(text: String($0)) }
             faults = read.compactMap { $0 }

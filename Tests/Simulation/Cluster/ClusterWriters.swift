@@ -68,6 +68,9 @@ extension ClusterWorld {
         case .api(let resource):
             if await isIgnoredByPlantedBug(value, of: resource, at: node) { break }
             guard await send(value.map(resource.put) ?? resource.delete, to: node) == .done else { return }
+        case .health(.instance(_, _, .bridged)) where node.number != SimulatedBackend.bridgeHost:
+            guard let host = targets.first(where: { $0.number == SimulatedBackend.bridgeHost }) else { return }
+            return await write(value, as: index, at: host)
         case .health(let resource):
             let intent = resource.intent(writing: value, at: node.name)
             guard call(node, { (registry) throws(RegistryError) in try registry.apply([intent]) }) == .done else {

@@ -1,7 +1,7 @@
 import HealthChecks
 import RegistryStore
 
-/// Invariants H1 to H4: no dead instance is served, and none that a live node can reach is withheld, for longer than
+/// Invariants H1 to H5: no dead instance is served, and none that a live node can reach is withheld, for longer than
 /// documented. Times are in microseconds.
 extension ClusterWorld {
     private static let second: Int64 = 1_000_000
@@ -17,8 +17,16 @@ extension ClusterWorld {
         return 15 * Self.second + 2 * bound + turns * 30 * Self.second
     }
 
-    /// When the grace period after the last clean shutdown ends.
-    private var graceEnd: Int64 { health.leavingAt + 60 * Self.second + bound }
+    /// Interval × `rise` + timeout + 1 s, and a round for each step.
+    private static func riseTime(_ backend: SimulatedBackend) -> Int64 {
+        Int64(backend.kind.check.rise) * SimulatedBackend.interval + SimulatedBackend.timeout + second
+            + 4 * healthInterval
+    }
+
+    /// When the last grace period ends. One whose node is back is over.
+    private var graceEnd: Int64 {
+        nodes.contains { $0.process == nil } ? health.leavingAt + 60 * Self.second + bound : 0
+    }
 
     /// Whether every node is right, and all writes have had time to spread.
     var hasHealthSettled: Bool {
@@ -54,6 +62,12 @@ extension ClusterWorld {
                     now > max(since, graceEnd) + Self.detectionTime
                 {
                     fail(.detection, what)
+                }
+                if backend.state == .up, backend.blindNodes.isEmpty, isQuiet(backend, calm: calm),
+                    backend.kind != .bridged || nodes[SimulatedBackend.bridgeHost].process != nil,
+                    stored.isFailing, now > since + Self.riseTime(backend)
+                {
+                    fail(.recovery, what)
                 }
             }
         }
@@ -91,8 +105,8 @@ extension ClusterWorld {
             fail(.healing, "n\(node.number) takes a failure of \(id), which it probes, from \(writer?.name ?? "")")
         }
         let backend = health.backends[number]
-        guard let calm = watch.calmSince, backend.state == .up, backend.blindNodes.count == 1,
-            before.localRegistrant == nil,
+        guard let calm = watch.calmSince, backend.state == .up, before.localRegistrant == nil,
+            backend.blindNodes.union(nodes.indices.filter(backend.isShadowed)).count == 1,
             now - backend.confusedAt > Self.quietTime, live.count > 2,
             isQuiet(backend, calm: calm, routesMayChange: true)
         else { return }

@@ -2,16 +2,11 @@ import RegistryStore
 
 /// A checked instance or a drain, which a writer changes through the store.
 enum HealthResource {
-    /// A permanent instance with a TCP check. The value selects its port. A pinned check never moves to another node.
-    case instance(id: String, key: [UInt8], isPinned: Bool)
+    /// A permanent instance with a TCP check. The value selects its port.
+    case instance(id: String, key: [UInt8], kind: SimulatedBackend.Kind)
     /// A drain. The value is its reason.
     case drain(DrainRecord.Target)
 
-    private static let check = {
-        var check = HealthCheck(id: "tcp", kind: .tcp)
-        (check.interval, check.timeout) = (.seconds(1), .milliseconds(500))
-        return check
-    }()
     private static let firstPort = 80
 
     var key: EntryKey {
@@ -37,13 +32,13 @@ enum HealthResource {
 
     private func putValue(_ value: Int, at node: String) -> PutValue {
         switch self {
-        case .instance(let id, _, let isPinned):
+        case .instance(let id, _, let kind):
             let port = Self.firstPort + value
             let instance = InstanceAttributes(
-                service: "checked", id: id, endpointType: "tcp", endpoint: "10.0.0.1:\(port)")
-            let health = InstanceHealth(checks: [Self.check], localRegistrant: isPinned ? node : nil)
+                service: "checked", id: id, endpointType: "tcp", endpoint: "\(kind.host):\(port)")
+            let health = InstanceHealth(checks: [kind.check], localRegistrant: kind == .pinned ? node : nil)
             return .registration(
-                Registration(host: ServiceHost(text: "10.0.0.1"), port: port, instance: instance).withHealth(health))
+                Registration(host: ServiceHost(text: kind.host), port: port, instance: instance).withHealth(health))
         case .drain(let target): return .bytes(DrainRecord(target, reason: "\(value)", since: 0).value)
         }
     }

@@ -9,6 +9,7 @@ final class SimulatedProbes: ProbeScheduling {
         let report: @Sendable (CheckTransition) -> Void
         var state: CheckState
         var due: Int64 = 0
+        var running: (outcome: ProbeOutcome, endsAt: Int64)?
     }
 
     let policy = TargetPolicy()
@@ -23,11 +24,19 @@ final class SimulatedProbes: ProbeScheduling {
 
     func remove(_ key: CheckKey) { checks.withLock { $0[key] = nil } }
 
-    /// Probes the checks that are due at a time in microseconds.
-    func probe(at now: Int64, _ outcome: (CheckKey) -> ProbeOutcome) {
-        for (key, var check) in checks.withLock({ $0.filter { $0.value.due <= now } }) {
-            check.due = now + Int64(check.target.check.interval / .microseconds(1))
-            let transition = check.state.record(outcome(key), of: check.target, at: key)
+    /// Starts the probes that are due at a time in microseconds, and finishes those that have ended.
+    func probe(at now: Int64, _ start: (CheckKey) -> (ProbeOutcome, duration: Int64)) {
+        for (key, var check) in checks.withLock({ $0 }) {
+            if check.running == nil, check.due <= now {
+                check.due = now + Int64(check.target.check.interval / .microseconds(1))
+                let (outcome, duration) = policy.blockedOutcome(of: check.target).map { ($0, 0) } ?? start(key)
+                check.running = (outcome, now + duration)
+            }
+            var transition: CheckTransition?
+            if let (outcome, endsAt) = check.running, endsAt <= now {
+                check.running = nil
+                transition = check.state.record(outcome, of: check.target, at: key)
+            }
             checks.withLock { $0[key] = check }
             if let transition { check.report(transition) }
         }

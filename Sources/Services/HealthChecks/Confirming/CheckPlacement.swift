@@ -3,32 +3,45 @@ import RegistryStore
 
 /// Decides which native checks this node probes, which of their results count, and when they move to another node.
 ///
-/// Only the *runner*, the node that the stored health names, writes results. Other nodes probe as *standbys*: the
-/// checks' home, the witnesses of an inquiry, and a few nodes while the runner reports that it cannot connect.
+/// Only the *runner*, the node that the stored health names, writes results. Other nodes probe as a `Standby`.
 struct CheckPlacement {
     struct Decision {
-        /// The results to store, by check ID.
+        /// The results to store, by check ID. Other checks retain their stored result.
         var results: [String: CheckResult] = [:]
         /// The node that the checks move to, which is this one if it is a standby.
         var movesTo: String?
+        /// Whether the node that runs the checks after this decision has passed each of them.
+        var havePassed: Bool = false
         /// The monotonic time at which the decision may change without any event.
         var revisitAt: Int64?
+    }
+
+    /// Why a node probes checks that another one runs. The first reason that applies is the node's role. In any role,
+    /// it also replies to the runner's inquiry.
+    private enum Standby: Int64 {
+        /// It received the registration, and takes the checks back when they pass.
+        case home
+        /// It is one of a few nodes that try an instance from which the runner has no response.
+        case rescuer
+        /// It handed the checks over, and reports that as its own fault until it gets a response again.
+        case formerRunner
+        case witness
     }
 
     /// How often a failure is examined again while the external store is down.
     private static let outageMilliseconds: Int64 = 500
     /// The shortest time for which the same nodes try to reach a failing instance, if there are others.
     private static let shortestTurnMilliseconds: Int64 = 30_000
+    /// How far ahead the clock of the node that started a grace period may be.
+    private static let skewMilliseconds: Int64 = 5_000
 
     private let service: HealthService
     private var bridges: ContainerBridges
     var inquiries: Inquiries
     var requests = WitnessRequests()
-    /// The instances whose checks this node handed over. It probes them until it can connect again.
+    /// The instances for which this node is a `formerRunner`.
     private var handedOver: Set<EntryKey> = []
-    /// The nodes that ran the checks which this node has taken over.
-    var predecessors: [EntryKey: String] = [:]
-    /// The instances that pass on another node, and that this node should run but cannot connect to.
+    /// The instances that pass on another node, and that this node should run but gets no response from.
     private(set) var unreachable: Set<EntryKey> = []
 
     init(_ service: HealthService) {
@@ -43,7 +56,6 @@ struct CheckPlacement {
         inquiries.close(key)
         handedOver.remove(key)
         unreachable.remove(key)
-        predecessors[key] = nil
     }
 
     // MARK: As the runner
@@ -51,11 +63,12 @@ struct CheckPlacement {
     mutating func run(_ entry: Entry, at key: EntryKey, _ planner: HealthPlanner, now: Moment) -> Decision {
         guard let health = entry.health, let id = entry.identity?.id else { return Decision() }
         let isMovable = service.membership.isShared && planner.isMovable(entry)
-        let status = probe(entry, at: key, standby: nil, isMovable: isMovable, now: now.unix)
-        var decision = Decision(results: status.mapValues(\.result))
+        let status = probe(entry, at: key, standby: nil, isMovable: isMovable, planner, now: now)
+        var decision = Decision(results: status.mapValues { $0.storedResult(isMovable: isMovable) })
+        decision.havePassed = !isMovable || status.values.allSatisfy(\.history.hasPassed)
         unreachable.remove(key)
         let suspects = health.checks.filter {
-            status[$0.id]?.history.failure == .unreachable && health.result(of: $0)?.state.isHealthy == true
+            status[$0.id]?.history.failure ?? .response != .response && health.result(of: $0)?.state.isHealthy == true
         }
         guard isMovable, !suspects.isEmpty else {
             inquiries.close(key)
@@ -63,28 +76,35 @@ struct CheckPlacement {
             return decision
         }
         let failed = suspects.filter { status[$0.id]?.result.state.isHealthy == false }
-        // A restarting node may be the only one that can reach the instance. No timer is needed, because the end of the
-        // grace period changes the membership view.
-        let awaitsRestart =
-            [health.home, predecessors[key]].contains { $0.map(planner.view.restarting.contains) == true }
-            && suspects.allSatisfy { status[$0.id]?.history.hasPassed == false }
-        if awaitsRestart || service.isStoreCurrent?() == false {
+        if service.isStoreCurrent?() == false {
             inquiries.close(key)
-            if !awaitsRestart { decision.revisitAt = now.monotonic + Self.outageMilliseconds }
+            decision.revisitAt = now.monotonic + Self.outageMilliseconds
         } else {
-            let active = health.checks.filter(\.isActive)
-            let finding = inquiries.inquire(about: key, id: id, checks: active, view: planner.view, now: now)
+            let haveNeverPassed = suspects.allSatisfy { status[$0.id]?.history.hasPassed == false }
+            let finding = inquiries.inquire(
+                about: key, id: id, checks: health.checks.filter(\.isActive),
+                awaiting: haveNeverPassed ? awaited(by: health, planner.view, now: now) : nil, view: planner.view,
+                now: now)
             switch finding {
             case _ where failed.isEmpty: break
             case .counts(let time) where time <= now.monotonic: return decision
             case .counts(let time): decision.revisitAt = time
             case .reachable(let witness):
-                decision.movesTo = witness
+                (decision.movesTo, decision.havePassed) = (witness, true)
                 handedOver.insert(key)
             }
         }
         for check in failed { decision.results[check.id] = nil }
         return decision
+    }
+
+    /// Returns the restarting node while the checks are in their grace period.
+    private func awaited(by health: InstanceHealth, _ view: MembershipView, now: Moment) -> Inquiries.Awaited? {
+        let latestEnd: Int64 = now.unix + MembershipTracker.graceMilliseconds + Self.skewMilliseconds
+        guard let grace = health.grace, now.unix < grace.endsAt, grace.endsAt <= latestEnd,
+            grace.node != view.localNode, view.state(of: grace.node) != .formerSelf
+        else { return nil }
+        return Inquiries.Awaited(node: grace.node, until: now.monotonic + (grace.endsAt - now.unix))
     }
 
     // MARK: As a standby
@@ -96,24 +116,28 @@ struct CheckPlacement {
         }
         inquiries.close(key)
         let (view, instance, active) = (planner.view, InstanceID(key.namespace, id), health.checks.filter(\.isActive))
-        var decision = Decision()
-        let isHome = planner.isHome(of: health)
+        let causes: [FailureCause] = active.compactMap { health.result(of: $0)?.failure }
         let serial = requests.serial(about: instance, from: health.node)
-        var isRescuer = false
-        if view.isSettled, health.isUnreachable {
-            (isRescuer, decision.revisitAt) = turn(atReaching: id, health, view, now: now)
+        var (decision, isOwnTurn) = (Decision(), false)
+        if view.isSettled, causes.contains(where: { $0 != .response }) {
+            (isOwnTurn, decision.revisitAt) = turn(atReaching: id, health, view, now: now)
         }
         if health.home == nil || health.isFailing { handedOver.remove(key) }
-        let isAsked = serial != nil || isRescuer
-        let mustAbstain = isAsked && !isHome && isOnOwnBridge(entry, now: now.monotonic)
-        guard isHome || isAsked || handedOver.contains(key), !mustAbstain else {
-            if mustAbstain { requests.give(.failing, about: instance, to: health.node) }
+        let role: Standby
+        if planner.isHome(of: health) {
+            role = .home
+        } else if isOwnTurn {
+            role = .rescuer
+        } else if handedOver.contains(key) {
+            role = .formerRunner
+        } else if serial != nil {
+            role = .witness
+        } else {
             remove(key)
             return decision
         }
         // A new reason to probe starts the checks again, so that no earlier pass counts for it.
-        let reason = [serial ?? 0, isRescuer ? 1 : 0]
-        let status = probe(entry, at: key, standby: reason, isMovable: true, now: now.unix)
+        let status = probe(entry, at: key, standby: [serial ?? 0, role.rawValue], isMovable: true, planner, now: now)
         func havePassed(_ count: (HealthCheck) -> Int) -> Bool {
             active.allSatisfy { status[$0.id]?.history.passes ?? 0 >= count($0) }
         }
@@ -121,15 +145,27 @@ struct CheckPlacement {
         let verdict: Verdict =
             havePassed(\.fall) ? .steady : havePassed { _ in 1 } ? .passing : failures.isEmpty ? .pending : .failing
         requests.give(verdict, about: instance, to: health.node)
-        if failures.contains(.unreachable) {
-            if !health.isFailing, isHome || handedOver.contains(key) { unreachable.insert(key) }
+
+        let isAtFault: Bool =
+            failures.contains(.silence)
+            || failures.contains(.blocked) && (role == .home || !mayBeOnOwnBridge(entry, now: now.monotonic))
+        if health.isFailing || role == .rescuer || role == .witness {
+            unreachable.remove(key)
+        } else if isAtFault {
+            unreachable.insert(key)
         } else if verdict != .pending {
             unreachable.remove(key)
             if handedOver.remove(key) != nil { decision.revisitAt = now.monotonic }
         }
-        if health.isFailing || !isHome && !handedOver.contains(key) { unreachable.remove(key) }
-        if view.isSettled, isHome && havePassed(\.rise) || isRescuer && havePassed(\.passesToTakeOver) {
-            (decision.movesTo, decision.results) = (view.localNode, status.mapValues(\.result))
+
+        guard view.isSettled, role == .home || role == .rescuer else { return decision }
+        // A runner that does not probe can notice no recovery, so it needs no head start.
+        let isUnprobed: Bool = causes.contains(.blocked)
+        if havePassed(role == .home || isUnprobed ? \.rise : \.passesToTakeOver) {
+            (decision.movesTo, decision.havePassed) = (view.localNode, true)
+            decision.results = status.mapValues(\.result)
+        } else if role == .home, isUnprobed {
+            decision.movesTo = view.localNode
         }
         return decision
     }
@@ -146,10 +182,10 @@ struct CheckPlacement {
         return (chosen.contains(view.localNode), now.monotonic + length - now.unix % length)
     }
 
-    private mutating func isOnOwnBridge(_ entry: Entry, now: Int64) -> Bool {
+    private mutating func mayBeOnOwnBridge(_ entry: Entry, now: Int64) -> Bool {
         guard let registration = entry.registration, let checks = entry.health?.checks else { return false }
         return checks.filter(\.isActive).contains {
-            bridges.contains(ProbeTarget($0, of: registration, hasLocalRegistrant: false).host, now: now)
+            !bridges.networks(of: ProbeTarget($0, of: registration, hasLocalRegistrant: false).host, now: now).isEmpty
         }
     }
 
@@ -158,16 +194,18 @@ struct CheckPlacement {
     /// Probes the entry's active checks, and returns their status. A runner continues from the stored results.
     ///
     /// - Parameter standby: Nil for the runner, or else what identifies the standby's reason to probe.
-    private func probe(
-        _ entry: Entry, at key: EntryKey, standby: [Int64]?, isMovable: Bool, now: Int64
+    private mutating func probe(
+        _ entry: Entry, at key: EntryKey, standby: [Int64]?, isMovable: Bool, _ planner: HealthPlanner, now: Moment
     ) -> [String: RunningChecks.Status] {
         guard let registration = entry.registration, let health = entry.health else { return [:] }
         let isLocal = service.registrants.isLocal(registration, in: key.namespace)
+        let isHome: Bool = planner.isHome(of: health)
         let definitions = health.checks.filter(\.isActive).map { check in
             var target = ProbeTarget(check, of: registration, hasLocalRegistrant: isLocal)
             target.reportsHistory = isMovable
+            if !isHome { target.localBridges = bridges.networks(of: target.host, now: now.monotonic) }
             let stored = standby == nil ? health.result(of: check) : nil
-            return RunningChecks.Definition(target, initial: stored ?? .pending(check, since: now))
+            return RunningChecks.Definition(target, initial: stored ?? .pending(check, since: now.unix))
         }
         return service.checks.set(
             Self.group(key), to: definitions, instance: standby == nil ? entry.identity?.id : nil,
@@ -182,12 +220,16 @@ struct CheckPlacement {
     }
 }
 
-extension InstanceHealth {
-    /// Whether the runner reports that it cannot connect.
-    fileprivate var isUnreachable: Bool {
-        checks.contains { check in
-            guard check.isActive, let result = result(of: check), !result.state.isHealthy else { return false }
-            return ProbeFailure(output: result.output) == .unreachable
+extension RunningChecks.Status {
+    /// Returns the runner's result, with the count of passes that another node would continue from.
+    fileprivate func storedResult(isMovable: Bool) -> CheckResult {
+        var stored: CheckResult = result
+        // A check that has not failed yet stays where it is, and is not worth a write for each pass.
+        if !isMovable || result.failure == nil {
+            stored.passes = nil
+        } else if history.hasProbed {
+            stored.passes = history.passes > 0 ? history.passes : nil
         }
+        return stored
     }
 }

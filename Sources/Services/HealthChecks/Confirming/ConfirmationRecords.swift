@@ -37,7 +37,7 @@ extension ConfirmationKey {
     }
 }
 
-/// Asks other nodes, the *witnesses*, to probe instances that the runner cannot connect to. It never changes once it is
+/// Asks other nodes, the *witnesses*, to probe instances that do not respond to the runner. It never changes once it is
 /// written.
 struct ConfirmationRequest: Equatable {
     /// Distinguishes the request from earlier ones in its slot.

@@ -1,14 +1,27 @@
 import Basics
 import RegistryStore
 
-/// The instances that this node cannot connect to, its requests to other nodes about them, and their replies. It has no
-/// clock and does no I/O.
+/// The instances from which this node gets no response, its requests to other nodes about them, and their replies. It
+/// has no clock and does no I/O.
 struct Inquiries {
     enum Finding: Equatable {
         /// The failure counts from this monotonic time, unless a reply changes that.
         case counts(at: Int64)
         /// This node has passed the checks `fall` times in a row.
         case reachable(from: String)
+    }
+
+    /// A node whose verdict an inquiry needs, and the monotonic time until which it waits for that.
+    struct Awaited {
+        let node: String
+        let until: Int64
+    }
+
+    /// The inquiries that can share a request.
+    private struct Audience: Hashable {
+        let namespace: Namespace
+        /// A node that must be among the witnesses.
+        let required: String?
     }
 
     private struct Inquiry {
@@ -19,6 +32,7 @@ struct Inquiries {
 
     private struct Batch {
         var request: ConfirmationRequest
+        let audience: Audience
         /// The instances whose inquiry is still open.
         var open: Set<EntryKey> = []
         var bytes = 0
@@ -34,8 +48,8 @@ struct Inquiries {
     private let replyMilliseconds: Int64
     private var inquiries: [EntryKey: Inquiry] = [:]
     private var batches: [ConfirmationKey: Batch] = [:]
-    /// The request of each namespace that has not been written yet, and can still take instances.
-    private var unwritten: [Namespace: ConfirmationKey] = [:]
+    /// The requests that have not been written yet, and can still take instances.
+    private var unwritten: [Audience: ConfirmationKey] = [:]
     /// How many slots each namespace has used since it last had no request, and those of them that are free.
     private var slots: [Namespace: (count: Int, free: [Int])] = [:]
     private var lastSerial: Int64 = 0
@@ -51,11 +65,17 @@ struct Inquiries {
 
     /// Asks about an instance unless this node already has, and returns what is known so far.
     mutating func inquire(
-        about key: EntryKey, id: String, checks: [HealthCheck], view: MembershipView, now: Moment
+        about key: EntryKey, id: String, checks: [HealthCheck], awaiting awaited: Awaited? = nil, view: MembershipView,
+        now: Moment
     ) -> Finding {
+        let required: String? = awaited.flatMap { view.witnesses.contains($0.node) ? $0.node : nil }
+        // Ask again when the awaited node has returned.
+        if let required, let slot = inquiries[key]?.place?.batch, batches[slot]?.audience.required != required {
+            close(key)
+        }
         var inquiry = inquiries[key] ?? Inquiry(startedAt: now.monotonic)
         if inquiry.place == nil, !view.witnesses.isEmpty {
-            inquiry.place = place(key, id: id, view: view, now: now.unix)
+            inquiry.place = place(key, id: id, required: required, view: view, now: now.unix)
             if inquiry.place != nil {
                 inquiry.startedAt = now.monotonic
             } else if inquiries[key] == nil {
@@ -65,32 +85,34 @@ struct Inquiries {
         inquiries[key] = inquiry
         // A node that has not settled may not know its peers yet.
         var verdicts: [Verdict] = view.isSettled && view.witnesses.isEmpty ? [] : [.pending]
+        var earliest: Int64 = awaited?.until ?? now.monotonic
         if let (slot, index) = inquiry.place, let batch = batches[slot] {
             let witnesses = batch.request.witnesses.filter(view.witnesses.contains)
             verdicts = witnesses.map { batch.verdicts[$0]?[index] ?? .pending }
             if let first = verdicts.firstIndex(of: .steady) { return .reachable(from: witnesses[first]) }
+            if let required, batch.verdicts[required]?[index] == .failing { earliest = now.monotonic }
         }
-        guard verdicts.contains(where: { $0 != .failing }) else { return .counts(at: now.monotonic) }
+        guard verdicts.contains(where: { $0 != .failing }) else { return .counts(at: earliest) }
         // A backend that passes only now and then never becomes steady, so the wait for that has a limit too.
         let waitsForPasses = verdicts.contains(.passing)
         let probing = checks.map { $0.timeout + $0.interval * (waitsForPasses ? $0.fall : 0) }.max() ?? .zero
-        return .counts(at: inquiry.startedAt + probing.wholeMilliseconds + replyMilliseconds)
+        return .counts(at: max(earliest, inquiry.startedAt + probing.wholeMilliseconds + replyMilliseconds))
     }
 
     mutating func close(_ key: EntryKey) {
         guard let slot = inquiries.removeValue(forKey: key)?.place?.batch else { return }
         batches[slot]?.open.remove(key)
-        guard batches[slot]?.open.isEmpty == true else { return }
+        guard batches[slot]?.open.isEmpty == true, let audience = batches[slot]?.audience else { return }
         batches[slot] = nil
         slots[slot.namespace]?.free.append(slot.slot)
         if let used = slots[slot.namespace], used.free.count == used.count { slots[slot.namespace] = nil }
-        if unwritten[slot.namespace] == slot { unwritten[slot.namespace] = nil }
+        if unwritten[audience] == slot { unwritten[audience] = nil }
         changed.insert(slot)
     }
 
     /// Returns the value that the store should have for a request. The request takes no more instances afterwards.
     mutating func seal(_ key: ConfirmationKey) -> [UInt8]? {
-        if unwritten[key.namespace] == key { unwritten[key.namespace] = nil }
+        if let audience = batches[key]?.audience, unwritten[audience] == key { unwritten[audience] = nil }
         return batches[key]?.request.value
     }
 
@@ -105,10 +127,11 @@ struct Inquiries {
     }
 
     private mutating func place(
-        _ key: EntryKey, id: String, view: MembershipView, now: Int64
+        _ key: EntryKey, id: String, required: String?, view: MembershipView, now: Int64
     ) -> (batch: ConfirmationKey, index: Int)? {
         let (namespace, bytes) = (key.namespace.with(.health), id.utf8.count + 3)
-        if unwritten[namespace].flatMap({ batches[$0]?.bytes }) ?? Self.maxRequestBytes > Self.maxRequestBytes - bytes {
+        let audience = Audience(namespace: namespace, required: required)
+        if unwritten[audience].flatMap({ batches[$0]?.bytes }) ?? Self.maxRequestBytes > Self.maxRequestBytes - bytes {
             let number = slots[namespace]?.free.popLast() ?? slots[namespace]?.count ?? 0
             guard number < Self.maxRequests else { return nil }
             if number == slots[namespace]?.count ?? 0 { slots[namespace] = (number + 1, []) }
@@ -116,12 +139,14 @@ struct Inquiries {
                 namespace: namespace, writer: view.localNode, runner: view.localNode, slot: number)
             // The time keeps the serials of a restarted node apart from its earlier ones.
             lastSerial = max(lastSerial + 1, now)
-            let witnesses = view.chooseWitnesses(among: view.witnesses, for: view.localNode, turn: lastSerial)
-            batches[slot] = Batch(request: ConfirmationRequest(serial: lastSerial, witnesses: witnesses))
-            unwritten[namespace] = slot
+            var witnesses = view.chooseWitnesses(among: view.witnesses, for: view.localNode, turn: lastSerial)
+            if let required, !witnesses.contains(required) { witnesses = [required] + witnesses.dropLast() }
+            let request = ConfirmationRequest(serial: lastSerial, witnesses: witnesses)
+            batches[slot] = Batch(request: request, audience: audience)
+            unwritten[audience] = slot
             changed.insert(slot)
         }
-        guard let slot = unwritten[namespace], var batch = batches.removeValue(forKey: slot) else { return nil }
+        guard let slot = unwritten[audience], var batch = batches.removeValue(forKey: slot) else { return nil }
         batch.request.instances.append(id)
         batch.open.insert(key)
         batch.bytes += bytes

@@ -42,8 +42,9 @@ struct MembershipTracker {
     private var missing: [String: Int64?] = [:]
     /// The nodes that the last list showed as leaving or left.
     private var departed: Set<String> = []
-    /// The monotonic times of recent clean shutdowns, and of recent returns.
-    private var departedAt: [String: Int64] = [:]
+    /// The times of recent clean shutdowns.
+    private var departedAt: [String: Moment] = [:]
+    /// The monotonic times of recent returns.
     private var returnedAt: [String: Int64] = [:]
     private var formerNode: String?
     /// The monotonic time since which the former name has been listed as alive.
@@ -64,9 +65,9 @@ struct MembershipTracker {
 
     /// - Parameter list: Nil while this node knows nothing about the others.
     mutating func update(_ list: MemberList?, isSettled: Bool, now: Moment) {
-        if let list { trackDepartures(list, now: now.monotonic) }
-        departedAt = departedAt.filter { now.monotonic - $0.value < Self.graceMilliseconds }
-        view.restarting = Set(departedAt.keys)
+        if let list { trackDepartures(list, now: now) }
+        departedAt = departedAt.filter { now.monotonic - $0.value.monotonic < Self.graceMilliseconds }
+        view.graceEnds = departedAt.mapValues { $0.unix + Self.graceMilliseconds }
         view.witnesses = list?.witnesses.filter { $0 != view.localNode }.sorted() ?? []
         guard let list, isSettled else {
             (view.isSettled, view.seniority) = (false, NodeSeniority())
@@ -96,7 +97,7 @@ struct MembershipTracker {
         }
     }
 
-    private mutating func trackDepartures(_ list: MemberList, now: Int64) {
+    private mutating func trackDepartures(_ list: MemberList, now: Moment) {
         let current = list.leaving.union(list.nodes.filter { $0.value == .left }.keys)
         for node in current.subtracting(departed) { departedAt[node] = now }
         // A node that came back and then crashed has no grace period.

@@ -39,8 +39,8 @@ package struct MembershipView: Hashable, Sendable {
     package var legacyNodes: Set<String> = []
     /// The other live nodes that can confirm a failure. They can be known before this node has settled.
     package var witnesses: [String] = []
-    /// The nodes that shut down cleanly less than `MembershipTracker.graceMilliseconds` ago, even if they are back.
-    package var restarting: Set<String> = []
+    /// The Unix time in milliseconds at which the grace period ends, for each node that recently shut down cleanly.
+    package var graceEnds: [String: Int64] = [:]
     package var seniority = NodeSeniority()
 
     /// The most nodes that probe an instance to confirm another node's failure.

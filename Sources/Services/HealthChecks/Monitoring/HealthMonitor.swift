@@ -200,13 +200,11 @@ package struct HealthMonitor {
             let hasAllRecords = registry.isMirror ? service.writer.hasContent : planner.view.isSettled
             let reported = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
             decision.results.merge(reported) { probed, _ in probed }
-        } else {
-            placement.predecessors[key] = role == .takingOver ? health?.node : nil
         }
         if let time = decision.revisitAt { schedule.revisit(key, at: min(time, now.monotonic + Self.longestWait)) }
         if health?.drain != nil { service.membership.markInUse() }
         let dueDrain = self.drain(of: key, stored: health?.drain, recorded: drain, now: now.monotonic)
-        return planner.amend(entry, drain: dueDrain, results: decision.results, movingTo: decision.movesTo).map {
+        return planner.amend(entry, drain: dueDrain, decision: decision).map {
             Write(key: key, intent: $0, isTakeover: role == .takingOver || decision.movesTo == planner.view.localNode)
         }
     }

@@ -60,18 +60,17 @@ struct HealthPlanner: Sendable {
     ///
     /// - Parameters:
     ///   - drain: The drain that the instance should have. See `drainDelayMilliseconds`.
-    ///   - results: The latest results that this node knows, by check ID. Other checks retain their stored result.
-    ///   - node: The node that the checks move to, if `CheckPlacement` has decided that they do.
-    func amend(_ entry: Entry, drain: Drain?, results: [String: CheckResult], movingTo node: String?) -> Intent? {
+    func amend(_ entry: Entry, drain: Drain?, decision: CheckPlacement.Decision) -> Intent? {
         var health = entry.health ?? InstanceHealth()
-        switch node == nil ? role(for: entry) : .takingOver {
+        switch decision.movesTo == nil ? role(for: entry) : .takingOver {
         case .observer: return nil
         case .runner, .takingOver:
+            health.grace = decision.havePassed ? nil : health.grace ?? gracePeriod(takingOver: health)
             health.move(to: view.localNode, isHome: isHome(of: health))
-            if let node { health.move(to: node) }
+            if let node = decision.movesTo { health.move(to: node) }
             health.results = health.checks.map { check in
                 let stored = health.result(of: check) ?? .pending(check, since: now)
-                return results[check.id].map(stored.updated) ?? stored
+                return decision.results[check.id].map(stored.updated) ?? stored
             }
         case .reportingNodeFailure:
             if !health.results.contains(where: { $0.type == CheckResult.nodeType }) {
@@ -105,6 +104,14 @@ struct HealthPlanner: Sendable {
 
     func isSuccessor(for entry: Entry) -> Bool {
         view.isSuccessor(for: entry.namespace.text + "\n" + String(decoding: entry.key, as: UTF8.self))
+    }
+
+    /// Returns the grace period that checks get when their runner has shut down cleanly while they passed.
+    private func gracePeriod(takingOver health: InstanceHealth) -> InstanceHealth.GracePeriod? {
+        guard view.state(of: health.node).isGone, let end = view.graceEnds[health.node],
+            health.checks.contains(where: { $0.isActive && health.result(of: $0)?.state.isHealthy == true })
+        else { return nil }
+        return InstanceHealth.GracePeriod(node: health.node, endsAt: end)
     }
 
     private func failure(of node: String) -> CheckResult {

@@ -12,7 +12,7 @@ final class HealthStatistics: Sendable {
         var instances: [HealthState: Int] = [:]
         var transitions: [HealthState: Int] = [:]
         @Metric(.gauge("drains", "Instance and host drains.")) var drains = 0
-        @Metric(.gauge("confirmations", "Instances whose connection failure is waiting for other nodes' probes."))
+        @Metric(.gauge("confirmations", "Unresponsive instances that are waiting for other nodes' probes."))
         var inquiries = 0
         @Metric(
             .counter(
@@ -20,7 +20,7 @@ final class HealthStatistics: Sendable {
                 "Connection failures that no other node was asked about, because too many requests were open."))
         var inquiryOverflows = 0
         @Metric(
-            .gauge("checks_unreachable", "Instances whose checks moved away because this node cannot connect to them."))
+            .gauge("checks_unreachable", "Instances whose checks moved away because they do not respond to this node."))
         var unreachable = 0
         @Metric(.counter("takeovers", "Instances whose checks this node took over from another node."))
         var takeovers = 0

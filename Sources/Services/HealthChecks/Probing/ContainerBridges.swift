@@ -3,11 +3,18 @@ import NIOCore
 import RegistryStore
 
 /// The networks of this machine's container bridges. Other machines use the same addresses for other containers, so a
-/// probe from here says nothing about an instance that another node checks.
+/// probe from here says nothing about an instance that was registered at another node.
 package struct ContainerBridges {
-    package struct Network: Sendable {
+    package struct Network: Hashable, Sendable {
         let address: UInt128
         let mask: UInt128
+
+        package init(address: UInt128, mask: UInt128) {
+            self.address = address
+            self.mask = mask
+        }
+
+        func contains(_ host: ServiceHost) -> Bool { host.address.map { ($0.bits ^ address) & mask == 0 } ?? false }
     }
 
     private static let namePrefixes = ["docker", "podman", "cni", "nerdctl", "cbr", "lxcbr", "lxdbr", "virbr"]
@@ -19,11 +26,12 @@ package struct ContainerBridges {
 
     init(list: @escaping @Sendable () -> [Network]) { self.list = list }
 
+    /// Returns the networks that contain a host, or that it could resolve to.
+    ///
     /// - Parameter now: The monotonic time.
-    mutating func contains(_ host: ServiceHost, now: Int64) -> Bool {
-        guard let number = host.address?.bits else { return false }
+    mutating func networks(of host: ServiceHost, now: Int64) -> [Network] {
         if listedAt.map({ now - $0 >= Self.refreshMilliseconds }) ?? true { (networks, listedAt) = (list(), now) }
-        return networks.contains { (number ^ $0.address) & $0.mask == 0 }
+        return host.isName ? networks : networks.filter { $0.contains(host) }
     }
 
     /// Docker names the bridge of a user-defined network `br-` and 12 hex digits. Others, such as `br-lan`, are shared.

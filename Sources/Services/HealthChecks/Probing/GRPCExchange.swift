@@ -54,12 +54,15 @@ final class GRPCExchange {
             let status = bytes.count == 2 && bytes[0] == 0x08 ? Int(bytes[1]) : 0
             guard status != 1 else { return ProbeOutcome(.passing, "success") }
             let name = statusNames.indices.contains(status) ? statusNames[status] : "status \(status)"
-            return ProbeOutcome(.critical, "service is not serving (\(name))")
+            return .errorResponse("service is not serving (\(name))")
         } catch {
+            let message: String = error.message.isEmpty ? "status \(error.code)" : error.message
             switch error.code {
-            case .unimplemented: return ProbeOutcome(.critical, "the server does not implement grpc.health.v1.Health")
-            case .notFound: return ProbeOutcome(.critical, "the server does not know this service")
-            default: return ProbeOutcome(.critical, error.message.isEmpty ? "status \(error.code)" : error.message)
+            case .unimplemented: return .errorResponse("the server does not implement grpc.health.v1.Health")
+            case .notFound: return .errorResponse("the server does not know this service")
+            // The client reports a lost connection with this status too.
+            case .unavailable: return ProbeOutcome(.critical, message)
+            default: return .errorResponse(message)
             }
         }
     }

@@ -77,7 +77,7 @@ final class HTTPExchange {
         let isExpected = check.expectedStatuses.contains { $0.contains(Int(head.status.code)) }
         switch check.followsRedirects && !isExpected ? request.redirect(for: head) : nil {
         case .follow(let next): HTTPExchange(probe, request: next).start()
-        case .refuse(let reason): probe.finish(ProbeOutcome(.critical, "\(head.status.code): \(reason)"))
+        case .refuse(let reason): probe.finish(.errorResponse("\(head.status.code): \(reason)"))
         case nil:
             response = head
             if probe.revealsBody, !reader.isDone { probe.finish(within: Self.bodyTimeout) { self.outcome(of: head) } }
@@ -93,13 +93,17 @@ final class HTTPExchange {
             } else {
                 check.expectedStatuses.contains { $0.contains(code) } ? .passing : .critical
             }
-        let status = "\(code) \(response.status.reasonPhrase)"
-        guard probe.revealsBody, !reader.body.isEmpty else { return ProbeOutcome(kind, status) }
+        let output: String = describe(status: "\(code) \(response.status.reasonPhrase)")
+        return kind == .critical ? .errorResponse(output) : ProbeOutcome(kind, output)
+    }
+
+    private func describe(status: String) -> String {
+        guard probe.revealsBody, !reader.body.isEmpty else { return status }
         // Some endpoints echo the request, and the output is shown to every reader of the namespace.
         let body = Redactor.redact(secrets, in: reader.body, isTruncated: !reader.isComplete)
         var text = Substring(decoding: body, as: UTF8.self)
         while text.last?.isWhitespace == true { text.removeLast() }
-        return ProbeOutcome(kind, text.isEmpty ? status : "\(status) Output: \(text)")
+        return text.isEmpty ? status : "\(status) Output: \(text)"
     }
 
     /// The parts of the request that may be credentials: header values, their last words, and query values.

@@ -72,10 +72,12 @@ final class Probe {
     /// Ends the probe. Only the first call has an effect.
     func finish(_ outcome: ProbeOutcome) {
         guard let completion else { return }
+        var described: ProbeOutcome = outcome
+        if isConnected, outcome.cause == .silence { described.progress = .connected }
         cancel()
         guard describesPass || outcome.kind != .passing else { return completion(outcome) }
-        let prefix = outcome.kind == .blocked ? "Not probed" : summary
-        completion(ProbeOutcome(outcome.kind, "\(prefix): \(outcome.output)"))
+        described.output = "\(outcome.kind == .blocked ? "Not probed" : summary): \(outcome.output)"
+        completion(described)
     }
 
     /// Ends the probe with `outcome` after `delay` or at its deadline, unless it has finished by then.
@@ -102,9 +104,7 @@ final class Probe {
     /// Passes on the allowed addresses of the target's host, or finishes the probe if the policy allows none.
     private func resolve(then use: @escaping (ArraySlice<ServiceHost>) -> Void) {
         let (host, policy) = (target.host, environment.policy)
-        if let refusal = policy.refusalWithoutResolving(target) {
-            return finish(ProbeOutcome(.blocked, "\(host.text) \(refusal.explanation)"))
-        }
+        if let outcome = policy.blockedOutcome(of: target) { return finish(outcome) }
         guard mayResolveName else { return use([host]) }
         lookUp(host) { [self] addresses in
             let refusals = addresses.map { policy.refusal(of: $0, for: target) }

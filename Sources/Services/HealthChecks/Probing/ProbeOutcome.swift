@@ -16,12 +16,23 @@ package struct ProbeOutcome: Hashable, Sendable {
         case skipped
     }
 
+    /// How far a failed probe got.
+    enum Progress: Sendable { case unconnected, connected, responded }
+
     var kind: Kind
     var output: String
+    var progress: Progress = .unconnected
 
     package init(_ kind: Kind, _ output: String) {
         self.kind = kind
         self.output = output
+    }
+
+    /// Returns the outcome of a probe to which the backend responded with an error.
+    package static func errorResponse(_ output: String) -> ProbeOutcome {
+        var outcome = ProbeOutcome(.critical, output)
+        outcome.progress = .responded
+        return outcome
     }
 
     /// Describes a network, TLS or protocol error in words that an operator can act on.
@@ -32,8 +43,8 @@ package struct ProbeOutcome: Hashable, Sendable {
         case let error as TLSMaterialError: self.init(.critical, "the system trust store \(error.why)")
         case ChannelError.connectTimeout: self.init(.timeout, "connection timed out")
         case is ChannelError: self = .closed
-        case ProbeResponseReader.Failure.headersTooLarge: self.init(.critical, "the response headers are too large")
-        case ProbeResponseReader.Failure.notHTTP: self.init(.critical, "the response is not valid HTTP")
+        case ProbeResponseReader.Failure.headersTooLarge: self = .errorResponse("the response headers are too large")
+        case ProbeResponseReader.Failure.notHTTP: self = .errorResponse("the response is not valid HTTP")
         default: self.init(.critical, "the connection failed")
         }
     }
@@ -64,6 +75,12 @@ package struct ProbeOutcome: Hashable, Sendable {
         case .critical, .timeout, .blocked: .critical
         case .skipped: nil
         }
+    }
+
+    /// Why the probe failed, or nil if it did not.
+    var cause: FailureCause? {
+        guard state == .critical else { return nil }
+        return kind == .blocked ? .blocked : progress == .responded ? .response : .silence
     }
 
     /// Returns the output cut to `limit` bytes, with control characters other than newlines replaced by spaces.

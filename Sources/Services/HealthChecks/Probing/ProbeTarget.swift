@@ -15,6 +15,8 @@ package struct ProbeTarget: Hashable, Sendable {
     package var warningProbes = 0
     /// Whether the scheduler also reports changes of `ProbeHistory`, which decide where a check runs.
     var reportsHistory = false
+    /// The container bridges of this machine, if it is not the check's home. Their addresses mean other backends here.
+    var localBridges: [ContainerBridges.Network] = []
 
     package static let defaultOutputBytes = 512
     package static let maxOutputBytes = 4_096

@@ -11,7 +11,7 @@ package import RegistryStore
 package struct TargetPolicy: Hashable, Sendable {
     /// Why an address may not be probed.
     enum Refusal: Hashable {
-        case excluded, loopback, foreign
+        case excluded, loopback, foreign, localBridge
 
         /// Completes a sentence whose subject is the address.
         var explanation: String {
@@ -19,6 +19,7 @@ package struct TargetPolicy: Hashable, Sendable {
             case .excluded: "is a link-local, multicast or cloud metadata address"
             case .loopback: "is a loopback address, and the check was not registered from the server's machine"
             case .foreign: "is neither the instance's own address nor in --check-targets"
+            case .localBridge: "is on a container bridge of this node, and the check was registered at another"
             }
         }
     }
@@ -61,6 +62,7 @@ package struct TargetPolicy: Hashable, Sendable {
     /// Returns why the check may not connect to `address`, which is its host or an address that its host resolved to.
     func refusal(of address: ServiceHost, for target: ProbeTarget) -> Refusal? {
         if ExcludedAddresses.contains(address) { return .excluded }
+        if target.localBridges.contains(where: { $0.contains(address) }) { return .localBridge }
         if isInAllowedNetwork(address) { return nil }
         if address.isLoopback { return target.hasLocalRegistrant ? nil : .loopback }
         if target.owns(address) { return nil }
@@ -68,6 +70,11 @@ package struct TargetPolicy: Hashable, Sendable {
         let host = target.host
         if host.isName, !host.isLoopback, target.owns(host) { return nil }
         return machineAddresses.contains(address) ? nil : .foreign
+    }
+
+    /// Returns the outcome of a probe that cannot be allowed, whatever its host and its instance's host resolve to.
+    package func blockedOutcome(of target: ProbeTarget) -> ProbeOutcome? {
+        refusalWithoutResolving(target).map { ProbeOutcome(.blocked, "\(target.host.text) \($0.explanation)") }
     }
 
     /// Returns why no probe of the check can be allowed, whatever its host and its instance's host resolve to.
@@ -106,6 +113,7 @@ package struct TargetPolicy: Hashable, Sendable {
         case .excluded: "an address that is not link-local, multicast or a cloud metadata service"
         case .loopback:
             "an address other than loopback, unless the client is on the server's machine or --check-targets allows it"
+        case .localBridge: "an address that is not on one of the server's container bridges"
         case .foreign:
             "the instance's own address (\(target.instanceHost.text.prefix(64))) or an address in --check-targets"
         }

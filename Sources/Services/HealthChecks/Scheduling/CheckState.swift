@@ -4,10 +4,12 @@ package import RegistryStore
 package struct ProbeHistory: Hashable, Sendable {
     /// The number of consecutive passes, up to `HealthCheck.passesToTakeOver`.
     package var passes = 0
+    /// Whether any probe has finished since this node started to run the check.
+    package var hasProbed: Bool = false
     /// Whether any probe has passed since this node started to run the check.
     package var hasPassed = false
     /// The cause of the last failure. Nil again once a probe has passed and the state is healthy.
-    package var failure: ProbeFailure?
+    package var failure: FailureCause?
 
     package init() {}
 }
@@ -29,13 +31,18 @@ package struct CheckState {
     private var streak = 0
     /// How many more failures are reported as a warning, although `state` is critical.
     private var warningsLeft = 0
+    /// How far the previous probe got, if there was one.
+    private var progress: ProbeOutcome.Progress?
 
     /// - Parameter initial: The last known result, or nil for a check that has never run.
     package init(_ initial: CheckResult?) {
         state = min(initial?.state ?? .critical, .critical)
         isPending = initial?.isPending ?? true
         needsOutput = isPending || initial?.output.isEmpty == true || initial?.state == .maintenance
-        if state == .critical, !needsOutput { history.failure = initial.map { ProbeFailure(output: $0.output) } }
+        if !needsOutput { history.failure = initial?.failure }
+        // The count is stored, so it can be anything.
+        if !state.isHealthy { streak = min(initial?.passes ?? 0, Int(Int32.max)) }
+        history.passes = streak
     }
 
     /// Whether the output of the next probe may be reported if it passes.
@@ -49,7 +56,9 @@ package struct CheckState {
         guard let observed = outcome.state else { return nil }
         let (stateBefore, historyBefore, check) = (reportedState, history, target.check)
         history.passes = observed.isHealthy ? min(history.passes + 1, check.passesToTakeOver) : 0
-        if observed.isHealthy { history.hasPassed = true } else { history.failure = .init(output: outcome.output) }
+        history.hasProbed = true
+        if observed.isHealthy { history.hasPassed = true } else { history.failure = outcome.cause }
+        defer { progress = outcome.progress }
         var hasResult = false
         streak = observed.isHealthy == state.isHealthy ? 0 : streak + 1
         // Probing again cannot change the policy's decision.
@@ -57,8 +66,10 @@ package struct CheckState {
             warningsLeft = observed.isHealthy ? 0 : state.isHealthy ? target.warningProbes : max(0, warningsLeft - 1)
             (state, streak) = (observed, 0)
             if observed.isHealthy { (isPending, history.failure) = (false, nil) }
-            // Other nodes read from the output whether they should try to reach the target.
-            let hasNewCause = !observed.isHealthy && history.failure != historyBefore.failure
+            // Other nodes decide by the cause whether to try the target, and operators must see that it connects.
+            let isDifferent: Bool =
+                history.failure != historyBefore.failure || progress ?? outcome.progress != outcome.progress
+            let hasNewCause: Bool = !observed.isHealthy && isDifferent
             (hasResult, needsOutput) = (reportedState != stateBefore || needsOutput || hasNewCause, false)
         }
         guard hasResult || target.reportsHistory && history != historyBefore else { return nil }

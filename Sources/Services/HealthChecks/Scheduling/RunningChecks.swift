@@ -205,18 +205,22 @@ package final class RunningChecks: Sendable {
         change { state in
             guard state[transition.key]?.run == run else { return [] }
             state[transition.key]?.status.history = transition.history
-            if let output { record(transition.state, output: output, at: transition.key, &state) }
+            if let output {
+                record(transition.state, output: output, cause: transition.history.failure, at: transition.key, &state)
+            }
             return [transition.key]
         }
     }
 
-    private func record(_ observed: HealthState, output: String, at key: CheckKey, _ state: inout State) {
+    private func record(
+        _ observed: HealthState, output: String, cause: FailureCause? = nil, at key: CheckKey, _ state: inout State
+    ) {
         guard var check = state[key], !check.status.isDeregistered else { return }
         let known = check.status.result
         check.status.result = known.updated(
             to: CheckResult(
                 id: known.id, type: known.type, state: observed, output: output, since: clock.unixMilliseconds(),
-                isPending: known.isPending && !observed.isHealthy))
+                isPending: known.isPending && !observed.isHealthy, cause: observed.isHealthy ? nil : cause))
         state[key] = check
         if observed.isHealthy != known.state.isHealthy { state.deadlines[key] = nil }
         if observed.isHealthy || known.state.isHealthy { setDeadline(of: check, at: key, &state) }
