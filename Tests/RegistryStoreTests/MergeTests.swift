@@ -332,6 +332,30 @@ struct MergeTests {
         }
     }
 
+    @Test(
+        "A granted lease ends when its last key, which a remote write gave another lease, has expired",
+        arguments: [OperationKind.expiry, .delete], [false, true])
+    func displacedKey(kind: OperationKind, hasOtherKey: Bool) throws {
+        var core = try Self.store()
+        let lease = try core.grant(LeaseID(9), milliseconds: 10_000, in: .default, now: Self.now).id
+        func put(_ name: String) throws {
+            let key = Array("/skydns/local/skydns/\(name)".utf8)
+            _ = try core.apply(
+                [.put(namespace: .default, key: key, value: .bytes([1]), lease: .shared(lease))], now: Self.now)
+        }
+        try put("a")
+        let hlc = UInt64(Self.now.unix + 3_000) << 16
+        let earlier = Self.leased("a", Version(hlc: hlc, kind: .write, origin: 1, sequence: 1), ownerNode: "there")
+        _ = core.merge([earlier], now: Self.now)
+        _ = try core.keepAlive(lease, in: .default, now: Self.now)
+        if hasOtherKey { try put("b") }
+        _ = core.merge([Self.operation("a", Version(hlc: hlc, kind: kind, origin: 1, sequence: 2))], now: Self.now)
+        let isRenewed = (try? core.keepAlive(lease, in: .default, now: Self.now)) != nil
+        #expect(isRenewed == (kind == .delete || hasOtherKey) && (core.leases.slot(of: lease) != nil) == isRenewed)
+        let problem = core.checkInvariants()
+        #expect(problem == nil)
+    }
+
     @Test("A lease extended after a pause overrides a remote expiry only once it has been renewed")
     func givenTime() throws {
         for isRenewed in [false, true] {

@@ -76,8 +76,22 @@ extension StoreCore {
         _ id: LeaseID, in namespace: Namespace, now: Moment
     ) throws(RegistryError) -> (info: LeaseInfo, outcome: Outcome?) {
         guard let slot = leases.slot(of: id, in: namespace) else { throw .unknownLease(id) }
+        if !displacedKeys.isEmpty, hasLostDisplacedKey(slot) {
+            _ = expire(slot, now: now)
+            throw .unknownLease(id)
+        }
         let outcome = try renew(slot: slot, now: now)
         return (leases.info(slot, now: now.monotonic), outcome)
+    }
+
+    /// Returns whether a granted lease's last key has expired under another lease. With clock skew, the write that
+    /// moved it can be an earlier one of the same client, which writes again only if its keep-alive fails.
+    private mutating func hasLostDisplacedKey(_ slot: UInt32) -> Bool {
+        guard let key = displacedKeys[slot] else { return false }
+        let isEmpty: Bool = leases.attached(slot).isEmpty
+        if isEmpty, namespaces[key.namespace]?.byKey.find(key.key) != nil { return false }
+        displacedKeys[slot] = nil
+        return isEmpty && tombstones.find(key.namespace, key.key)?.version.kind != .delete
     }
 
     /// Revokes a lease and deletes its keys, in key order and in one revision.

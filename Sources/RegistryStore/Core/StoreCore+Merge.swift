@@ -178,6 +178,11 @@ extension StoreCore {
                 of: draft.content, key: operation.key, version: operation.version, modRevision: batch.revision,
                 over: previous, in: index))
         replace(previous, by: current, in: index, &batch)
+        if let previous, previous.lease != nil, current.lease != nil, leases.isShared(previous.deadlineSlot),
+            leases.attached(previous.deadlineSlot).isEmpty
+        {
+            displacedKeys[previous.deadlineSlot] = EntryKey(current)
+        }
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(
                 namespace: index.namespace, key: operation.key, reason: reason)

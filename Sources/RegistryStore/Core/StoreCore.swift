@@ -61,6 +61,8 @@ struct StoreCore: ~Copyable {
     /// The queue of heartbeats for leases that other nodes own. If nil, such a heartbeat makes this node take
     /// ownership.
     var forwarding: HeartbeatQueue?
+    /// By slot, the last key of each granted lease of this node that a remote write gave to another lease.
+    var displacedKeys: [UInt32: EntryKey] = [:]
     /// Set while this node must not issue versions because of clock skew.
     var fence: WriteFence?
     /// When this process last extended leases without a heartbeat, after a restart or a pause. For a lease not renewed
@@ -214,7 +216,10 @@ struct StoreCore: ~Copyable {
         assignFreedIDs(&batch)
         updateOverlays(&batch)
         if !reserveBaselines.isEmpty { endReserveUse(after: batch) }
-        for slot in batch.slotsToRelease { leases.release(slot) }
+        for slot in batch.slotsToRelease {
+            leases.release(slot)
+            if !displacedKeys.isEmpty { displacedKeys[slot] = nil }
+        }
         releaseEmptyRemoteLeases(batch.emptiedSlots)
         counters.renewals += batch.renewals
         for slot in batch.forwarded { _ = forward(slot, now: now) }
@@ -270,6 +275,7 @@ struct StoreCore: ~Copyable {
         for slot in slots
         where leases.attached(slot).isEmpty && !leases.isOwnedLocally(slot) && !leases.isMirrored(slot) {
             leases.release(slot)
+            displacedKeys[slot] = nil
         }
     }
 
