@@ -33,6 +33,10 @@ struct ClusterRegressionTests {
         ring@25153+14164:1,3,0;silence@29037+18044:2,0,1;gone@30268+26448:3,1,0;cut@30401+18057:0,1,0;\
         isolate@34777+27485:2,0,0
         """,
+        "clock skew favors a put with an earlier lease": """
+        seed=1 renewing=0 putting=0 permanent=0 contested=0 granted=6 actions=900 chaos=12000 \
+        faults=offset@0+20000:0,0,4500;isolate@15000+5000:0,0,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

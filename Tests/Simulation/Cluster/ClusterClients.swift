@@ -36,8 +36,6 @@ struct ClusterClient {
     var grantedID: LeaseID?
     /// When all of its keys were last written, in microseconds.
     var putAt: Int64 = .min / 2
-    /// Whether another node already had a higher version of one of its keys then.
-    var isOutranked = false
     /// The time of the last acknowledgement, since when all heartbeats were on time, and which node has received all of
     /// them since when.
     var lastAck: Int64 = .min / 2
@@ -227,10 +225,6 @@ extension ClusterWorld {
         guard let done, done.answer == .done else { return false }
         clients[index].grantedID = granted
         clients[index].putAt = now
-        clients[index].isOutranked = client.keys.contains { key in
-            let versions = nodes.map { $0.process?.registry.operation(namespace: .default, key: key)?.version }
-            return versions.compactMap { $0 }.max() != versions[done.node]
-        }
         // A put on an existing granted lease does not renew it.
         if client.kind != .granted || granted != client.grantedID {
             clients[index].acknowledged(by: done.node, at: now)

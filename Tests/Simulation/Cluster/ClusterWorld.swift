@@ -385,13 +385,15 @@ package final class ClusterWorld {
     func drain(_ node: ClusterNode) {
         guard let process = node.process else { return }
         let batches = process.observer.take()
-        let hasNewDrains = batches.contains { $0.changes.contains { $0.key.starts(with: DrainRecord.keyPrefix) } }
+        let records = batches.flatMap(\.changes).filter { $0.namespace.kind == .health }
+        let newDrains = records.compactMap { DrainRecord.Target(key: $0.key) }
         for batch in batches {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
                 let key = String(decoding: change.key, as: UTF8.self)
                 tell("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
-                checkHealth(after: change, at: node, process, hasNewDrains: hasNewDrains)
+                checkHealth(after: change, at: node, process, newDrains: newDrains)
                 if change.kind == .expiry {
+                    noteExpiry(of: change.previous)
                     if change.version.origin == process.origin {
                         if scenario.preservation > 0, let ended = change.previous, ended.lease != nil {
                             process.keeping.ended.append(ended)

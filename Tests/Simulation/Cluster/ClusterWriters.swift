@@ -15,6 +15,8 @@ struct ClusterWriter {
     let subject: Subject
     var history = WriteHistory()
 
+    var isLeased: Bool { if case .api(let resource) = subject { resource.leaseSeconds != nil } else { false } }
+
     var name: String {
         switch subject {
         case .api(let resource): "\(resource.api) \(resource.id)"
@@ -139,7 +141,7 @@ extension ClusterWorld {
             }
         }
         figures.writeChecks += 1
-        guard !writer.history.allows(value, skew: scenario.clockSkew * 1_000) else { return }
+        guard !writer.history.allows(value, skew: scenario.clockSkew * 1_000, isLeased: writer.isLeased) else { return }
         fail(
             .acknowledgedWrite,
             "\(writer.name) is \(value.map { "\($0)" } ?? "absent") at n\(node.number) after "

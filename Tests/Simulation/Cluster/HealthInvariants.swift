@@ -83,8 +83,10 @@ extension ClusterWorld {
 
     /// Checks a change of a checked instance as a node's DNS server would see it.
     ///
-    /// - Parameter hasNewDrains: Whether the drain records may have changed since the change was made.
-    func checkHealth(after change: Change, at node: ClusterNode, _ process: ClusterProcess, hasNewDrains: Bool) {
+    /// - Parameter newDrains: The drain records that may have changed since the change was made.
+    func checkHealth(
+        after change: Change, at node: ClusterNode, _ process: ClusterProcess, newDrains: [DrainRecord.Target]
+    ) {
         guard scenario.checked > 0, let previous = change.previous, let entry = change.current,
             change.version.isSameClientWrite(as: previous.version), entry.storedValue == nil
         else { return }
@@ -95,7 +97,8 @@ extension ClusterWorld {
             && process.membership.view.isSettled
         let id = entry.identity?.id ?? ""
         let recorded = process.registry.drain(for: entry)
-        if isFromReturningNode, !hasNewDrains, before.drain == recorded, after.drain != recorded {
+        let hasNewDrain = newDrains.contains { $0 == .instance(id: id) || $0 == entry.host.map { .host($0) } }
+        if isFromReturningNode, !hasNewDrain, before.drain == recorded, after.drain != recorded {
             fail(.healing, "n\(node.number) takes an outdated drain of \(id) from \(writer?.name ?? "")")
         }
         guard !before.checks.isEmpty, !before.isFailing, after.isFailing, let number = Int(id.dropFirst()) else {

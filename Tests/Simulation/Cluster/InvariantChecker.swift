@@ -180,11 +180,21 @@ extension ClusterWorld {
                 + "heard \(client.acks.map { "n\($0.key) at \($0.value / 1_000)" }.sorted())")
     }
 
-    /// Whether clock skew let the client's own earlier delete, or its put with an earlier lease, beat its last put. The
-    /// keep-alives of a granted lease still succeed then, so the client does not put the key again.
+    /// Clock skew can let a client's put with an earlier lease beat its last put. When that lease expires, the client
+    /// needs a heartbeat to learn that it must write again.
+    func noteExpiry(of entry: Entry?) {
+        guard !scenario.hasEqualClocks, let entry,
+            let index = clients.firstIndex(where: { $0.kind == .granted && $0.keys.contains(entry.key) }),
+            clients[index].grantedID != entry.lease, clients[index].steadySince < .max
+        else { return }
+        clients[index].steadySince = now
+    }
+
+    /// Whether clock skew let the client's own earlier delete beat its last put. A lease outlives a delete of its keys,
+    /// as in etcd, so the client does not put the key again.
     private func isLostToSkew(_ key: [UInt8], of client: ClusterClient, _ process: ClusterProcess) -> Bool {
         guard client.kind == .granted, !scenario.hasEqualClocks else { return false }
-        return client.isOutranked || process.registry.operation(namespace: .default, key: key)?.version.kind == .delete
+        return process.registry.operation(namespace: .default, key: key)?.version.kind == .delete
     }
 
     /// Checks that an owner that recently acknowledged a heartbeat does not accept a remote expiry of the same write.

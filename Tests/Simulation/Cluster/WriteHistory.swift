@@ -54,8 +54,8 @@ struct WriteHistory {
         }
     }
 
-    /// Whether every put after a forgotten delete may have only repeated an earlier one, which needs no new version.
-    /// Without the time of the delete, no node can tell that such a put came later.
+    /// Whether every put after a forgotten delete may have only repeated an earlier one, which needs no new version if
+    /// the entry has a lease. Without the time of the delete, no node can tell that such a put came later.
     private var mayLoseToForgottenDelete: Bool {
         guard let delete = writes.lastIndex(where: \.isForgettable) else { return false }
         return writes[(delete + 1)...].allSatisfy { put in
@@ -68,10 +68,10 @@ struct WriteHistory {
     ///
     /// The last write that cannot have been lost wins, unless a later one survived too. Writes closer together than the
     /// clock skew (in microseconds) may win in either order.
-    func allows(_ value: Int?, skew: Int64) -> Bool {
+    func allows(_ value: Int?, skew: Int64, isLeased: Bool) -> Bool {
         let lastDurable = writes.last { !$0.holders.isEmpty }
         let candidates = writes.filter { write in lastDurable.map { write.at >= $0.at - skew } ?? true }
-        if value == nil, lastDurable == nil || mayLoseToForgottenDelete { return true }
+        if value == nil, lastDurable == nil || isLeased && mayLoseToForgottenDelete { return true }
         return (candidates.contains(where: \.isForgettable) ? writes : candidates).contains { $0.value == value }
     }
 }
