@@ -29,6 +29,8 @@ struct Container: Hashable, Sendable {
     let health: String
     /// The interval of its `HEALTHCHECK`; nil without one.
     let healthCheckInterval: Duration?
+    /// The time of its last start, as the engine formats it.
+    let startedAt: String
     let exitCode: Int64
     /// When it last exited, in Unix milliseconds; nil if it never has.
     let endedAt: Int64?
@@ -60,6 +62,7 @@ struct Container: Hashable, Sendable {
         isPaused = state?.member("Paused")?.boolValue ?? false
         health = state.map { Self.health(in: $0, isFromPodman: isFromPodman) } ?? ""
         healthCheckInterval = config.member("Healthcheck").flatMap(Self.interval)
+        startedAt = state?.text("StartedAt") ?? ""
         exitCode = state?.member("ExitCode")?.int64Value ?? 0
         // Docker reports the year 1 for a container that never exited.
         let end = CivilTime.unixMilliseconds(rfc3339: state?.text("FinishedAt") ?? "") ?? 0

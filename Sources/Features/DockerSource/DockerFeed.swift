@@ -180,6 +180,9 @@ package final class DockerFeed: SourceFeed {
             let seen = ContainerRules.Observation(
                 container, hostAddress: hostAddress.withLock { $0 }, networkOwner: owner)
             guard container.isRunning else { return note(ended: seen, id) }
+            // After a quick restart, no pass of the previous run may put a starting container in DNS.
+            let lastStart: String? = known.withLock { $0[id]?.seen?.container.startedAt }
+            if container.health == "starting", lastStart != container.startedAt { checks?.forget(id) }
             let predatesStartup = !hasListed.load(ordering: .relaxed)
             checks?.setChecks(
                 from: configuration.containers.checkedItems(seen), of: id, predatesStartup: predatesStartup)

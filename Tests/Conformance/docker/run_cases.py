@@ -122,6 +122,14 @@ def play_checks():
     check("one that is ill is not", answers(""), server.lines())
     service.status = 200
     check("until it is well again", answers("127.0.0.1"), server.lines())
+    for minute, status, expected in ((1, 200, "127.0.0.1"), (2, 500, "")):
+        service.status = status
+        engine.put("a1", {
+            **container("web", service.port, StartedAt=f"2026-01-01T00:0{minute}:00Z", Health={"Status": "starting"}),
+            "Config": {"Image": "web", "Env": ["SERVICE_CHECK_HTTP=/health", "SERVICE_CHECK_INTERVAL=1h"]}})
+        engine.say("start", "a1")
+        mark(engine, server)
+        check(f"a starting container is probed again and responds with {status}", answers(expected), server.lines())
     start("TTL=1s")
     check("who has to send heartbeats and sends none is ill", answers(""), server.lines())
     check("a heartbeat is taken", server.put("/v1/agent/check/pass/service:testhost:web:80") == 200)
