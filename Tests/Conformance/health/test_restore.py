@@ -47,6 +47,15 @@ class LoopbackChecks(HealthTest):
         check = {**CHECK, "host": backend.host, "port": backend.port}
         node.register(service, "10.77.0.5:80", check, instance_id=service)
 
+    def test_a_restore_leaves_a_failing_check_at_its_home(self):
+        first, second = self.cluster(2)
+        backend = self.backend("10.77.0.5")
+        backend.status = 503
+        first.register("a", backend.endpoint, CHECK, instance_id="a")
+        wait_for(lambda: "503" in str(second.instance("a")), "the failure has replicated")
+        self.assertEqual(statuses(restore(second, entries(second))), ["ok"])
+        self.assertEqual(second.health("a")["node"], "n1")
+
     def test_each_node_restores_only_its_own(self):
         first, second = nodes = self.cluster(2)
         self.register(first, "a")

@@ -63,10 +63,13 @@ struct NamespaceWriter: Sendable {
             entry.checkNode
             ?? (probesLoopback ? api.sections.values.compactMap { $0.otherNode(at: registration.host) }.first : nil)
         let isHere = node.map(isThisNode) ?? true
-        if let current = registry.entry(namespace: tenant, id: instance.id), current.storedValue == nil,
-            let stored = current.health, stored.localRegistrant != nil || probesLoopback, stored.checks == checks,
-            current.host == registration.host.canonical, current.registration?.port == registration.port
-        {
+        let stored: InstanceHealth? = registry.entry(namespace: tenant, id: instance.id).flatMap { current in
+            let isSame: Bool =
+                current.storedValue == nil && current.health?.checks == checks
+                && current.host == registration.host.canonical && current.registration?.port == registration.port
+            return isSame ? current.health : nil
+        }
+        if let stored, stored.localRegistrant != nil || probesLoopback {
             // A local client can bring the checks back to their node. Without a name, it can replace a failed node.
             let hasFailed = stored.results.contains { $0.type == CheckResult.nodeType }
             let moves = hasFailed || entry.checkNode != nil && stored.node != health.membership.localNode
@@ -74,7 +77,11 @@ struct NamespaceWriter: Sendable {
         }
         guard isHere else { return .requiresNode(node) }
         do throws(RegistryError) {
-            let admitted = try health.admit(checks, for: registration, in: tenant, isLocalClient: isLocalClient)
+            var admitted = try health.admit(checks, for: registration, in: tenant, isLocalClient: isLocalClient)
+            // Unlike a registration, a file does not show that this node can reach the instance, so the home stays.
+            if let stored, stored.localRegistrant == nil, admitted.instance?.health?.node.isEmpty == true {
+                admitted = admitted.withHealth(stored)
+            }
             let warning = "the file does not name the node of its loopback check, so this node runs it"
             return .write(admitted, warning: probesLoopback && node == nil ? warning : nil)
         } catch {
