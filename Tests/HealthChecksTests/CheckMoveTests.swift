@@ -86,6 +86,16 @@ struct CheckMoveTests {
         #expect(try cluster.summary() == "critical n1")
     }
 
+    @Test("With an external store, a home that has just started takes back a failing check that it passes")
+    func returnsBeforeSettling() async throws {
+        let home = try MonitorFixture(membership: .shared("n1"), isStoreCurrent: { true })
+        try home.register("a", [MonitorFixture.tcp])
+        try home.overwrite { $0.move(to: "n2") }
+        await home.settle()
+        await home.probe(.success, times: 1)
+        #expect(try home.health().node == "n1" && !home.health().isFailing)
+    }
+
     @Test("Registrations at other nodes do not delay recovery")
     func registeredInTurn() async throws {
         let cluster = try await ClusterFixture(check: Self.slowToRise)

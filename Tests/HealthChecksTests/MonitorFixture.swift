@@ -51,7 +51,7 @@ final class MonitorFixture {
     init(
         node: String = "n1", origin: UInt64 = 1, clock: VirtualClock = VirtualClock(),
         membership: NodeMembership? = nil, signer: HealthService.Signer? = nil,
-        bridges: [ContainerBridges.Network] = [],
+        bridges: [ContainerBridges.Network] = [], isStoreCurrent: (@Sendable () -> Bool)? = nil,
         refusal: @escaping FakeExternalStore.Refusal = { _ in nil }
     ) throws {
         self.clock = clock
@@ -60,7 +60,8 @@ final class MonitorFixture {
             clock: clock.registryClock)
         service = HealthService(
             registry: registry, writer: FakeExternalStore(registry, refusal: refusal), clock: clock.registryClock,
-            scheduler: probes, membership: membership, signer: signer, listBridges: { bridges })
+            scheduler: probes, membership: membership, signer: signer, isStoreCurrent: isStoreCurrent,
+            listBridges: { bridges })
         monitor = HealthMonitor(service)
     }
 

@@ -158,7 +158,9 @@ struct CheckPlacement {
             if handedOver.remove(key) != nil { decision.revisitAt = now.monotonic }
         }
 
-        guard view.isSettled, role == .home || role == .rescuer else { return decision }
+        // An external store's member list takes seconds to settle, for which a recovered instance should not wait.
+        let isCurrent: Bool = view.isSettled || health.isFailing && service.isStoreCurrent?() == true
+        guard isCurrent, role == .home || role == .rescuer else { return decision }
         // A runner that does not probe can notice no recovery, so it needs no head start.
         let isUnprobed: Bool = causes.contains(.blocked)
         if havePassed(role == .home || isUnprobed ? \.rise : \.passesToTakeOver) {
