@@ -34,7 +34,10 @@ struct ClusterSimulationTests {
         if let nodes = Self.variable("REGDNS_SIM_NODES") { return try await runLarge(nodes: nodes, seed: base) }
         print("simulator: \(count) seeds from REGDNS_SEED=\(base) on")
         let start = ContinuousClock.now
-        let (figures, failed) = try await ClusterRunner.run(seeds: base..<base + count, threads: 2)
+        let changes = Self.variable("REGDNS_SIM_SET") ?? ""
+        let (figures, failed) = try await ClusterRunner.run(seeds: base..<base + count, threads: 2) {
+            try #require(ClusterScenario(text: ClusterScenario.draw(seed: $0).text + " " + changes))
+        }
         let seconds = Double((ContinuousClock.now - start).components.seconds) + 0.5
         print(figures.text)
         print("simulator: \(Int(Double(count) / seconds * 100)) seeds in 100 s")

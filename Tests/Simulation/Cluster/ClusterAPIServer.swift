@@ -4,6 +4,7 @@ import EtcdAPI
 import EurekaAPI
 import HTTPAdmin
 import HTTPServer
+import HealthChecks
 import Logging
 import RegistryStore
 
@@ -11,8 +12,10 @@ import RegistryStore
 struct ClusterAPIServer {
     private let router: Router
     private let etcd: EtcdHTTPHandler
+    let consul: ConsulAPI
 
-    init(_ registry: Registry, on node: ClusterNode) {
+    /// - Parameter membership: Only needed if the Consul agent does its background work.
+    init(_ registry: Registry, on node: ClusterNode, membership: NodeMembership?) {
         let clock = node.registryClock
         let counters = HTTPCounters()
         let dialect = Amalgam8Dialect(clock: clock)
@@ -25,11 +28,12 @@ struct ClusterAPIServer {
         DefinitionsAPI(registry: registry, writer: registry).addRoutes(to: &routes)
         EurekaAPI(registry: registry, writer: registry, leases: leases, dialect: dialect, clock: clock)
             .addRoutes(to: &routes)
-        ConsulAPI(
+        consul = ConsulAPI(
             registry: registry, writer: registry,
             agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), dialect: dialect,
-            requiresTokens: false, supportsConditionalWrites: false
-        ).addRoutes(to: &routes)
+            requiresTokens: false, supportsConditionalWrites: false,
+            running: RunningChecks(scheduler: SimulatedProbes(), clock: clock), membership: membership, clock: clock)
+        consul.addRoutes(to: &routes)
         router = Router(
             routes: routes, dialect: dialect, authenticator: OpenAuthenticator(), counters: counters,
             warnings: WarningLimiter(now: clock.monotonicMilliseconds),

@@ -1,3 +1,4 @@
+import ConsulAPI
 import HealthChecks
 import Memberlist
 import RegdnsTestKit
@@ -69,6 +70,7 @@ extension ClusterWorld {
         if now < (scenario.calmAt + 25_000) * 1_000 { changeBackend() }
         if now < scenario.calmAt * 1_000 { await operate() }
         if now < (scenario.calmAt + 30_000) * 1_000 { await repeatRegistrations() }
+        if scenario.hasConsulChecks { await stepConsulClients() }
         for (node, process) in live {
             node.setClock(now)
             var list = process.isReady && !node.isLeaving ? memberList(of: node, process) : nil
@@ -79,12 +81,14 @@ extension ClusterWorld {
             process.probes.probe(at: now) { outcome(ofProbing: $0, from: node) }
             let revision = process.registry.revision
             await process.monitor?.step()
+            await process.agent?.step()
             guard process.registry.revision != revision else { continue }
             figures.amendments += 1
             health.writtenAt = now
             drain(node)
         }
         checkHealth(live)
+        if scenario.hasConsulChecks, health.rounds.isMultiple(of: 4) { await checkConsulHealth(live) }
     }
 
     // MARK: Backends

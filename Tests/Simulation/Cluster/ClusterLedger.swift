@@ -37,6 +37,10 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case healing = "H4"
         /// A backend that recovers is served within the documented time.
         case recovery = "H5"
+        /// Every node follows Consul's TTL checks, node checks and deregistration within the time limit.
+        case consul = "H6"
+        /// A failure that a cut-off node inferred changes nothing on a node that still saw the instance.
+        case inference = "H7"
     }
 
     package let invariant: Invariant

@@ -1,3 +1,4 @@
+import ConsulAPI
 import DNSWire
 import HealthChecks
 import Memberlist
@@ -67,6 +68,8 @@ final class ClusterProcess {
     let probes = SimulatedProbes()
     /// Nil unless the scenario has checked instances.
     var monitor: HealthMonitor?
+    /// Nil unless the scenario has Consul checks.
+    var agent: AgentStepper?
     /// When it last saw each peer as failed or left, in microseconds.
     var missedAt: [String: Int64] = [:]
     /// Nil unless the scenario uses the APIs.

@@ -97,7 +97,7 @@ struct ClusterResource {
 
     private static func record(_ value: Int) -> String { #"{"host":"\#(host(value))"}"# }
 
-    private static func request(
+    static func request(
         _ method: RequestMethod, _ target: String, _ body: String = "", type: String = "application/json"
     ) -> HTTPCall {
         HTTPCall(

@@ -22,7 +22,7 @@ package enum ClusterRunner {
     ///
     /// - Returns: The combined statistics, and the failed runs sorted by seed.
     package static func run(
-        seeds: Range<UInt64>, threads: Int
+        seeds: Range<UInt64>, threads: Int, draw: @escaping @Sendable (UInt64) throws -> ClusterScenario
     ) async throws -> (figures: ClusterStatistics, failed: [ClusterResult]) {
         try await withThrowingTaskGroup(of: (ClusterStatistics, [ClusterResult]).self) { group in
             for thread in 0..<UInt64(threads) {
@@ -30,7 +30,7 @@ package enum ClusterRunner {
                     var figures = ClusterStatistics()
                     var failed: [ClusterResult] = []
                     for seed in seeds where seed % UInt64(threads) == thread {
-                        let result = try await run(.draw(seed: seed))
+                        let result = try await run(draw(seed))
                         figures.add(result.figures)
                         if result.violation != nil { failed.append(result) }
                     }
@@ -88,6 +88,7 @@ package struct ClusterShrinker {
                 hasShrunk = try await attempt { $0[keyPath: path] /= 2 } || hasShrunk
             }
             hasShrunk = try await attempt { $0.isSealed = false } || hasShrunk
+            hasShrunk = try await attempt { $0.hasConsulChecks = false } || hasShrunk
             hasShrunk = try await attempt { $0.isSerf = false } || hasShrunk
             hasShrunk = try await attempt { $0.hasDisk = false } || hasShrunk
             hasShrunk = try await attempt { $0.tombstones = 86_400 } || hasShrunk

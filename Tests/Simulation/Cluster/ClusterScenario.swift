@@ -61,6 +61,10 @@ package struct ClusterScenario: Hashable, Sendable {
     package var checked = 0
     /// Whether backends also hang, have paths that stall, are on a container bridge, and are registered repeatedly.
     package var hasVariedBackends = false
+    /// Whether a run with checked instances also has a Consul TTL check and a node check.
+    package var hasConsulChecks = false
+    /// Whether to check invariant H7 and the strict form of H6, which regdns does not meet yet.
+    package var checksHealing = false
     /// The lease duration in milliseconds.
     package var lease: Int64 = 9_000
     /// The number of client actions per minute, excluding heartbeats.
@@ -116,6 +120,8 @@ package struct ClusterScenario: Hashable, Sendable {
         if drawn.hasDisk, random.oneIn(3) { drawn.drawOldDisks(&random) }
         if !random.oneIn(3) { (drawn.checked, drawn.hasVariedBackends) = (SimulatedBackend.Kind.allCases.count, true) }
         if drawn.checked > 0, random.oneIn(4) { drawn.drawRollingRestart(&random) }
+        // Preservation would retain an expired heartbeat.
+        drawn.hasConsulChecks = drawn.checked > 0 && drawn.preservation == 0
         return drawn
     }
 
@@ -283,7 +289,7 @@ extension ClusterScenario {
     package var text: String {
         var words = numbers.map { "\($0.name)=\(self[keyPath: $0.path])" }
         words += ["timing=\(timing.rawValue)", "serf=\(isSerf)", "sealed=\(isSealed)", "disk=\(hasDisk)"]
-        words.append("varied=\(hasVariedBackends)")
+        words += ["varied=\(hasVariedBackends)", "consul=\(hasConsulChecks)", "healing=\(checksHealing)"]
         words.append("faults=" + faults.map(\.text).joined(separator: ";"))
         return "seed=\(seed) " + words.joined(separator: " ")
     }
@@ -316,6 +322,8 @@ extension ClusterScenario {
         case "sealed": return Bool(value).map { isSealed = $0 } != nil
         case "disk": return Bool(value).map { hasDisk = $0 } != nil
         case "varied": return Bool(value).map { hasVariedBackends = $0 } != nil
+        case "consul": return Bool(value).map { hasConsulChecks = $0 } != nil
+        case "healing": return Bool(value).map { checksHealing = $0 } != nil
         case "faults":
             let read = value.split(separator: ";").map { ClusterFault(text: String($0)) }
             faults = read.compactMap { $0 }

@@ -1,4 +1,5 @@
 import Basics
+import ConsulAPI
 import DNSWire
 import Memberlist
 import RegdnsTestKit
@@ -61,6 +62,7 @@ package final class ClusterWorld {
     var clients: [ClusterClient] = []
     var writers: [ClusterWriter] = []
     var health = ClusterHealth()
+    var consul = ConsulClients()
     var watch = InvariantChecker()
     var timeline = ClusterTimeline()
     package var figures = ClusterStatistics()
@@ -213,7 +215,11 @@ package final class ClusterWorld {
         let process = ClusterProcess(
             member: member, replicator: replicator, registry: registry, observer: observer, boot: node.boots,
             startedAt: now)
-        if scenario.usesAPIs { process.apis = ClusterAPIServer(registry, on: node) }
+        if scenario.usesAPIs || scenario.hasConsulChecks {
+            let apis = ClusterAPIServer(
+                registry, on: node, membership: scenario.hasConsulChecks ? process.membership : nil)
+            (process.apis, process.agent) = (apis, scenario.hasConsulChecks ? AgentStepper(apis.consul) : nil)
+        }
         startHealthMonitor(of: process, on: node)
         node.process = process
         ledger.begin(node.number, boot: node.boots, registry, isEmpty: content == nil)
@@ -392,6 +398,7 @@ package final class ClusterWorld {
                 let key = String(decoding: change.key, as: UTF8.self)
                 tell("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
                 checkHealth(after: change, at: node, process, newDrains: newDrains)
+                if scenario.checksHealing { checkHealing(after: change, at: node, process) }
                 if change.kind == .expiry {
                     noteExpiry(of: change.previous)
                     if change.version.origin == process.origin {

@@ -4,7 +4,7 @@ import RegistryStore
 /// Invariants H1 to H5: no dead instance is served, and none that a live node can reach is withheld, for longer than
 /// documented. Times are in microseconds.
 extension ClusterWorld {
-    private static let second: Int64 = 1_000_000
+    static let second: Int64 = 1_000_000
     /// How long nothing else must have happened before the limits for a single failure apply.
     private static let quietTime = 15 * second
     /// Interval × fall + timeout + 1 s. The simulated nodes also need a round for each of the four steps.
@@ -12,7 +12,7 @@ extension ClusterWorld {
 
     /// The limit after any sequence of faults: a check may be taken over, handed on and confirmed, its writes may be
     /// held back, and in a larger cluster every node needs its turn to try the backend.
-    private var recoveryTime: Int64 {
+    var recoveryTime: Int64 {
         let turns = nodes.count > 4 ? Int64(nodes.count + 1) / 3 + 1 : 0
         return 15 * Self.second + 2 * bound + turns * 30 * Self.second
     }
@@ -30,7 +30,9 @@ extension ClusterWorld {
 
     /// Whether every node is right, and all writes have had time to spread.
     var hasHealthSettled: Bool {
-        scenario.checked == 0 || health.wrongSince.isEmpty && now - max(health.writtenAt, health.causedAt) > bound
+        guard scenario.checked > 0 else { return true }
+        return health.wrongSince.isEmpty && consul.wrongSince.isEmpty
+            && now - max(health.writtenAt, health.causedAt) > bound
     }
 
     func checkHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {

@@ -50,7 +50,8 @@ struct AgentFailures {
         }
         let view = membership.view
         var failure: APIError?
-        for name in names {
+        // The order makes a simulation repeatable.
+        for name in names.sorted() {
             let status = view.state(of: name)
             // `AgentRecovery` adopts these records.
             if name == inventory.formerNode, status == .formerSelf { continue }

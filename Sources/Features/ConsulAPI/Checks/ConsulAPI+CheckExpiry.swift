@@ -18,32 +18,44 @@ extension ConsulAPI {
         await sessionWork
     }
 
-    private func followChecks(report: @Sendable (APIError) -> Void) async {
+    /// The work that `expireChecks` leaves for its next call.
+    struct ExpiryBacklog {
+        /// The expired entries whose follow-up write failed.
         var pending: [Entry] = []
-        var needsFullScan = true
+        var needsFullScan: Bool = true
+    }
+
+    private func followChecks(report: @Sendable (APIError) -> Void) async {
+        var backlog = ExpiryBacklog()
         while !Task.isCancelled {
-            inventory.refresh()
-            let ended = index.takeEnded()
-            let hadPending = !pending.isEmpty
-            var failure: APIError?
-            (pending, failure) = await handleEnded(pending + ended.entries)
-            needsFullScan = needsFullScan || ended.needsFullScan
-            if needsFullScan {
-                do throws(APIError) {
-                    try await restoreMissingHeartbeats()
-                    needsFullScan = false
-                } catch {
-                    failure = error
-                }
-            }
+            let hadPending = !backlog.pending.isEmpty
+            let (position, failure) = await expireChecks(&backlog)
             if let failure {
                 if !hadPending { report(failure) }
                 try? await Task.sleep(for: Self.retryDelay)
             } else {
-                await waitForChange(after: ended.position)
+                await waitForChange(after: position)
                 try? await Task.sleep(for: Self.batchInterval)
             }
         }
+    }
+
+    /// Handles the heartbeat entries that have expired. Returns how far it has read the store, and the last error.
+    func expireChecks(_ backlog: inout ExpiryBacklog) async -> (position: Int64, failure: APIError?) {
+        inventory.refresh()
+        let ended = index.takeEnded()
+        var failure: APIError?
+        (backlog.pending, failure) = await handleEnded(backlog.pending + ended.entries)
+        backlog.needsFullScan = backlog.needsFullScan || ended.needsFullScan
+        if backlog.needsFullScan {
+            do throws(APIError) {
+                try await restoreMissingHeartbeats()
+                backlog.needsFullScan = false
+            } catch {
+                failure = error
+            }
+        }
+        return (ended.position, failure)
     }
 
     private func waitForChange(after position: Int64) async {
