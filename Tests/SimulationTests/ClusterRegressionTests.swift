@@ -37,6 +37,15 @@ struct ClusterRegressionTests {
         seed=1 renewing=0 putting=0 permanent=0 contested=0 granted=6 actions=900 chaos=12000 \
         faults=offset@0+20000:0,0,4500;isolate@15000+5000:0,0,0
         """,
+        "a node whose clock is wrong has an open confirmation request": """
+        seed=1020 nodes=3 tick=100 latency=10000 jitter=50 warmup=6000 chaos=50000 tombstones=86400 page=16 \
+        queue=8388608 rate=65536 renewing=8 putting=4 permanent=3 granted=1 contested=0 lease=6000 actions=150 \
+        writers=7 preservation=2000 preservedmax=20000 checked=4 timing=local serf=false sealed=false disk=true \
+        varied=true faults=babble@0+116000:0,0,5;offset@0+56000:0,0,35547;cut@6761+10628:1,0,0;\
+        pause@7508+25003:2,1,0;cut@19715+23569:1,0,0;pause@23480+5971:2,0,0;isolate@26063+14308:2,1,0;\
+        leave@28506+1977:2,0,0;pause@29131+11520:1,0,0;leave@33486+16135:0,1,0;stop@35785+1022:0,2,0;\
+        stop@38885+16041:0,1,0;cut@45558+1305:2,1,0;stop@49227+3244:0,2,1
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

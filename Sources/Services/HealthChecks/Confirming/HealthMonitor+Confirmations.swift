@@ -29,7 +29,10 @@ extension HealthMonitor {
         }
         let value = key.isRequest ? placement.inquiries.seal(key) : placement.requests.value(of: key)
         guard value != entry?.storedValue else { return nil }
-        guard let value else { return .delete(namespace: key.namespace, key: key.entryKey.key) }
+        // Unlike a delete, an expiry is accepted while this node's clock is wrong.
+        guard let value else {
+            return entry.map { .expire(namespace: key.namespace, key: $0.key, modRevision: $0.modRevision) }
+        }
         return .put(namespace: key.namespace, key: key.entryKey.key, value: .bytes(value), lease: .permanent)
     }
 
