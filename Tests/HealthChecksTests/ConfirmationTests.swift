@@ -92,11 +92,11 @@ struct ConfirmationTests {
     @Test("The output of a failing check changes when its probes start to connect")
     func newOutput() async throws {
         let cluster = try await ClusterFixture(1)
-        var untrusted = ProbeOutcome(.critical, "HTTP GET: the certificate is not trusted")
-        untrusted.progress = .connected
+        var stalled = ProbeOutcome.stalled
+        stalled.progress = .connected
         try await cluster.probe([1: .refused], times: 2)
-        try await cluster.probe([1: untrusted])
-        #expect(try cluster[1].health().reason.hasSuffix("not trusted"))
+        try await cluster.probe([1: stalled])
+        #expect(try cluster[1].health().reason.contains("no response"))
     }
 
     @Test(

@@ -197,6 +197,7 @@ struct ProbeTests {
         #expect(try await probe(network) { $0.headers = [header("Host", "web.test:8443")] }.kind == .passing)
         #expect(try await probe(network) { _ in }.output.contains("its certificate is not valid for 127.0.0.1"))
         #expect(try await probe(.loopback()) { $0.tlsServerName = "web.test" }.output.contains("is not trusted"))
+        #expect(try await probe(network) { _ in }.cause == .response)
         #expect(try await probe(.loopback()) { $0.tlsSkipsVerification = true }.kind == .passing)
     }
 

@@ -5,11 +5,14 @@ import COpenSSL
 package struct TLSError: Error, CustomStringConvertible {
     package let description: String
     private(set) var cause: TLSFailureCause?
+    /// Whether the protocol failed, as opposed to a connection that closed or stalled.
+    package private(set) var isProtocolFailure: Bool = false
 
     init(_ description: String) { self.description = description }
 
     init(_ failure: TLSFailure, _ context: TLSContext, host: String?) {
         cause = TLSFailureCause.classify(failure, hasCertificate: context.hasCertificate)
+        isProtocolFailure = true
         let host = host ?? "us"
         description =
             switch failure {

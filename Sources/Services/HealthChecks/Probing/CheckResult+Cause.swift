@@ -5,7 +5,7 @@ extension CheckResult {
     private static let silentReasons: [String] = [
         "connection refused", "connection timed out", "no route to host", "network is unreachable", "permission denied",
         "no local address or port is available", "the connection failed", "cannot resolve ", "no response within ",
-        "connection reset", "connection closed",
+        "connection reset", "connection closed", "the server closed the connection",
     ]
 
     /// Why the check's probes fail, or nil if they do not or none has finished.

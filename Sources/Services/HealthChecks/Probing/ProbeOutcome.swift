@@ -39,6 +39,7 @@ package struct ProbeOutcome: Hashable, Sendable {
     init(_ error: any Error) {
         switch error {
         case let error as IOError: self.init(errno: error.errnoCode)
+        case let error as TLSError where error.isProtocolFailure: self = .errorResponse(error.description)
         case let error as TLSError: self.init(.critical, error.description)
         case let error as TLSMaterialError: self.init(.critical, "the system trust store \(error.why)")
         case ChannelError.connectTimeout: self.init(.timeout, "connection timed out")
