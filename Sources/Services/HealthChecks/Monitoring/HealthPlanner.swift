@@ -147,6 +147,8 @@ extension CheckResult {
     func updated(to newer: CheckResult) -> CheckResult {
         var result = newer
         if state == newer.state, isPending == newer.isPending { result.since = since }
+        // The result of an earlier release is not worth a write only to add the cause that its output implies.
+        if cause == nil, output == newer.output, failure == newer.cause { result.cause = nil }
         return result
     }
 }
