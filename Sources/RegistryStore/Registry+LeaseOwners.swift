@@ -134,6 +134,9 @@ extension Registry {
     /// shortest one, because clients could not renew them. Call this before expiring anything. O(leases).
     @discardableResult
     package func extendLeases(afterPause milliseconds: Int64) -> Bool {
+        if milliseconds >= StoreCore.stalePauseMilliseconds {
+            locked { $0.core.resumedAt = clock.monotonicMilliseconds() }
+        }
         let lengths = lockedLeases { state, slots in [state.core.shortestLease(in: slots)].compactMap { $0 } }
         guard let shortest = lengths.min(), milliseconds > shortest / 2 else { return false }
         let now = clock.now

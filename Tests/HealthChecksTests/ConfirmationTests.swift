@@ -30,7 +30,7 @@ struct ConfirmationTests {
 
     @Test("A failure counts after a bounded time without a verdict, or while the backend passes only now and then")
     func bounded() async throws {
-        for (passes, limit) in [(false, Int64(7_000)), (true, 27_000)] {
+        for (passes, limit) in [(false, Int64(67_000)), (true, 27_000)] {
             let cluster = try await ClusterFixture()
             try await cluster.probe([1: .refused], times: 2)
             if passes {
@@ -125,30 +125,6 @@ struct ConfirmationTests {
         #expect(try cluster.summary() == "passing n2")
     }
 
-    @Test("A returning node's failure and outdated drain are never visible", arguments: [true, false])
-    func healing(wasDrained: Bool) async throws {
-        let cluster = try await ClusterFixture(2)
-        let (home, target) = (cluster[1], DrainRecord.Target.instance(id: "a"))
-        if wasDrained { try await home.service.drain(target, reason: "", in: .default) }
-        try await cluster.sync()
-        cluster.show([2: .failed])
-        cluster.show([1: .failed])
-        try await cluster.sync([2])
-        try await cluster.probe([2: .refused], times: 2, among: [2])
-        #expect(try cluster[2].health().isFailing)
-        if wasDrained {
-            try await home.service.undrain(target, in: .default)
-        } else {
-            try await home.service.drain(target, reason: "", in: .default)
-        }
-        let expected = try home.entry()
-        cluster.show()
-        try cluster.merge(from: 2, into: 1)
-        #expect(try home.entry().modRevision == expected.modRevision && home.health() == expected.health)
-        try await cluster.sync(after: 4_000)
-        #expect(try cluster[2].health() == expected.health && home.entry().modRevision == expected.modRevision)
-    }
-
     @Test("Beyond 4,096 open requests in a namespace, failures wait unconfirmed and are counted")
     func requestLimit() {
         var (inquiries, view) = (Inquiries(), MembershipView(localNode: "n1"))
@@ -157,7 +133,7 @@ struct ConfirmationTests {
             let (id, now) = ("\(number)" + String(repeating: "x", count: 500), Moment(monotonic: 0, unix: 0))
             let key = EntryKey(.default, Array(id.utf8))
             let finding = inquiries.inquire(about: key, id: id, checks: [MonitorFixture.tcp], view: view, now: now)
-            #expect(finding == .counts(at: 7_000))
+            #expect(finding == (number < 4_096 ? .unanswered(from: 7_000, until: 67_000) : .counts(at: 7_000)))
         }
         #expect(inquiries.changed.count == 4_096 && inquiries.overflows == 1)
     }

@@ -42,6 +42,9 @@ extension ProbeOutcome {
 
 /// One node whose monitor runs only in `settle`.
 final class MonitorFixture {
+    private final class WithheldIDs: Sendable { let ids = Mutex<Set<String>>([]) }
+
+    private let withheldIDs = WithheldIDs()
     let clock: VirtualClock
     let registry: Registry
     let service: HealthService
@@ -61,9 +64,13 @@ final class MonitorFixture {
         service = HealthService(
             registry: registry, writer: FakeExternalStore(registry, refusal: refusal), clock: clock.registryClock,
             scheduler: probes, membership: membership, signer: signer, isStoreCurrent: isStoreCurrent,
+            withhold: { [withheldIDs] ids in withheldIDs.ids.withLock { $0 = ids[.default] ?? [] } },
             listBridges: { bridges })
         monitor = HealthMonitor(service)
     }
+
+    /// The instances that the node keeps out of its own DNS responses.
+    var withheld: Set<String> { withheldIDs.ids.withLock { $0 } }
 
     static let tcp = HealthCheck(id: "tcp", kind: .tcp)
     static var ttl: HealthCheck {

@@ -9,6 +9,8 @@ struct ClusterRegressionTests {
         #expect(try await ClusterRunner.run(scenario).violation == nil)
     }
 
+    private static let noClients = "renewing=0 putting=0 permanent=0 granted=0 contested=0"
+
     static let scenarios = [
         "a client renews at a node that missed its last write": """
         seed=43910868189359 nodes=4 tick=100 latency=150 jitter=10 warmup=6000 chaos=68000 tombstones=86400 \
@@ -46,6 +48,14 @@ struct ClusterRegressionTests {
         leave@28506+1977:2,0,0;pause@29131+11520:1,0,0;leave@33486+16135:0,1,0;stop@35785+1022:0,2,0;\
         stop@38885+16041:0,1,0;cut@45558+1305:2,1,0;stop@49227+3244:0,2,1
         """,
+        "a client reports a failure to a node that has just returned":
+            "seed=7 \(noClients) checked=1 consul=true faults=isolate@30000+35000:2,0,0",
+        "a cut-off node starts to deregister a passing service":
+            "seed=6 \(noClients) checked=1 consul=true faults=isolate@30000+35000:2,0,0",
+        "a cut-off node expires a TTL check":
+            "seed=27 \(noClients) checked=1 consul=true warmup=6000 chaos=61000 faults=isolate@30000+35000:2,0,0",
+        "an outage is shorter than failure detection":
+            "seed=4 \(noClients) checked=6 timing=lan faults=isolate@20000+4000:0,0,0",
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

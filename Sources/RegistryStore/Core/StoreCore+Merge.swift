@@ -45,10 +45,7 @@ extension StoreCore {
                 continue
             }
             if overrule(operation, over: current, &batch, now: now) { continue }
-            if let current, let value = correctingHealth(of: operation, over: current) {
-                write(operation, correctedTo: value, over: current, in: index, &batch, now: now)
-                continue
-            }
+            if let current, heal(operation, over: current, in: index, &batch, now: now) { continue }
             if current == nil, let known, expireLateAmendment(operation, after: known, now: now) { continue }
             fresh.append(operation)
             if known == nil, new.hasRoom, bufferNewEntry(operation, in: index, &new, &batch, now: now) { continue }
@@ -153,7 +150,7 @@ extension StoreCore {
     }
 
     /// Applies a remote write that has won against its key's current version.
-    private mutating func write(
+    mutating func write(
         _ operation: RemoteOperation, _ value: PutValue, over previous: Entry?, in index: NamespaceIndex,
         _ batch: inout Batch, now: Moment
     ) {
@@ -192,20 +189,6 @@ extension StoreCore {
                 kind: .write, previous: previous, current: current, contentChanged: true, version: operation.version))
         updateTombstones(batch.changes.suffix(1), now: now)
         if reclaimsLease { adopt(lease.slot, &batch, now: now) }
-    }
-
-    /// Applies a remote write with another value, as an amendment of it. Observers never see the write's own value.
-    private mutating func write(
-        _ operation: RemoteOperation, correctedTo value: Registration, over previous: Entry, in index: NamespaceIndex,
-        _ batch: inout Batch, now: Moment
-    ) {
-        var corrected = operation
-        corrected.value = .registration(value)
-        if !isEquivalent(corrected, to: previous) || operation.lease != nil && !keepsLease(operation, of: previous) {
-            write(corrected, .registration(value), over: previous, in: index, &batch, now: now)
-        }
-        guard let entry = index.byKey.find(operation.key) else { return }
-        restamp(entry, as: clock.successor(.write, over: max(operation.version.hlc, entry.version.hlc)), &batch)
     }
 
     private func draft(of value: PutValue, key: [UInt8], in index: NamespaceIndex) -> Draft {

@@ -58,6 +58,8 @@ struct StoreCore: ~Copyable {
     private(set) var catalogs = CatalogIndex()
     var drains = DrainIndex()
     var seniority = NodeSeniority()
+    /// The monotonic time at which the process last continued after a long pause.
+    var resumedAt: Int64?
     /// The queue of heartbeats for leases that other nodes own. If nil, such a heartbeat makes this node take
     /// ownership.
     var forwarding: HeartbeatQueue?

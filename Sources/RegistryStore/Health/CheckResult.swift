@@ -17,14 +17,22 @@ package enum HealthState: String, CaseIterable, Comparable, Sendable {
     }
 }
 
-/// Why a probe failed, as far as that decides whether another node could have passed.
+/// Why a check failed, as far as that decides whether another node could have passed.
 package enum FailureCause: String, Sendable {
-    /// The backend responded with an error.
+    /// The backend responded with an error, or a client reported one.
     case response
-    /// No response arrived, which may be the fault of the probing node or its network.
+    /// No response or heartbeat arrived, which may be the fault of this node or its network.
     case silence
     /// The node must not probe the address.
     case blocked
+}
+
+/// How much of its cluster a node could not reach, at the time of a write.
+package enum Isolation: String, Sendable {
+    /// It saw no other node.
+    case complete
+    /// It missed some nodes, or they did not reply.
+    case partial
 }
 
 /// The state of one check as of its last transition. Probes that confirm the state are not stored or replicated.
@@ -40,10 +48,13 @@ package struct CheckResult: Hashable, Sendable {
     package var since: Int64
     /// Whether the check has never succeeded. A fail-open policy does not apply to such an instance.
     package var isPending: Bool
-    /// Why the probes fail. Nil for any other result, and for one that an earlier release wrote.
+    /// Why the check fails. Nil for any other result, and for one that an earlier release wrote. See `failure`.
     package var cause: FailureCause?
+    /// Set if the node that found the check silent was cut off from other nodes, which may still see the instance.
+    package var isolation: Isolation?
     /// How many probes in a row a failing check has passed, so that another node can continue the count. It is 0 from
-    /// a move until the first probe after it, and nil if the latest probe failed.
+    /// a move until the first probe after it, and nil if the latest probe failed. For a healthy check, it is 0 from a
+    /// takeover until the first pass.
     package var passes: Int?
 
     /// The type of the result that an instance gets when the only node that can check it has failed.

@@ -1,5 +1,4 @@
-/// How long the live nodes have been in contact with this one, which decides whose view of health to trust when a
-/// partition heals.
+/// How long the live nodes have been in contact with this one, which tells on which side of a partition each was.
 ///
 /// A value is the monotonic time at which the node returned or joined. It is 0 if that was long ago, and for this node.
 package struct NodeSeniority: Hashable, Sendable {
@@ -9,30 +8,12 @@ package struct NodeSeniority: Hashable, Sendable {
 
     /// Creates the value of a node that does not know the cluster yet, and trusts every write.
     package init() {}
-}
 
-extension StoreCore {
-    /// Returns what to store instead of a peer's write whose health is outdated, or nil if the write stands.
-    ///
-    /// A node that is cut off takes over every check and fails it, and its writes carry the drains that it last knew.
-    /// Correcting that after the merge would be too late, because DNS and watchers would have seen it.
-    func correctingHealth(of operation: RemoteOperation, over current: Entry) -> Registration? {
-        guard !seniority.byName.isEmpty, case .registration(let incoming)? = operation.value,
-            current.storedValue == nil, incoming.instance?.hasHealth == true || current.health != nil
-        else { return nil }
-        let writerSince = seniority.byOrigin[operation.version.origin] ?? .max
-        guard writerSince > 0, var kept = current.registration else { return nil }
-        let (own, theirs) = (current.health ?? InstanceHealth(), incoming.instance?.health ?? InstanceHealth())
-        let isFalseFailure =
-            theirs.isFailing && !own.isFailing && seniority.byName[own.node] ?? .max < writerSince
-            && (operation.version.isSameClientWrite(as: current.version) || incoming.differsOnlyInHealth(from: kept))
-        let recorded = drains.drain(for: current)
-        let isStaleDrain =
-            theirs.drain != recorded && own.drain == recorded && incoming.host.canonical == kept.host.canonical
-        guard isFalseFailure || isStaleDrain else { return nil }
-        if !isFalseFailure { kept = incoming }
-        var health = isFalseFailure ? own : theirs
-        health.drain = isStaleDrain ? recorded : theirs.drain
-        return kept.withHealth(health)
-    }
+    var isKnown: Bool { !byName.isEmpty }
+
+    /// Returns whether the writer with this origin is away, or has just returned.
+    func hasMissed(_ origin: UInt64) -> Bool { byOrigin[origin] != 0 }
+
+    /// Returns whether `node` was in contact with this one while the writer with this origin was not.
+    func hasSeen(_ node: String, without origin: UInt64) -> Bool { byName[node] ?? .max < byOrigin[origin] ?? .max }
 }

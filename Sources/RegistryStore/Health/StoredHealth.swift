@@ -72,6 +72,7 @@ final class StoredHealth: Sendable {
         ]
         if result.isPending { fields.append(("pending", .bool(true))) }
         if let cause = result.cause { fields.append(("cause", .string(cause.rawValue))) }
+        if let isolation = result.isolation { fields.append(("isolation", .string(isolation.rawValue))) }
         if let passes = result.passes { fields.append(("passes", .integer(passes))) }
         return .object(fields)
     }
@@ -84,6 +85,7 @@ final class StoredHealth: Sendable {
             output: json.text("output"), since: json.member("since")?.int64Value ?? 0,
             isPending: json.member("pending")?.boolValue ?? false,
             cause: json.member("cause")?.stringValue.flatMap(FailureCause.init))
+        result.isolation = json.member("isolation")?.stringValue.flatMap(Isolation.init)
         result.passes = json.member("passes")?.int64Value.map { Int(clamping: max(0, $0)) }
         return result
     }

@@ -1,7 +1,7 @@
-/// What an API declares about its entries, so that the store can limit them without knowing the API.
+/// What an API declares about its entries, so that the store can limit and merge them without knowing the API.
 ///
-/// A profile affects only the memory estimate of this node and the writes that the API makes on it. Nodes of one
-/// cluster can therefore have different profiles.
+/// A profile affects only the memory estimate of this node and the writes that are made on it. Nodes of one cluster can
+/// therefore have different profiles.
 package struct APIProfile: Sendable {
     /// The `InstanceAttributes.origin` of the API's instances.
     package let origin: String
@@ -11,6 +11,8 @@ package struct APIProfile: Sendable {
     package var recordKind: Namespace.Kind?
     /// Returns the memory that the API holds for such a record, given its value.
     package var recordBytes: @Sendable ([UInt8]) -> Int = { _ in 0 }
+    /// Returns the results of the checks in such a record and the node that runs them, given its key and value.
+    package var recordHealth: @Sendable (_ key: [UInt8], _ value: [UInt8]) -> InstanceHealth? = { _, _ in nil }
     /// The key prefix of the records that the API must write to release a lock, which even a full store accepts.
     package var releasePrefix: [UInt8]?
 
@@ -28,6 +30,11 @@ extension [APIProfile] {
             return first { $0.origin == entry.common.origin }?.instanceBytes(rare.extra ?? [])
         }
         return entry.isAPIRecord ? first { $0.recordKind == entry.namespace.kind }?.recordBytes(value) : nil
+    }
+
+    /// Returns the health that an API's record has with the given value, or nil if it has no checks.
+    func health(of value: [UInt8], at entry: Entry) -> InstanceHealth? {
+        entry.isAPIRecord ? first { $0.recordKind == entry.namespace.kind }?.recordHealth(entry.key, value) : nil
     }
 
     func releasesLock(_ entry: Entry) -> Bool {

@@ -63,8 +63,6 @@ package struct ClusterScenario: Hashable, Sendable {
     package var hasVariedBackends = false
     /// Whether a run with checked instances also has a Consul TTL check and a node check.
     package var hasConsulChecks = false
-    /// Whether to check invariant H7 and the strict form of H6, which regdns does not meet yet.
-    package var checksHealing = false
     /// The lease duration in milliseconds.
     package var lease: Int64 = 9_000
     /// The number of client actions per minute, excluding heartbeats.
@@ -289,7 +287,7 @@ extension ClusterScenario {
     package var text: String {
         var words = numbers.map { "\($0.name)=\(self[keyPath: $0.path])" }
         words += ["timing=\(timing.rawValue)", "serf=\(isSerf)", "sealed=\(isSealed)", "disk=\(hasDisk)"]
-        words += ["varied=\(hasVariedBackends)", "consul=\(hasConsulChecks)", "healing=\(checksHealing)"]
+        words += ["varied=\(hasVariedBackends)", "consul=\(hasConsulChecks)"]
         words.append("faults=" + faults.map(\.text).joined(separator: ";"))
         return "seed=\(seed) " + words.joined(separator: " ")
     }
@@ -323,7 +321,6 @@ extension ClusterScenario {
         case "disk": return Bool(value).map { hasDisk = $0 } != nil
         case "varied": return Bool(value).map { hasVariedBackends = $0 } != nil
         case "consul": return Bool(value).map { hasConsulChecks = $0 } != nil
-        case "healing": return Bool(value).map { checksHealing = $0 } != nil
         case "faults":
             let read = value.split(separator: ";").map { ClusterFault(text: String($0)) }
             faults = read.compactMap { $0 }

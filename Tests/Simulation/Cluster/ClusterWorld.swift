@@ -92,6 +92,7 @@ package final class ClusterWorld {
         healthRandom = SeededRandom(seed: seeds.next())
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         var limits = RegistryLimits()
+        if scenario.hasConsulChecks { limits.apis = [.consul] }
         limits.maxLeases = 1_000
         limits.feedEvents = 1_000
         limits.maxOrigins = scenario.origins
@@ -398,7 +399,7 @@ package final class ClusterWorld {
                 let key = String(decoding: change.key, as: UTF8.self)
                 tell("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
                 checkHealth(after: change, at: node, process, newDrains: newDrains)
-                if scenario.checksHealing { checkHealing(after: change, at: node, process) }
+                checkHealing(after: change, at: node, process)
                 if change.kind == .expiry {
                     noteExpiry(of: change.previous)
                     if change.version.origin == process.origin {

@@ -4,9 +4,6 @@ import RegistryStore
 /// Invariants H6 and H7: Consul's checks take effect, and a healing network spreads no false failure. Times are in
 /// microseconds.
 extension ClusterWorld {
-    /// For how long after a node's return a merge can discard its failures.
-    private static let returnTime = 60 * second
-
     func checkConsulHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) async {
         guard watch.calmSince != nil else { return consul.wrongSince = [:] }
         var wrongSince: [[String]: Int64] = [:]
@@ -38,18 +35,14 @@ extension ClusterWorld {
         guard agent != nil else { return isServed ? ("serves the program of a failed agent", expiryTime) : nil }
         switch consul.program {
         case .passing where !isServed: return ("withholds the program", 0)
-        case .passing:
-            return scenario.checksHealing && entry?.lease != nil
-                ? ("is going to deregister the passing program", 0) : nil
+        case .passing: return entry?.lease != nil ? ("is going to deregister the passing program", 0) : nil
         case .failing, .silent:
-            return isServed ? ("serves the \(consul.program) program", expiryTime + returnAllowance) : nil
+            return isServed ? ("serves the \(consul.program) program", expiryTime) : nil
         case .stopped:
-            let time = expiryTime + returnAllowance + (isServed ? 0 : ConsulClients.deregisterAfter * 3 / 2)
+            let time = expiryTime + (isServed ? 0 : ConsulClients.deregisterAfter * 3 / 2)
             return entry == nil ? nil : ("\(isServed ? "serves" : "retains") the stopped program", time)
         }
     }
-
-    private var returnAllowance: Int64 { scenario.checksHealing ? 0 : Self.returnTime }
 
     /// Compares the hosted service with the node check that the same node returns.
     private func hostProblem(of process: ClusterProcess) async -> (what: String, extraTime: Int64)? {
@@ -58,32 +51,36 @@ extension ClusterWorld {
         else { return nil }
         let isDown = response.body.firstRange(of: Array(#""critical""#.utf8)) != nil
         guard isDown != (entry.health?.isFailing == true) else { return nil }
-        return (
-            isDown ? "serves a service of a critical host" : "withholds a service of a passing host", returnAllowance
-        )
+        return (isDown ? "serves a service of a critical host" : "withholds a service of a passing host", 0)
     }
 
-    /// Checks a change that takes an instance out of DNS.
+    /// Checks a change that takes an instance out of DNS, or puts it back.
     func checkHealing(after change: Change, at node: ClusterNode, _ process: ClusterProcess) {
-        guard let previous = change.previous, let id = previous.identity?.id, previous.health?.isFailing == false,
-            change.current.map({ $0.health?.isFailing == true }) ?? true
+        guard scenario.checked > 0, let previous = change.previous, let id = previous.identity?.id,
+            let wasFailing = previous.health?.isFailing
         else { return }
+        let isFailing = change.current.map { $0.health?.isFailing == true } ?? true
+        guard isFailing != wasFailing else { return }
         if id == ConsulClients.programID {
             let agent = nodes[ConsulClients.agent]
             let since = max(consul.passingSince, process.startedAt, process.missedAt[agent.name] ?? 0)
-            guard consul.program == .passing, now - consul.passedAt < ConsulClients.ttl / 2, !agent.isLeaving,
-                now - since > recoveryTime
+            guard isFailing, consul.program == .passing, now - consul.passedAt < ConsulClients.ttl / 2,
+                !agent.isLeaving, now - since > recoveryTime
             else { return }
             return fail(.inference, "n\(node.number) fails the program, whose agent it has never missed")
         }
         guard change.current?.health?.checks.isEmpty == false, previous.health?.localRegistrant == nil,
             change.version.isSameClientWrite(as: previous.version), let made = ledger.made[change.version.dot],
             let outage = isolation(of: made.node, at: made.at), isolation(of: node.number, at: made.at) == nil,
-            let backend = Int(id.dropFirst()).map({ health.backends[$0] }), backend.state == .up,
-            backend.kind != .bridged, backend.blindNodes.isEmpty,
-            max(backend.stateChangedAt, backend.disturbedAt) < (outage.at - 5_000) * 1_000
+            let backend = Int(id.dropFirst()).map({ health.backends[$0] })
         else { return }
-        fail(.inference, "n\(node.number) takes a failure of \(id) that n\(made.node) wrote while it was isolated")
+        let writer = "n\(made.node) wrote while it was isolated"
+        if isFailing, backend.state == .up, backend.kind != .bridged, backend.blindNodes.isEmpty,
+            max(backend.stateChangedAt, backend.disturbedAt) < (outage.at - 5_000) * 1_000
+        {
+            fail(.inference, "n\(node.number) takes a failure of \(id) that \(writer)")
+        }
+        if !isFailing, backend.state != .up { fail(.inference, "n\(node.number) takes a pass of \(id) that \(writer)") }
     }
 
     private func isolation(of node: Int, at time: Int64) -> ClusterFault? {

@@ -106,10 +106,13 @@ extension ClusterWorld {
         guard !before.checks.isEmpty, !before.isFailing, after.isFailing, let number = Int(id.dropFirst()) else {
             return
         }
-        if isFromReturningNode, before.node == node.name {
-            fail(.healing, "n\(node.number) takes a failure of \(id), which it probes, from \(writer?.name ?? "")")
-        }
         let backend = health.backends[number]
+        let isSilence = after.results.contains { $0.failure ?? .response != .response }
+        if isFromReturningNode, isSilence, before.node == node.name, backend.state == .up,
+            hasRoute(from: node, to: backend)
+        {
+            fail(.healing, "n\(node.number) takes a failure of \(id), which it reaches, from \(writer?.name ?? "")")
+        }
         guard let calm = watch.calmSince, backend.state == .up, before.localRegistrant == nil,
             backend.blindNodes.union(nodes.indices.filter(backend.isShadowed)).count == 1,
             now - backend.confusedAt > Self.quietTime, live.count > 2,

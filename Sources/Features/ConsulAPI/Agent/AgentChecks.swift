@@ -71,19 +71,36 @@ final class AgentChecks: Sendable {
 
     private func write(_ key: RecordKey) async throws(APIError) {
         let exists: Bool
+        var heartbeats: [Intent] = []
         switch key.holder {
         case .service(let storeID):
             exists = try await changes.update(service: storeID, in: key.namespace, cause: .health) { record, entry in
                 record.checks = track(record.checks, of: record.checkSubject, at: key, entry)
+                heartbeats = missingHeartbeats(of: record.checks, record.checkSubject, at: key)
             }
         case .node:
             exists = try await changes.change(node: changes.agent.node, in: key.namespace, cause: .health) { known in
                 guard var record = known, let entry = record.entry else { return nil }
                 record.checks = track(record.checks, of: changes.agentNode.checkSubject, at: key, entry)
+                heartbeats = missingHeartbeats(of: record.checks, changes.agentNode.checkSubject, at: key)
                 return record
             }
         }
         if !exists { state.withLock { untrack(key, &$0) } }
+        if exists, !heartbeats.isEmpty { try await changes.apply(heartbeats) }
+    }
+
+    /// Returns the intents that start the TTL of healthy checks that have neither a heartbeat entry nor a known report,
+    /// as when a merge has brought back a deregistered service.
+    private func missingHeartbeats(of checks: [Check], _ subject: CheckSubject, at key: RecordKey) -> [Intent] {
+        checks.filter(\.awaitsHeartbeats).compactMap { check in
+            let name: [UInt8] = CheckHeartbeat.key(node: subject.node, check: check.id)
+            guard changes.registry.entry(namespace: key.namespace.with(.consul), key: name) == nil,
+                state.withLock({ $0.records[key]?.reports[check.id] == nil })
+            else { return nil }
+            return CheckHeartbeat(node: subject.node, check: check.id, service: subject.storeID)
+                .intent(for: check, in: key.namespace)
+        }
     }
 
     /// Starts and stops probes to match the stored checks, and returns those with the agent's own results.

@@ -1,6 +1,7 @@
 import APISupport
 import Basics
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
@@ -182,5 +183,5 @@ extension [Check] {
     }
 
     /// Milliseconds until a service with these checks is deregistered; nil if no critical check sets a limit.
-    var deregisterAfter: Int64? { filter { $0.status == .critical }.compactMap(\.deregisterAfter).min() }
+    var deregisterAfter: Int64? { CheckExpiry.deregistrationDelay(of: map { ($0.state, $0.deregisterAfter) }) }
 }

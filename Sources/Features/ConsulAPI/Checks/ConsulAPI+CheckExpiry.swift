@@ -1,4 +1,5 @@
 package import HTTPServer
+import HealthChecks
 import RegistryStore
 
 /// Marks expired TTL checks critical and releases the keys of expired sessions. This runs on every node, because the
@@ -22,6 +23,11 @@ extension ConsulAPI {
     struct ExpiryBacklog {
         /// The expired entries whose follow-up write failed.
         var pending: [Entry] = []
+        /// The expired entries that are left to their agent, and until which monotonic time. There is at most one for
+        /// each TTL check.
+        var deferred: [EntryKey: (entry: Entry, until: Int64)] = [:]
+        /// No deferred entry is due before this time.
+        var dueAt: Int64?
         var needsFullScan: Bool = true
     }
 
@@ -34,7 +40,7 @@ extension ConsulAPI {
                 if !hadPending { report(failure) }
                 try? await Task.sleep(for: Self.retryDelay)
             } else {
-                await waitForChange(after: position)
+                await waitForChange(after: position, until: backlog.dueAt)
                 try? await Task.sleep(for: Self.batchInterval)
             }
         }
@@ -45,7 +51,8 @@ extension ConsulAPI {
         inventory.refresh()
         let ended = index.takeEnded()
         var failure: APIError?
-        (backlog.pending, failure) = await handleEnded(backlog.pending + ended.entries)
+        let due: [Entry] = takeDue(adding: ended.entries, &backlog)
+        (backlog.pending, failure) = await handleEnded(backlog.pending + due)
         backlog.needsFullScan = backlog.needsFullScan || ended.needsFullScan
         if backlog.needsFullScan {
             do throws(APIError) {
@@ -56,6 +63,41 @@ extension ConsulAPI {
             }
         }
         return (ended.position, failure)
+    }
+
+    /// Defers the expired entries that their agent should handle, and returns those that this node must handle now.
+    private func takeDue(adding ended: [Entry], _ backlog: inout ExpiryBacklog) -> [Entry] {
+        let now: Int64 = changes.clock.monotonicMilliseconds()
+        var due: [Entry] = []
+        for entry in ended {
+            guard let heartbeat = CheckHeartbeat(entry) else { continue }
+            if !CheckExpiry.defers(to: heartbeat.node, membership, in: changes.registry) {
+                due.append(entry)
+            } else if changes.check(heartbeat.check, of: heartbeat.holder, in: entry.namespace.with(.registrations))?
+                .awaitsHeartbeats == true
+            {
+                let until: Int64 = now + CheckExpiry.deferralMilliseconds
+                backlog.deferred[EntryKey(entry.namespace, entry.key)] = (entry, until)
+                backlog.dueAt = backlog.dueAt ?? until
+            }
+        }
+        guard backlog.dueAt ?? .max <= now else { return due }
+        due += backlog.deferred.filter { $0.value.until <= now }.sorted { $0.key < $1.key }.map(\.value.entry)
+        backlog.deferred = backlog.deferred.filter { $0.value.until > now }
+        backlog.dueAt = backlog.deferred.values.map(\.until).min().map { max($0, now + 1_000) }
+        return due
+    }
+
+    /// - Parameter deadline: The monotonic time at which to return anyway.
+    private func waitForChange(after position: Int64, until deadline: Int64?) async {
+        guard let deadline else { return await waitForChange(after: position) }
+        let delay: Duration = .milliseconds(deadline - changes.clock.monotonicMilliseconds())
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await waitForChange(after: position) }
+            group.addTask { try? await Task.sleep(for: delay) }
+            await group.next()
+            group.cancelAll()
+        }
     }
 
     private func waitForChange(after position: Int64) async {
@@ -117,7 +159,6 @@ extension ConsulAPI {
 extension Check {
     fileprivate mutating func expireTTL() {
         status = .critical
-        let last = output.isEmpty ? "" : " (last output before timeout follows): \(output)"
-        output = Self.truncated(output: "TTL expired" + last)
+        output = Self.truncated(output: CheckExpiry.output(after: output))
     }
 }

@@ -1,14 +1,27 @@
 import Basics
-import RegistryStore
+import JSON
+package import RegistryStore
 
 extension APIProfile {
     /// The API indexes each service, node, check and session, and holds a decoded copy of the last three.
-    static var consul: APIProfile {
+    package static var consul: APIProfile {
         var profile = APIProfile(origin: ServiceRecord.origin) { extra in 600 + requestBytes(ofChecksIn: extra) }
         profile.recordKind = .consul
         profile.recordBytes = { value in 300 + value.count + requestBytes(ofChecksIn: value) }
+        profile.recordHealth = health(ofRecord:value:)
         profile.releasePrefix = LockDelay.keyStart
         return profile
+    }
+
+    /// Returns the results of a node's own checks.
+    @Sendable private static func health(ofRecord key: [UInt8], value: [UInt8]) -> InstanceHealth? {
+        guard key.starts(with: NodeRecord.keyStart), let fields = JSONSlice(value)?.fields,
+            let node = NodeRecord(stored: fields)
+        else { return nil }
+        let results: [CheckResult] = node.checks.map {
+            CheckResult(id: $0.id, type: $0.resultType, state: $0.state, output: $0.output, since: 0)
+        }
+        return InstanceHealth(results: results, node: node.name)
     }
 
     /// Records up to this size have no more headers than the store allows for with each probe.

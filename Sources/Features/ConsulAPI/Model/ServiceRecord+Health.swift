@@ -182,7 +182,7 @@ extension Check {
     }
 
     /// The `CheckResult.type`. A check whose status is set through the catalog API is `external`.
-    fileprivate var resultType: String { isOfAgent ? type : isMaintenance ? "maintenance" : "external" }
+    var resultType: String { isOfAgent ? type : isMaintenance ? "maintenance" : "external" }
 
     /// Creates the check that shows a result of an instance from another API.
     fileprivate init(_ result: CheckResult, service: String) {

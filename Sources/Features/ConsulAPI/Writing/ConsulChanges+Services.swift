@@ -77,9 +77,14 @@ extension ConsulChanges {
         var record = known
         try body(&record, entry)
         let registration = registration(record, over: entry, known, updatesTTL: updatesTTL || cause == .request)
-        let write = intent(
-            writing: registration.map(PutValue.registration), over: entry, cause: cause,
-            lease: Self.lease(from: known.checks, to: record.checks))
+        var (value, lease) = (registration, Self.lease(from: known.checks, to: record.checks))
+        // A merge on an earlier version can discard a failure and retain its lease.
+        if entry.lease != nil, entry.storedValue == nil, record.checks.deregisterAfter == nil,
+            record.checks.contains(where: { $0.deregisterAfter != nil })
+        {
+            (value, lease) = (registration ?? entry.registration, .permanent)
+        }
+        let write = intent(writing: value.map(PutValue.registration), over: entry, cause: cause, lease: lease)
         return [write].compactMap(\.self)
             + heartbeatIntents(
                 heartbeats, node: record.node, service: storeID, from: known.checks, to: record.checks, in: namespace)

@@ -88,6 +88,15 @@ struct ConsulChanges: Sendable {
 
     // MARK: Checks
 
+    func check(_ id: String, of holder: CheckHolder, in namespace: Namespace) -> Check? {
+        let checks: [Check]? =
+            switch holder {
+            case .service(let storeID): record(ofService: storeID, in: namespace)?.checks
+            case .node(let name): node(name, in: namespace)?.checks
+            }
+        return checks?.first { $0.id == id }
+    }
+
     /// Modifies an existing check. Does nothing but restart the TTL if `body` leaves it unchanged.
     func edit(
         check id: String, of holder: CheckHolder, in namespace: Namespace, cause: Cause,

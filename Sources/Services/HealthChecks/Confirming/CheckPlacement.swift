@@ -12,6 +12,8 @@ struct CheckPlacement {
         var movesTo: String?
         /// Whether the node that runs the checks after this decision has passed each of them.
         var havePassed: Bool = false
+        /// Whether a failure counts although the witnesses have not replied.
+        var lacksReplies: Bool = false
         /// The monotonic time at which the decision may change without any event.
         var revisitAt: Int64?
     }
@@ -43,6 +45,8 @@ struct CheckPlacement {
     private var handedOver: Set<EntryKey> = []
     /// The instances that pass on another node, and that this node should run but gets no response from.
     private(set) var unreachable: Set<EntryKey> = []
+    /// The instances whose failure is not stored because the witnesses do not reply.
+    private(set) var unconfirmed: [EntryKey: InstanceID] = [:]
 
     init(_ service: HealthService) {
         self.service = service
@@ -56,6 +60,7 @@ struct CheckPlacement {
         inquiries.close(key)
         handedOver.remove(key)
         unreachable.remove(key)
+        unconfirmed[key] = nil
     }
 
     // MARK: As the runner
@@ -67,6 +72,7 @@ struct CheckPlacement {
         var decision = Decision(results: status.mapValues { $0.storedResult(isMovable: isMovable) })
         decision.havePassed = !isMovable || status.values.allSatisfy(\.history.hasPassed)
         unreachable.remove(key)
+        unconfirmed[key] = nil
         let suspects = health.checks.filter {
             status[$0.id]?.history.failure ?? .response != .response && health.result(of: $0)?.state.isHealthy == true
         }
@@ -89,6 +95,12 @@ struct CheckPlacement {
             case _ where failed.isEmpty: break
             case .counts(let time) where time <= now.monotonic: return decision
             case .counts(let time): decision.revisitAt = time
+            case .unanswered(_, let end) where end <= now.monotonic:
+                decision.lacksReplies = true
+                return decision
+            case .unanswered(let start, let end):
+                if start <= now.monotonic { unconfirmed[key] = InstanceID(key.namespace, id) }
+                decision.revisitAt = start <= now.monotonic ? end : start
             case .reachable(let witness):
                 (decision.movesTo, decision.havePassed) = (witness, true)
                 handedOver.insert(key)
@@ -115,6 +127,7 @@ struct CheckPlacement {
             return Decision()
         }
         inquiries.close(key)
+        unconfirmed[key] = nil
         let (view, instance, active) = (planner.view, InstanceID(key.namespace, id), health.checks.filter(\.isActive))
         let causes: [FailureCause] = active.compactMap { health.result(of: $0)?.failure }
         let serial = requests.serial(about: instance, from: health.node)
@@ -227,7 +240,9 @@ extension RunningChecks.Status {
     fileprivate func storedResult(isMovable: Bool) -> CheckResult {
         var stored: CheckResult = result
         // A check that has not failed yet stays where it is, and is not worth a write for each pass.
-        if !isMovable || result.failure == nil {
+        if isMovable, result.state.isHealthy, !history.hasPassed {
+            stored.passes = result.passes == 0 ? 0 : nil
+        } else if !isMovable || result.failure == nil {
             stored.passes = nil
         } else if history.hasProbed {
             stored.passes = history.passes > 0 ? history.passes : nil

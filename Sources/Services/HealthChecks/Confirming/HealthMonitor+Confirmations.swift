@@ -36,6 +36,14 @@ extension HealthMonitor {
         return .put(namespace: key.namespace, key: key.entryKey.key, value: .bytes(value), lease: .permanent)
     }
 
+    /// Stops waiting for replies to requests that the store has rejected, as opposed to those that have not reached it.
+    mutating func giveUp(onRequests keys: [EntryKey], after error: RegistryError, now: Int64) {
+        if registry.isMirror, case .unavailable = error { return }
+        for request in keys.compactMap({ ConfirmationKey($0) }) {
+            for key in placement.inquiries.reject(request) { retry(key, at: now) }
+        }
+    }
+
     /// Schedules the records that have changed. The schedule rounds the time up, which collects many instances in each.
     mutating func scheduleConfirmations() {
         let now = service.clock.monotonicMilliseconds()

@@ -7,6 +7,9 @@ struct Inquiries {
     enum Finding: Equatable {
         /// The failure counts from this monotonic time, unless a reply changes that.
         case counts(at: Int64)
+        /// Too few witnesses have replied, so this node may be cut off. It alone acts on the failure from the first
+        /// time, and stores it at the second.
+        case unanswered(from: Int64, until: Int64)
         /// This node has passed the checks `fall` times in a row.
         case reachable(from: String)
     }
@@ -26,6 +29,8 @@ struct Inquiries {
 
     private struct Inquiry {
         var startedAt: Int64
+        /// When this node noticed that enough witnesses had replied.
+        var answeredAt: Int64?
         /// Nil while there is no witness, or no free slot.
         var place: (batch: ConfirmationKey, index: Int)?
     }
@@ -37,10 +42,15 @@ struct Inquiries {
         var open: Set<EntryKey> = []
         var bytes = 0
         var verdicts: [String: [Verdict]] = [:]
+        /// Whether the store has rejected the request, so that no reply can come.
+        var isRejected: Bool = false
     }
 
     /// The most open requests of one namespace.
     static let maxRequests = 4_096
+    /// How much longer a failure waits while too few witnesses reply. An outage that lasts longer has made the other
+    /// nodes take over.
+    static let unansweredMilliseconds: Int64 = 60_000
     /// A request of this size fits into one gossip packet.
     private static let maxRequestBytes = 800
 
@@ -82,21 +92,40 @@ struct Inquiries {
                 overflows += 1
             }
         }
-        inquiries[key] = inquiry
+        defer { inquiries[key] = inquiry }
+        func wait(forPasses: Bool) -> Int64 {
+            let probing = checks.map { $0.timeout + $0.interval * (forPasses ? $0.fall : 0) }.max() ?? .zero
+            return probing.wholeMilliseconds + replyMilliseconds
+        }
+        let repliesDue: Int64 = inquiry.startedAt + wait(forPasses: false)
         // A node that has not settled may not know its peers yet.
         var verdicts: [Verdict] = view.isSettled && view.witnesses.isEmpty ? [] : [.pending]
         var earliest: Int64 = awaited?.until ?? now.monotonic
         if let (slot, index) = inquiry.place, let batch = batches[slot] {
-            let witnesses = batch.request.witnesses.filter(view.witnesses.contains)
+            let witnesses = batch.request.witnesses.filter { !view.isSettled || view.witnesses.contains($0) }
             verdicts = witnesses.map { batch.verdicts[$0]?[index] ?? .pending }
             if let first = verdicts.firstIndex(of: .steady) { return .reachable(from: witnesses[first]) }
             if let required, batch.verdicts[required]?[index] == .failing { earliest = now.monotonic }
+            if !batch.isRejected {
+                guard 2 * witnesses.count(where: { batch.verdicts[$0] != nil }) >= witnesses.count else {
+                    let from: Int64 = max(awaited?.until ?? repliesDue, repliesDue)
+                    return .unanswered(from: from, until: max(from, repliesDue + Self.unansweredMilliseconds))
+                }
+                if !witnesses.isEmpty { inquiry.answeredAt = inquiry.answeredAt ?? now.monotonic }
+            }
         }
         guard verdicts.contains(where: { $0 != .failing }) else { return .counts(at: earliest) }
+        // After an outage, the witnesses have only just begun to probe.
+        let start: Int64 = inquiry.answeredAt.flatMap { $0 > repliesDue ? $0 : nil } ?? inquiry.startedAt
         // A backend that passes only now and then never becomes steady, so the wait for that has a limit too.
-        let waitsForPasses = verdicts.contains(.passing)
-        let probing = checks.map { $0.timeout + $0.interval * (waitsForPasses ? $0.fall : 0) }.max() ?? .zero
-        return .counts(at: max(earliest, inquiry.startedAt + probing.wholeMilliseconds + replyMilliseconds))
+        return .counts(at: max(earliest, start + wait(forPasses: verdicts.contains(.passing))))
+    }
+
+    /// Records that the store has rejected a request, and returns the instances to examine again.
+    mutating func reject(_ key: ConfirmationKey) -> Set<EntryKey> {
+        guard batches[key]?.isRejected == false else { return [] }
+        batches[key]?.isRejected = true
+        return batches[key]?.open ?? []
     }
 
     mutating func close(_ key: EntryKey) {

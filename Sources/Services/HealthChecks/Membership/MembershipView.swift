@@ -60,6 +60,13 @@ package struct MembershipView: Hashable, Sendable {
         return isSettled ? nodes[node] ?? unlisted : .unknown
     }
 
+    /// How much of the cluster this node misses, or nil if it sees every node that has not left.
+    var isolation: Isolation? {
+        guard isSettled else { return .partial }
+        guard nodes.values.contains(.alive) else { return .complete }
+        return nodes.values.contains { $0.isGone && $0 != .left } ? .partial : nil
+    }
+
     /// Returns whether this node acts for `key`. Nodes with the same view choose the same one, by rendezvous hashing.
     package func isSuccessor(for key: String) -> Bool {
         guard isSettled else { return false }

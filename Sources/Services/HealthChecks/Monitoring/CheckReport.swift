@@ -43,10 +43,8 @@ struct CheckReport: Equatable {
             let report = registry.entry(namespace: entry.namespace.with(.health), key: key).flatMap(CheckReport.init)
             guard let stored = health.result(of: check), report != nil || detectsExpiry else { continue }
             if stored.isPending, report?.pendingSince != stored.since { continue }
-            let state = report?.state ?? .critical
-            results[check.id] = CheckResult(
-                id: check.id, type: check.kind.rawValue, state: state, output: report?.output ?? "TTL expired",
-                since: now, isPending: stored.isPending && !state.isHealthy)
+            results[check.id] =
+                report.map { stored.reporting($0.state, output: $0.output, now: now) } ?? stored.expiring(now: now)
         }
         return results
     }

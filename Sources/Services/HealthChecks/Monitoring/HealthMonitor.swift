@@ -109,6 +109,7 @@ package struct HealthMonitor {
         service.membership.setNeedsPresence(!checked.isEmpty, for: "checks")
         service.statistics.setDrainCount(drainRecords.count)
         service.statistics.update(from: placement)
+        service.localFailures.set(Set(placement.unconfirmed.values), for: .unconfirmed)
     }
 
     /// Adds the instances that a record in the health namespace affects.
@@ -143,7 +144,7 @@ package struct HealthMonitor {
     private mutating func process(_ keys: [EntryKey]) async {
         for start in stride(from: 0, to: keys.count, by: Self.batchSize) where !Task.isCancelled {
             let now = service.clock.now
-            let planner = HealthPlanner(view: service.membership.view, now: now.unix)
+            let planner = HealthPlanner(view: service.membership.view, now: now.unix, isMerged: registry.isReplicating)
             var writes: [Write] = []
             for key in keys[start...].prefix(Self.batchSize) {
                 let write = examine(key, planner, now: now)
@@ -280,6 +281,7 @@ package struct HealthMonitor {
             time = now + WriteSchedule.shortestHold
         case let error? where writes.contains(where: \.isConfirmation):
             time = now + Self.confirmationDelay
+            giveUp(onRequests: writes.map(\.key), after: error, now: now)
             service.statistics.recordFailure(error)
         case .unavailable?:
             if retryAt ?? now <= now {

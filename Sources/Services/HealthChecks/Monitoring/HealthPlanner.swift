@@ -28,6 +28,8 @@ struct HealthPlanner: Sendable {
     let view: MembershipView
     /// The current time in Unix milliseconds.
     let now: Int64
+    /// Whether other nodes merge this node's writes with their own, so that results must say what they rest on.
+    var isMerged: Bool = false
 
     func role(for entry: Entry) -> Role {
         // Raw etcd values belong to their writer.
@@ -62,15 +64,25 @@ struct HealthPlanner: Sendable {
     ///   - drain: The drain that the instance should have. See `drainDelayMilliseconds`.
     func amend(_ entry: Entry, drain: Drain?, decision: CheckPlacement.Decision) -> Intent? {
         var health = entry.health ?? InstanceHealth()
-        switch decision.movesTo == nil ? role(for: entry) : .takingOver {
+        let role: Role = decision.movesTo == nil ? role(for: entry) : .takingOver
+        switch role {
         case .observer: return nil
         case .runner, .takingOver:
+            let mayBeContested: Bool = isMerged && isMovable(entry)
+            let isInherited: Bool = mayBeContested && role == .takingOver && decision.movesTo == nil
+            let isolation: Isolation? =
+                mayBeContested ? view.isolation ?? (decision.lacksReplies ? .partial : nil) : nil
             health.grace = decision.havePassed ? nil : health.grace ?? gracePeriod(takingOver: health)
             health.move(to: view.localNode, isHome: isHome(of: health))
             if let node = decision.movesTo { health.move(to: node) }
             health.results = health.checks.map { check in
-                let stored = health.result(of: check) ?? .pending(check, since: now)
-                return decision.results[check.id].map(stored.updated) ?? stored
+                var stored = health.result(of: check) ?? .pending(check, since: now)
+                guard var result = decision.results[check.id] else {
+                    if isInherited, check.isActive, stored.state.isHealthy { stored.passes = 0 }
+                    return stored
+                }
+                result.isolation = result.failure ?? .response == .response ? nil : isolation
+                return stored.updated(to: result)
             }
         case .reportingNodeFailure:
             if !health.results.contains(where: { $0.type == CheckResult.nodeType }) {
@@ -139,17 +151,6 @@ extension [HealthCheck] {
     /// Returns whether any of the checks probes a loopback address, which means something else on every machine.
     func probeLoopback(of registration: Registration) -> Bool {
         contains { ProbeTarget($0, of: registration, hasLocalRegistrant: false).needsLocalRegistrant }
-    }
-}
-
-extension CheckResult {
-    /// Returns the newer result, with this one's time if the state is the same.
-    func updated(to newer: CheckResult) -> CheckResult {
-        var result = newer
-        if state == newer.state, isPending == newer.isPending { result.since = since }
-        // The result of an earlier release is not worth a write only to add the cause that its output implies.
-        if cause == nil, output == newer.output, failure == newer.cause { result.cause = nil }
-        return result
     }
 }
 

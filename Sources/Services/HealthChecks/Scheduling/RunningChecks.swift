@@ -146,7 +146,7 @@ package final class RunningChecks: Sendable {
             // Only transitions are stored, so the output of a heartbeat that confirms the state is dropped.
             let isTransition = known.state != reported || known.isPending && known.output.isEmpty
             let text = String(decoding: output.utf8.prefix(CheckReport.maxOutputBytes), as: UTF8.self)
-            record(reported, output: isTransition ? text : known.output, at: key, &state)
+            record(at: key, &state) { $0.reporting(reported, output: isTransition ? text : known.output, now: $1) }
             return isTransition ? [key] : []
         }
         return exists
@@ -176,7 +176,7 @@ package final class RunningChecks: Sendable {
             for key in due {
                 state.deadlines[key] = nil
                 if state[key]?.status.result.state.isHealthy == true {
-                    record(.critical, output: "TTL expired", at: key, &state)
+                    record(at: key, &state) { $0.expiring(now: $1) }
                 } else {
                     state[key]?.status.isDeregistered = true
                     scheduler.remove(key)
@@ -206,30 +206,32 @@ package final class RunningChecks: Sendable {
             guard state[transition.key]?.run == run else { return [] }
             state[transition.key]?.status.history = transition.history
             if let output {
-                record(transition.state, output: output, cause: transition.history.failure, at: transition.key, &state)
+                record(at: transition.key, &state) {
+                    $0.recording(transition.state, output: output, cause: transition.history.failure, now: $1)
+                }
             }
             return [transition.key]
         }
     }
 
-    private func record(
-        _ observed: HealthState, output: String, cause: FailureCause? = nil, at key: CheckKey, _ state: inout State
-    ) {
+    /// - Parameter next: Returns the new result, given the known one and the time in Unix milliseconds.
+    private func record(at key: CheckKey, _ state: inout State, _ next: (CheckResult, Int64) -> CheckResult) {
         guard var check = state[key], !check.status.isDeregistered else { return }
         let known = check.status.result
-        check.status.result = known.updated(
-            to: CheckResult(
-                id: known.id, type: known.type, state: observed, output: output, since: clock.unixMilliseconds(),
-                isPending: known.isPending && !observed.isHealthy, cause: observed.isHealthy ? nil : cause))
+        check.status.result = next(known, clock.unixMilliseconds())
+        let observed: HealthState = check.status.result.state
         state[key] = check
         if observed.isHealthy != known.state.isHealthy { state.deadlines[key] = nil }
         if observed.isHealthy || known.state.isHealthy { setDeadline(of: check, at: key, &state) }
     }
 
     private func setDeadline(of check: Check, at key: CheckKey, _ state: inout State) {
-        let ttl = check.target.check.isActive ? nil : check.target.check.ttl
-        guard let delay = check.status.result.state.isHealthy ? ttl : check.deregisterAfter else { return }
-        let deadline = clock.monotonicMilliseconds() + delay.wholeMilliseconds
+        let current: HealthState = check.status.result.state
+        let ttl: Int64? =
+            check.target.check.isActive || !current.isHealthy ? nil : check.target.check.ttl.wholeMilliseconds
+        let limit: Int64? = check.deregisterAfter?.wholeMilliseconds
+        guard let delay = ttl ?? CheckExpiry.deregistrationDelay(of: [(current, limit)]) else { return }
+        let deadline = clock.monotonicMilliseconds() + delay
         if state.deadlines.updateValue(deadline, forKey: key) == nil { newDeadline.yield() }
     }
 

@@ -38,7 +38,7 @@ extension HealthService {
             let results = CheckReport.results(
                 of: entry, in: registry, detectsExpiry: false, now: clock.unixMilliseconds())
             health.results = health.results.map { stored in
-                stored.type == CheckResult.nodeType ? stored : results[stored.id].map(stored.updated) ?? stored
+                stored.type == CheckResult.nodeType ? stored : results[stored.id] ?? stored
             }
         }
     }

@@ -31,7 +31,7 @@ package final class HealthService: Service, ServerPart {
     let isStoreCurrent: (@Sendable () -> Bool)?
     let pollMilliseconds: Int64
     let listBridges: @Sendable () -> [ContainerBridges.Network]
-    private let withhold: Withholder
+    let localFailures: LocalFailures
     private let defaultTTL: UInt32
 
     /// The defaults are those of a standalone node.
@@ -62,7 +62,7 @@ package final class HealthService: Service, ServerPart {
         self.defaultTTL = defaultTTL
         self.isStoreCurrent = isStoreCurrent
         self.pollMilliseconds = pollMilliseconds
-        self.withhold = withhold
+        localFailures = LocalFailures(withhold)
         self.listBridges = listBridges
         registrants = LocalRegistrants(sign: signer)
         statistics = HealthStatistics(clock: clock, logger: logger)
@@ -133,10 +133,8 @@ package final class HealthService: Service, ServerPart {
         while (try? await Task.sleep(for: .milliseconds(500))) != nil {
             let isDown = !isStoreCurrent() || statistics.writeProblem != nil
             guard isDown || !withheld.isEmpty else { continue }
-            let failing = isDown ? checks.failingInstances : checks.failingInstances.intersection(withheld)
-            guard failing != withheld else { continue }
-            withheld = failing
-            withhold(Dictionary(grouping: failing, by: \.namespace).mapValues { Set($0.map(\.id)) })
+            withheld = isDown ? checks.failingInstances : checks.failingInstances.intersection(withheld)
+            localFailures.set(withheld, for: .outage)
         }
     }
 

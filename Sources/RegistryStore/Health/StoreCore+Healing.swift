@@ -1,0 +1,102 @@
+/// Keeps what a cut-off node assumed about health from replacing what another node saw. Correcting that after the merge
+/// would be too late, because DNS and watchers would have seen it.
+extension StoreCore {
+    /// The shortest process pause after which this node's copies may be outdated, and for how long they may be.
+    static let stalePauseMilliseconds: Int64 = 3_000
+    private static let catchUpMilliseconds: Int64 = 15_000
+
+    /// Applies a peer's winning operation without its outdated health, as an amendment of it. Observers never see the
+    /// original. Returns false, and does nothing, if the operation stands.
+    mutating func heal(
+        _ operation: RemoteOperation, over current: Entry, in index: NamespaceIndex, _ batch: inout Batch, now: Moment
+    ) -> Bool {
+        guard seniority.isKnown else { return false }
+        if case .registration(let incoming)? = operation.value {
+            guard let (value, lease) = correction(of: incoming, in: operation, over: current, now: now) else {
+                return false
+            }
+            var corrected: RemoteOperation = operation
+            (corrected.value, corrected.lease) = (.registration(value), lease)
+            if !isEquivalent(corrected, to: current) || lease != nil && !keepsLease(corrected, of: current) {
+                write(corrected, .registration(value), over: current, in: index, &batch, now: now)
+            }
+        } else if !isUnfounded(operation, over: current, now: now) {
+            return false
+        }
+        guard let entry = index.byKey.find(operation.key) else { return true }
+        restamp(entry, as: clock.successor(.write, over: max(operation.version.hlc, entry.version.hlc)), &batch)
+        return true
+    }
+
+    /// Returns the value and the lease to store instead of a registration's, or nil if they stand.
+    private func correction(
+        of incoming: Registration, in operation: RemoteOperation, over current: Entry, now: Moment
+    ) -> (Registration, RemoteOperation.RemoteLease?)? {
+        guard current.storedValue == nil, incoming.instance?.hasHealth == true || current.health != nil,
+            let kept = current.registration
+        else { return nil }
+        let (own, theirs) = (current.health ?? InstanceHealth(), incoming.instance?.health ?? InstanceHealth())
+        let isAmendment: Bool = operation.version.isSameClientWrite(as: current.version)
+        let keepsResults: Bool =
+            prevails(own, over: theirs, from: operation.version.origin, now: now)
+            && (isAmendment || incoming.differsOnlyInHealth(from: kept))
+        let recorded: Drain? = drains.drain(for: current)
+        let keepsDrain: Bool =
+            seniority.hasMissed(operation.version.origin) && theirs.drain != recorded && own.drain == recorded
+            && incoming.host.canonical == kept.host.canonical
+        guard keepsResults || keepsDrain else { return nil }
+        var health: InstanceHealth = keepsResults ? own : theirs
+        health.drain = keepsDrain ? recorded : theirs.drain
+        // A lease that came with a failure would deregister the instance.
+        let dropsLease: Bool = keepsResults && isAmendment && current.lease == nil
+        return ((keepsResults ? kept : incoming).withHealth(health), dropsLease ? nil : operation.lease)
+    }
+
+    /// Returns whether an operation fails a check in an API's record, or deregisters a healthy instance, only because
+    /// its writer was cut off.
+    private func isUnfounded(_ operation: RemoteOperation, over current: Entry, now: Moment) -> Bool {
+        let origin: UInt64 = operation.version.origin
+        guard seniority.hasMissed(origin), current.lease == nil, operation.lease == nil,
+            operation.version.isSameClientWrite(as: current.version), !isCatchingUp(now)
+        else { return false }
+        if operation.version.kind == .expiry {
+            guard current.storedValue == nil, let own = current.health else { return false }
+            return !own.isFailing && seniority.hasSeen(own.node, without: origin)
+        }
+        guard let own = current.storedValue.flatMap({ limits.apis.health(of: $0, at: current) }),
+            let theirs = operation.value?.bytes.flatMap({ limits.apis.health(of: $0, at: current) })
+        else { return false }
+        return prevails(own, over: theirs, from: origin, now: now)
+    }
+
+    /// Returns whether the two disagree, and this node has the better evidence for every check on which they do.
+    ///
+    /// The writer must never conclude the same about the corrected value, or the two would correct each other forever.
+    private func prevails(_ own: InstanceHealth, over theirs: InstanceHealth, from origin: UInt64, now: Moment) -> Bool
+    {
+        let disputes: [(own: CheckResult?, theirs: CheckResult)] = theirs.results.compactMap { result in
+            let known: CheckResult? = own.results.first { $0.id == result.id && $0.type == result.type }
+            return known?.state.isHealthy ?? true == result.state.isHealthy ? nil : (known, result)
+        }
+        guard !disputes.isEmpty, !own.hasNodeFailure else { return false }
+        let isOtherSide: Bool = seniority.hasSeen(own.node, without: origin)
+        guard own.node == theirs.node else {
+            return isOtherSide && disputes.allSatisfy { $0.theirs.evidence < $0.own?.evidence ?? .observed }
+        }
+        // An outage can end before this node has missed the runner, which then asks for confirmation again.
+        if disputes.allSatisfy({ $0.theirs.isolation == .complete }) { return !isCatchingUp(now) }
+        guard isOtherSide, !disputes.contains(where: { $0.own?.isolation == .complete }) else { return false }
+        // The writer did not run the checks. It has only copies, apart from the types that clients report to any node.
+        return theirs.hasNodeFailure
+            || seniority.byName[own.node] == 0
+                && disputes.allSatisfy { HealthCheck.Kind(rawValue: $0.theirs.type) != nil }
+    }
+
+    private func isCatchingUp(_ now: Moment) -> Bool {
+        resumedAt.map { now.monotonic - $0 < Self.catchUpMilliseconds } ?? false
+    }
+}
+
+extension InstanceHealth {
+    fileprivate var hasNodeFailure: Bool { results.contains { $0.type == CheckResult.nodeType } }
+}
