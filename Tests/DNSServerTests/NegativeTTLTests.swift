@@ -50,7 +50,56 @@ extension ViewHarness {
         }
         #expect(try server.negativeTTL("other", .aaaa) == 60)
         try server.remove("web", 1)
+        try expect(5)
+        server.advance(seconds: 300)
+        server.view.reclaim()
         try expect(60)
+    }
+
+    @Test("The short TTL lasts for five minutes after a service's last instance is removed")
+    func removed() throws {
+        let server: ViewHarness = try ViewHarness()
+        try server.serveZone("skydns.local", "www CNAME web")
+        for number in 1...2 { try server.set("web", number, tags: ["v1"]) }
+        try server.remove("web", 2)
+        #expect(try server.negativeTTL("i2.web") == 30)
+        try server.remove("web", 1)
+        for (seconds, ttl) in [(0, 5), (299, 5), (1, 30)] as [(Int64, UInt32)] {
+            server.advance(seconds: .init(seconds))
+            server.view.reclaim()
+            for name in Self.names + ["www"] { #expect(try server.negativeTTL(name) == ttl, "\(name)") }
+            #expect(try server.negativeTTL("nosuch") == 30)
+        }
+        #expect(server.view.departedNames == (0, 0) && server.view.invariantViolations() == [])
+    }
+
+    @Test("A zone file's wildcard covers a removed service at once")
+    func removedUnderWildcard() throws {
+        let server: ViewHarness = try ViewHarness()
+        try server.serveZone("skydns.local", "* A 10.9.9.9")
+        try server.set("web", 1)
+        try server.remove("web", 1)
+        #expect(try server.sendQuery("web.skydns.local", .a).answers.map(\.rdata) == [[10, 9, 9, 9]])
+    }
+
+    @Test func theOldestRemovedServiceOfTheSameTenantIsEvictedAtTheLimit() throws {
+        let team: Namespace = Namespace("team")
+        let tenant: Tenant = Tenant(team, domain: try OwnerName("team.test"))
+        let server: ViewHarness = try ViewHarness { $0.otherTenants = [tenant] }
+        try server.set("web", 1, in: team)
+        let key: [UInt8] = try #require(server.registry.entry(namespace: team, id: "i1")).key
+        try server.apply([.delete(namespace: team, key: key)])
+        // Each service has three names with the domain, so the last one finds no room.
+        for number in 0...2_731 {
+            try server.set("s\(number)", 1)
+            try server.remove("s\(number)", 1)
+        }
+        #expect(try server.view.departedNames == (8_196, 1) && server.negativeTTL("s2731") == 60)
+        server.advance(seconds: 1)
+        try server.set("web", 1)
+        try server.remove("web", 1)
+        #expect(try ["s0", "s1", "web", "web.team.test."].map { try server.negativeTTL($0) } == [60, 5, 5, 5])
+        #expect(server.view.departedNames == (8_196, 2))
     }
 
     @Test func followsTheAddressFamily() throws {
@@ -80,6 +129,7 @@ extension ViewHarness {
         #expect(try server.negativeTTL("db.service.consul.") == 0)
         try server.remove("web", 1)
         try server.remove("db", 2)
+        server.view.expireReservations(now: .max)
         for name in names { #expect(try server.negativeTTL(name) == 30, "\(name)") }
     }
 
@@ -136,6 +186,7 @@ extension ViewHarness {
         try expect(5)
         try harness.server.remove("web", 1)
         try harness.server.remove("db", 2)
+        harness.server.view.expireReservations(now: .max)
         try expect(60)
     }
 }

@@ -39,7 +39,7 @@ class NegativeTTL(ServerTest):
             ("PUT", "/checks/ttl", {"state": "critical"}, 5),
             ("PUT", "/checks/ttl", {"state": "passing"}, None),
             ("PUT", "/drain", None, 5),
-            ("DELETE", "", None, 60),
+            ("DELETE", "", None, 5),
         ):
             server.call(method, path + suffix, body)
             wait_for(lambda ttl=ttl: negative_ttl(server, "web") == ttl, f"the TTL is {ttl} after {method} {suffix}")

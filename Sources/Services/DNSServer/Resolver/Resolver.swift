@@ -186,8 +186,10 @@ package struct Resolver {
     ///
     /// - Parameter includingRemoved: Whether a service counts while its name is retained without instances.
     package func belongsToService(_ name: [UInt8], includingRemoved: Bool = true) -> Bool {
-        view.unavailableNames.table.find(name) != nil
-            || view.read { $0.tree.reserved.covers(name, includingRetained: includingRemoved) }
+        view.read {
+            $0.unavailable?[name]?.hasRegistered == true
+                || $0.tree.reserved.covers(name, includingRetained: includingRemoved)
+        }
     }
 
     // MARK: Negative responses that the recovery of an instance would change

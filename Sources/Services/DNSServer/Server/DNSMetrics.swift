@@ -49,6 +49,14 @@ enum DNSMetrics {
                 "Reserved names that were released in less than an hour because their namespace had too many.",
                 dns.view.retainedNames.evictions),
             .gauge(
+                "regdns_dns_departed_names",
+                "Names that have a short negative TTL because their service's last instance was recently removed.",
+                dns.view.departedNames.count),
+            .counter(
+                "regdns_dns_departed_service_evictions_total",
+                "Removed services that lost their short negative TTL early because their namespace had too many.",
+                dns.view.departedNames.evictions),
+            .gauge(
                 "regdns_dns_policies", "Routing policies in the namespaces that have a DNS domain.",
                 dns.view.policyCounts.policies),
             .gauge(

@@ -104,7 +104,9 @@ package final class DNSView: RegistryObserver, Sendable {
                 tree: ViewTree(
                     entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults,
                     retainedNames: retainedNames),
-                unavailable: isReplica ? nil : UnavailableNames.Index(unavailableNames), clock: clock))
+                unavailable: isReplica
+                    ? nil : UnavailableNames.Index(unavailableNames, departedNames: max(1, retainedNames / 8)),
+                clock: clock))
     }
 
     private static func names(of domains: Domains, _ table: NameTable) -> FixedNames {
@@ -330,6 +332,11 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The names that are reserved without instances, and how many were released early because of the limit.
     package var retainedNames: (count: Int, evictions: Int) {
         state.withLock { ($0.tree.reserved.retainedCount, $0.tree.reserved.evictions) }
+    }
+
+    /// The names of removed services that have a short negative TTL, and how many services lost it to the limit.
+    package var departedNames: (count: Int, evictions: Int) {
+        state.withLock { ($0.unavailable?.departed.nameCount ?? 0, $0.unavailable?.departed.evictions ?? 0) }
     }
 
     /// Expires reserved names, and frees responses and zones that no reader can see. The server calls it every second.

@@ -2,8 +2,9 @@ import DNSWire
 import RegistryStore
 import Synchronization
 
-/// The names that would return an instance if it were not failing or drained. Negative responses for them get a short
-/// TTL, so that resolvers notice a recovery quickly. Readers use the table lock-free.
+/// The names that would return an instance if it were not failing or drained, or if a service's last instance had not
+/// just been removed. Negative responses for them get a short TTL, so that resolvers notice a recovery quickly. Readers
+/// use the table lock-free.
 package final class UnavailableNames: Sendable {
     /// The longest TTL of a negative response for such a name, in seconds.
     package static let maxNegativeTTL: UInt32 = 5
@@ -28,6 +29,8 @@ package final class UnavailableNames: Sendable {
         private var ipv6: Int32 = 0
         /// Those with a TXT or MX record, or with a host name, which is an alias for any type.
         private var other: Int32 = 0
+        /// Those that have been removed.
+        fileprivate var departed: Int32 = 0
 
         init() {}
 
@@ -41,6 +44,9 @@ package final class UnavailableNames: Sendable {
             }
             if registration.mail || !registration.text.isEmpty { other = 1 }
         }
+
+        /// Whether any of the instances is still registered.
+        var hasRegistered: Bool { all > departed }
 
         /// Whether an unavailable instance may have records of a type.
         func has(_ type: RRType) -> Bool {
@@ -59,6 +65,7 @@ package final class UnavailableNames: Sendable {
             ipv4 += sign * counts.ipv4
             ipv6 += sign * counts.ipv6
             other += sign * counts.other
+            departed += sign * counts.departed
             return before != (all > 0, ipv4 > 0, ipv6 > 0, other > 0)
         }
     }
@@ -70,8 +77,13 @@ package final class UnavailableNames: Sendable {
         private var counts: [UInt: Counts] = [:]
         /// The view's change count after the last change that affected a negative TTL.
         private(set) var lastChange: UInt64 = 0
+        private(set) var departed: DepartedServices
 
-        init(_ names: UnavailableNames) { self.names = names }
+        /// - Parameter departedNames: The limit on each tenant's names of removed instances.
+        init(_ names: UnavailableNames, departedNames: Int) {
+            self.names = names
+            departed = DepartedServices(limit: departedNames)
+        }
 
         subscript(name: [UInt8]) -> Counts? { names.table.find(name).flatMap { counts[$0.address] } }
 
@@ -82,15 +94,51 @@ package final class UnavailableNames: Sendable {
         ///
         /// - Parameter staysServed: Whether the entry resolves as before, as it does while its service is failing open.
         ///   The tree's responses then stay valid.
-        mutating func apply(_ named: NamedChange, staysServed: Bool, _ tree: inout ViewTree, _ zones: ZoneTable) -> Bool
-        {
+        mutating func apply(
+            _ named: NamedChange, staysServed: Bool, _ tree: inout ViewTree, _ zones: ZoneTable, now: () -> Int64
+        ) -> Bool {
             let previous: Entry? = named.change.previous.flatMap { $0.isUnavailable ? $0 : nil }
             let current: Entry? = named.change.current.flatMap { $0.isUnavailable ? $0 : nil }
             guard previous == nil || current == nil || !named.hasSameRecords else { return false }
             var changed: [[UInt8]] = []
             // Add first, so that the names which both entries have stay in the table.
+            if let removed = named.change.previous, named.released.contains(where: { !tree.reserved.isHeld($0) }) {
+                changed += depart(removed, &tree, now: now())
+            }
             if let current { changed += count(current, sign: 1, &tree) }
             if let previous { changed += count(previous, sign: -1, &tree) }
+            return dropResponses(at: changed, staysServed: staysServed, &tree, zones)
+        }
+
+        /// Stops counting up to `count` removed instances. Returns whether that affects a negative TTL, or nil if none
+        /// was due.
+        mutating func expire(now: Int64, count: Int, _ tree: inout ViewTree, _ zones: ZoneTable) -> Bool? {
+            let expired: [DepartedServices.Departure] = departed.expire(now: now, count: count)
+            guard !expired.isEmpty else { return nil }
+            let changed: [[UInt8]] = expired.flatMap { self.count($0.counts, at: $0.names, sign: -1, &tree) }
+            return dropResponses(at: changed, staysServed: false, &tree, zones)
+        }
+
+        /// Counts a service's last instance after its removal, and returns the names whose negative TTLs may have
+        /// changed.
+        private mutating func depart(_ entry: Entry, _ tree: inout ViewTree, now: Int64) -> [[UInt8]] {
+            let (entryNames, derivedNames) = (tree.entryNames, tree.derivedNames)
+            guard let registration: Registration = entry.registration,
+                let tenant: Int = entryNames.domains.number(of: entry.namespace)
+            else { return [] }
+            let added = departed.add(of: tenant, now: now) {
+                var own: Counts = Counts(of: registration)
+                own.departed = 1
+                return .init(names: Array(Self.queryNames(of: entry, entryNames, derivedNames)), counts: own, time: now)
+            }
+            guard let (new, evicted) = added else { return [] }
+            return count(new.counts, at: new.names, sign: 1, &tree)
+                + evicted.flatMap { count($0.counts, at: $0.names, sign: -1, &tree) }
+        }
+
+        private mutating func dropResponses(
+            at changed: [[UInt8]], staysServed: Bool, _ tree: inout ViewTree, _ zones: ZoneTable
+        ) -> Bool {
             for name in changed {
                 if !staysServed { tree.table.find(name)?.dropAnswers(&tree.retired, tree.epochs) }
                 let zone: ServedZone? = zones.zone(containing: name, tree.table)
@@ -104,9 +152,15 @@ package final class UnavailableNames: Sendable {
         /// Counts an entry at each of its names, and returns those whose negative TTLs may have changed.
         private mutating func count(_ entry: Entry, sign: Int32, _ tree: inout ViewTree) -> [[UInt8]] {
             guard let registration: Registration = entry.registration else { return [] }
-            let own: Counts = Counts(of: registration)
+            let names: Set<[UInt8]> = Self.queryNames(of: entry, tree.entryNames, tree.derivedNames)
+            return count(Counts(of: registration), at: names, sign: sign, &tree)
+        }
+
+        private mutating func count(
+            _ own: Counts, at queryNames: some Sequence<[UInt8]>, sign: Int32, _ tree: inout ViewTree
+        ) -> [[UInt8]] {
             var changed: [[UInt8]] = []
-            for name in Self.queryNames(of: entry, tree.entryNames, tree.derivedNames) {
+            for name in queryNames {
                 let node: NameNode = names.table.find(name) ?? insert(name, &tree)
                 if counts[node.address, default: Counts()].add(own, sign: sign) { changed.append(name) }
                 guard counts[node.address]?.has(.any) != true else { continue }

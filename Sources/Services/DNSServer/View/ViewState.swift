@@ -150,7 +150,8 @@ package struct ViewState {
         let isVisible = named.affectsPolicies ? applyPolicyChange(named) : applyRecords(named)
         noteForFailOpen(named.change)
         let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true
-        return unavailable?.apply(named, staysServed: staysServed, &tree, zones) == true || isVisible
+        let now = clock.monotonicMilliseconds
+        return unavailable?.apply(named, staysServed: staysServed, &tree, zones, now: now) == true || isVisible
     }
 
     private mutating func apply(_ change: DynamicChange) -> Bool {
@@ -207,9 +208,9 @@ package struct ViewState {
     ///
     /// - Returns: whether any response changes; nil if nothing was due.
     mutating func expireSomeReservations(now: Int64) -> Bool? {
-        guard let names = tree.reserved.expire(now: now, count: Self.removalsPerLock) else { return nil }
         tree.upcomingChange = changes &+ 1
-        return tree.reservationsDidChange(names)
+        if let isVisible = unavailable?.expire(now: now, count: Self.removalsPerLock, &tree, zones) { return isVisible }
+        return tree.reserved.expire(now: now, count: Self.removalsPerLock).map { tree.reservationsDidChange($0) }
     }
 
     /// Replaces an entry whose records are unchanged. Its cached responses survive unless the lease changed.
