@@ -11,6 +11,7 @@ final class ScriptedRegistry: Sendable {
     struct Request: Sendable {
         let line: String
         let body: JSONValue?
+        var authorization: String?
     }
 
     struct Answer: Sendable {
@@ -47,6 +48,7 @@ final class ScriptedRegistry: Sendable {
         typealias InboundIn = HTTPServerRequestPart
         typealias OutboundOut = HTTPServerResponsePart
         private var line = ""
+        private var authorization: String?
         private var body: [UInt8] = []
         private let answer: @Sendable (Request) async -> Answer?
 
@@ -54,10 +56,12 @@ final class ScriptedRegistry: Sendable {
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             switch unwrapInboundIn(data) {
-            case .head(let head): (line, body) = ("\(head.method.rawValue) \(head.uri.prefix { $0 != "?" })", [])
+            case .head(let head):
+                authorization = head.headers.first(name: "Authorization")
+                (line, body) = ("\(head.method.rawValue) \(head.uri.prefix { $0 != "?" })", [])
             case .body(let piece): body += piece.readableBytesView
             case .end:
-                let request = Request(line: line, body: try? JSONValue.parse(body))
+                let request = Request(line: line, body: try? JSONValue.parse(body), authorization: authorization)
                 let (answer, channel) = (answer, context.channel)
                 Task {
                     guard let reply = await answer(request) else { return }

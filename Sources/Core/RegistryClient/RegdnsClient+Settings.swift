@@ -6,6 +6,9 @@ extension RegdnsClient {
         /// The namespace to use with the operator token; nil selects the token's own namespace, or `default` for the
         /// operator token. With any other token, the server rejects a namespace that is not the token's own.
         public var namespace: String?
+        /// Returns the current token. It is called after a server has rejected the previous one, and never twice at
+        /// once. If the token differs, the request is repeated with it. It must not use this client.
+        public var renewToken: (@Sendable () async throws -> String)?
         /// The certificates for `https` servers.
         public var certificates = Certificates()
         /// The timeout for a request, from connecting to the end of the response. It is capped at five seconds while

@@ -54,9 +54,10 @@ public struct RegdnsClient: Sendable {
         }
         // Set up TLS only if it is needed, because loading the system trust store is slow.
         let tls = addresses.contains { $0.origin.isSecure } ? try settings.certificates.clientTLS() : nil
+        let bearer = BearerToken(token, renewedBy: settings.renewToken)
         let links = addresses.map {
             ServerLink(
-                $0, token: token, namespace: settings.namespace, tls: tls, deadline: settings.timeout,
+                $0, token: bearer, namespace: settings.namespace, tls: tls, deadline: settings.timeout,
                 connections: settings.maxConnections)
         }
         guard let first = links.first else {

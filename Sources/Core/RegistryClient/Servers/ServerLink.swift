@@ -11,21 +11,20 @@ package struct ServerLink: Sendable {
     /// The namespace that every request selects with the `X-Regdns-Namespace` header. Nil sends no header.
     package var namespace: String?
 
-    private let token: String?
+    private let token: BearerToken
     /// The `User-Agent` header.
     private let name: String
     private let agent: HTTPAgent
     private let connectionSlots: AsyncSemaphore
 
     /// - Parameters:
-    ///   - token: The bearer token, if any.
     ///   - namespace: The value for `X-Regdns-Namespace`, if any. Validate it with `isNamespace`.
     ///   - tls: The TLS configuration for an `https` server.
     ///   - connections: The limit on concurrent requests and pooled connections; further requests wait. 0 means no
     ///     limit and a new connection per request.
     ///   - name: The `User-Agent` header.
     package init(
-        _ address: ServerAddress, token: String?, namespace: String? = nil, tls: ClientTLS?, deadline: Duration,
+        _ address: ServerAddress, token: BearerToken, namespace: String? = nil, tls: ClientTLS?, deadline: Duration,
         connections: Int, name: String = "regdns-client"
     ) {
         self.address = address
@@ -60,7 +59,14 @@ package struct ServerLink: Sendable {
     package func send(
         _ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil, type: String = "application/json"
     ) async throws(RegdnsError) -> HTTPReply {
-        var request = request(method, path, body: body, type: type)
+        let sent: String? = token.current
+        let reply: HTTPReply = try await send(request(method, path, token: sent, body: body, type: type))
+        guard reply.status == 401, try await renewToken(after: sent) else { return reply }
+        return try await send(request(method, path, token: token.current, body: body, type: type))
+    }
+
+    private func send(_ request: HTTPRequest) async throws(RegdnsError) -> HTTPReply {
+        var request = request
         request.isRepeatable = true
         request.timeouts = HTTPTimeouts(head: nil, read: nil, total: deadline)
         let finalRequest = request
@@ -82,7 +88,22 @@ package struct ServerLink: Sendable {
     package func open(
         _ path: String, headers: HTTPHeaders, readTimeout: Duration
     ) async throws(RegdnsError) -> (HTTPResponseHead, HTTPBody) {
-        var request = request(.GET, path)
+        let sent: String? = token.current
+        let (head, body) = try await open(request(.GET, path, token: sent), headers: headers, readTimeout: readTimeout)
+        do throws(RegdnsError) {
+            guard head.status == .unauthorized, try await renewToken(after: sent) else { return (head, body) }
+        } catch {
+            body.finish()
+            throw error
+        }
+        body.finish()
+        return try await open(request(.GET, path, token: token.current), headers: headers, readTimeout: readTimeout)
+    }
+
+    private func open(
+        _ request: HTTPRequest, headers: HTTPHeaders, readTimeout: Duration
+    ) async throws(RegdnsError) -> (HTTPResponseHead, HTTPBody) {
+        var request = request
         request.headers.add(contentsOf: headers)
         request.timeouts = HTTPTimeouts(head: deadline, read: readTimeout)
         let response: (head: HTTPResponseHead, body: HTTPBody)
@@ -100,8 +121,14 @@ package struct ServerLink: Sendable {
         return (response.head, response.body)
     }
 
+    private func renewToken(after rejected: String?) async throws(RegdnsError) -> Bool {
+        try await token.renew(after: rejected) {
+            failure(.unauthorized, "rejected the token, which could not be renewed: \($0)", status: 401)
+        }
+    }
+
     private func request(
-        _ method: HTTPMethod, _ path: String, body: [UInt8]? = nil, type: String = "application/json"
+        _ method: HTTPMethod, _ path: String, token: String?, body: [UInt8]? = nil, type: String = "application/json"
     ) -> HTTPRequest {
         var request = HTTPRequest(method, address.prefix + path, headers: ["User-Agent": name], body: body)
         if let token { request.credentials.add(name: "Authorization", value: "Bearer \(token)") }

@@ -1,7 +1,8 @@
 package import ArgumentParser
 import Basics
+import FoundationEssentials
 import HTTPClient
-import RegistryClient
+package import RegistryClient
 import ServerRuntime
 package import Settings
 
@@ -18,7 +19,9 @@ package struct ClientOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Bearer token (environment: \(ClientVariables.token)).", valueName: "TOKEN"))
     package var token: String?
 
-    @Option(help: ArgumentHelp("Read the bearer token from a file.", valueName: "FILE"), completion: .file())
+    @Option(
+        help: ArgumentHelp("Read the bearer token from a file, and again when a server rejects it.", valueName: "FILE"),
+        completion: .file())
     package var tokenFile: String?
 
     @Option(
@@ -83,7 +86,8 @@ package struct ClientOptions: ParsableArguments {
                 remedy: "add the operator token with --token-file")
         }
         let api = try APIClient(
-            servers: urls, token: bearer, certificates: try .ofClient(authorities: cacert, certificate: cert, key: key))
+            servers: urls, token: bearer, certificates: try .ofClient(authorities: cacert, certificate: cert, key: key),
+            renewToken: tokenRenewer)
         return token == nil ? api : api.selecting(namespace: namespace)
     }
 
@@ -108,6 +112,29 @@ package struct ClientOptions: ParsableArguments {
             throw UserError(
                 what: "--token-file", why: "cannot be combined with --token", remedy: "use only one of them")
         }
+        return try Self.token(inFile: tokenFile)
+    }
+
+    /// Nil unless the token is in a file that can be read twice, unlike a pipe.
+    private var tokenRenewer: BearerToken.Renewer? {
+        guard let tokenFile else { return nil }
+        let target: String = URL(filePath: tokenFile).resolvingSymlinksInPath().path
+        let type = (try? FileManager.default.attributesOfItem(atPath: target))?[.type] as? FileAttributeType
+        guard type == .typeRegular else { return nil }
+        return {
+            do throws(UserError) {
+                return try Self.token(inFile: tokenFile)
+            } catch {
+                throw RenewalFailure(description: error.summary)
+            }
+        }
+    }
+
+    private struct RenewalFailure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    private static func token(inFile tokenFile: String) throws(UserError) -> String {
         let text = String(decoding: try SecretFile(location: "--token-file", path: tokenFile).read(), as: UTF8.self)
         guard ServerLink.isToken(text) else {
             throw UserError(
@@ -144,13 +171,17 @@ extension APIClient {
     /// - Parameters:
     ///   - token: The bearer token, or nil to send none.
     ///   - certificates: The TLS files used for `https` servers.
-    package init(servers: [ServerURL], token: String?, certificates: CertificateFiles) throws(UserError) {
+    ///   - renewToken: See `RegdnsClient.Settings.renewToken`.
+    package init(
+        servers: [ServerURL], token: String?, certificates: CertificateFiles, renewToken: BearerToken.Renewer? = nil
+    ) throws(UserError) {
         if let token, !ServerLink.isToken(token) {
             throw UserError(what: "--token", why: "is not a valid token", remedy: "use a single line of ASCII text")
         }
         // Load the certificates only if needed, because the system's CA bundle is large.
         let tls = servers.contains { $0.origin.isSecure } ? try certificates.clientTLS() : nil
-        let clients = servers.map { ServerClient(server: $0, token: token, tls: tls) }
+        let bearer = BearerToken(token, renewedBy: renewToken)
+        let clients = servers.map { ServerClient(server: $0, sharing: bearer, tls: tls) }
         guard let first = clients.first else {
             throw UserError(
                 what: "--server", why: "no server is given", remedy: "use a URL such as \(ServerURL.defaultText)")

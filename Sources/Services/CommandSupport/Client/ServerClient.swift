@@ -6,8 +6,7 @@ import TLS
 /// The address, credentials and timeout for the requests to one server.
 package struct ServerClient: Sendable {
     package var server: ServerURL
-    /// The bearer token, or nil to send none.
-    let token: String?
+    let token: BearerToken
     /// The TLS configuration for an `https` server.
     var tls: ClientTLS?
     /// The timeout for a whole request, from connecting to the last byte of the response.
@@ -15,6 +14,17 @@ package struct ServerClient: Sendable {
 
     /// The namespace that requests select with a header. Nil uses the token's own namespace.
     package var namespace: String?
+
+    /// - Parameter token: The bearer token, or nil to send none.
+    init(server: ServerURL, token: String?, tls: ClientTLS? = nil) {
+        self.init(server: server, sharing: BearerToken(token), tls: tls)
+    }
+
+    init(server: ServerURL, sharing token: BearerToken, tls: ClientTLS?) {
+        self.server = server
+        self.token = token
+        self.tls = tls
+    }
 
     package var link: ServerLink { link(connections: 0) }
 
