@@ -60,6 +60,7 @@ struct RegdnsCommand: AsyncParsableCommand {
 @main
 enum Main {
     static func main() async {
+        ProgramStarter.runIfRequested(by: CommandLine.arguments)
         ProgramWatchdog.runIfRequested(by: CommandLine.arguments)
         do throws(UserError) {
             let arguments = try arguments(CommandLine.arguments)

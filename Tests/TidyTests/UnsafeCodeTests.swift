@@ -51,6 +51,7 @@ struct UnsafeCodeTests {
         "ProvidedResponses.swift",
         "ProcessLimits.swift",
         "ProgramLauncher.swift",
+        "ProgramStarter.swift",
         "QueryRecorder.swift",
         "RawBlock.swift",
         "RawSpan+UnsafeLoads.swift",

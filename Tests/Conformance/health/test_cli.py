@@ -396,7 +396,7 @@ class Run(CommandTest):
         self.assertEqual(result.stdout.split(), ["in", "red", "--help", "0", "1", "2"])
         self.assertIn("problem\n", result.stderr)
 
-    def test_the_program_starts_with_default_signals(self):
+    def test_the_program_starts_with_the_inherited_ignored_signals_and_none_blocked(self):
         def disable_signals():
             signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
             for number in (signal.SIGINT, signal.SIGHUP, signal.SIGCHLD):
@@ -404,7 +404,7 @@ class Run(CommandTest):
 
         program = ("grep", "-E", "^Sig(Blk|Ign)", "/proc/self/status")
         result = self.regdns(self.server(), "run", "web", "10.0.0.1:80", "--", *program, preexec_fn=disable_signals)
-        self.assertEqual(result.stdout.split(), ["SigBlk:", "0" * 16, "SigIgn:", "0" * 16])
+        self.assertEqual(result.stdout.split(), ["SigBlk:", "0" * 16, "SigIgn:", "0" * 15 + "3"])
 
     def test_the_program_can_read_the_terminal(self):
         controller, terminal = pty.openpty()

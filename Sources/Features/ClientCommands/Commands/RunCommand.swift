@@ -4,6 +4,7 @@ import CommandSupport
 import Glibc
 import RegistryClient
 import Settings
+import UnixSignals
 
 /// `regdns run`: starts a program and registers it while it runs.
 struct RunCommand: AsyncParsableCommand {
@@ -12,9 +13,10 @@ struct RunCommand: AsyncParsableCommand {
         usage: "regdns run [<options>] <SERVICE> <ENDPOINT> -- <COMMAND> ...",
         discussion: CommandHelp.discussion(
             """
-            On SIGTERM or SIGINT, the command deregisters the instance, waits until cached DNS responses have expired \
-            (--ttl), and then stops the program. A second signal skips the wait, and a third kills the program. \
-            SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on.
+            On SIGTERM, SIGINT or --stop-signal, the command deregisters the instance, waits until cached DNS \
+            responses have expired (--ttl), and then stops the program. A second signal skips the wait, and a third \
+            kills the program. SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on. Signals that were \
+            ignored, as under nohup, stay ignored in the program.
 
             The program keeps running while the registry is unreachable. Add a check, so that the instance resolves \
             only once the program is ready. If the server rejects the first registration, the command stops the \
@@ -24,9 +26,9 @@ struct RunCommand: AsyncParsableCommand {
             If another service or endpoint takes the ID, the command reports that, and registers again once the ID is \
             free.
 
-            The program runs in its own process group. If standard input is a terminal, it shares this command's \
-            group instead, and Ctrl-C reaches it directly, without the wait. If this command is killed, the program \
-            gets SIGTERM, and SIGKILL after --stop-timeout. So does the rest of its group, if it has its own.
+            The program runs in its own process group, which is stopped with it. If standard input is a terminal, \
+            that group gets it, so Ctrl-C reaches the program directly, without the wait. If this command is killed, \
+            the group gets --stop-signal, and SIGKILL after --stop-timeout.
 
             The exit status is the program's, or 128 plus the signal that killed it. It is 127 if the program is not \
             found, and 126 if it cannot be started.
@@ -48,9 +50,12 @@ struct RunCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("How long DNS responses may be cached; at least 1.", valueName: "SECONDS"))
     var ttl = "5"
 
+    @Option(help: ArgumentHelp("The signal that stops the program, such as QUIT for nginx.", valueName: "SIGNAL"))
+    var stopSignal: String = "TERM"
+
     @Option(
         help: ArgumentHelp(
-            "How long the program may take to exit after SIGTERM before it is killed.", valueName: "DURATION"))
+            "How long the program may take to exit after that signal before it is killed.", valueName: "DURATION"))
     var stopTimeout = "10s"
 
     @OptionGroup(title: "Health checks") var checks: CheckOptions
@@ -64,6 +69,7 @@ struct RunCommand: AsyncParsableCommand {
                 what: "--stop-timeout", why: "\(PlainText.quoted(stopTimeout)) is not a duration",
                 remedy: "use a value such as 10s or 1m")
         }
+        let stopSignal = try UnixSignal(stopSignal: stopSignal)
         guard !command.isEmpty else {
             throw UserError(
                 what: "command line", why: "names no program to run",
@@ -75,10 +81,10 @@ struct RunCommand: AsyncParsableCommand {
                 remedy: "remove the option")
         }
         // Created before the client, whose connections the program must not inherit.
-        let launcher = ProgramLauncher(command)
+        let launcher = ProgramLauncher(argumentCount: command.count)
         var supervisor = ProgramSupervisor(
             launcher: launcher, instance: instance, client: try client.api().http.client, namespace: client.namespace,
-            stopTimeout: stopTimeout)
+            stopSignal: stopSignal, stopTimeout: stopTimeout)
         Glibc.exit(await supervisor.run())
     }
 

@@ -4,8 +4,8 @@ import FoundationEssentials
 @preconcurrency @unsafe import Glibc
 import Settings
 
-/// Starts the program of `regdns run` as a shell would: found on `PATH`, with this process's environment and inherited
-/// file descriptors, default signal dispositions and an empty signal mask.
+/// Starts the program of `regdns run` as a shell would: found on `PATH`, with the environment, file descriptors
+/// and ignored signals that this process inherited, and an empty signal mask.
 struct ProgramLauncher: Sendable {
     /// Why a program cannot start.
     struct LaunchError: Error {
@@ -26,27 +26,31 @@ struct ProgramLauncher: Sendable {
     }
 
     /// The program followed by its arguments.
-    private let command: [String]
+    private let command: [[UInt8]]
     /// The descriptors that were open before this process opened its own, such as sockets from a service manager.
     private let inheritedDescriptors = Self.openDescriptors()
+    private let ignoredSignals: [Int32] = ProgramStarter.currentlyIgnoredSignals()
 
-    init(_ command: [String]) { self.command = command }
+    /// - Parameter argumentCount: How many of this process's last arguments are the command.
+    init(argumentCount: Int) { command = ProgramStarter.lastArguments(argumentCount) }
 
-    private var program: String { command.first ?? "" }
+    private var program: String { String(decoding: command.first ?? [], as: UTF8.self) }
 
     /// Returns the path of the executable.
-    func locate() throws(LaunchError) -> String {
+    func locate() throws(LaunchError) -> [UInt8] {
         let searchPath = ProcessEnvironment.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin"
         let directories = searchPath.split(separator: ":", omittingEmptySubsequences: false)
-        let candidates =
-            program.isEmpty || program.contains("/")
-            ? [program] : directories.map { "\($0.isEmpty ? "." : $0)/\(program)" }
+        let name: [UInt8] = command.first ?? []
+        let candidates: [[UInt8]] =
+            name.isEmpty || name.contains(UInt8(ascii: "/"))
+            ? [name] : directories.map { Array("\($0.isEmpty ? "." : $0)/".utf8) + name }
         var code = ENOENT
         for path in candidates {
             var info = stat()
-            // SAFETY: both calls read `path` and write `info` only while they run.
-            guard unsafe stat(path, &info) == 0 else { continue }
-            if info.st_mode & S_IFMT == S_IFREG, unsafe access(path, X_OK) == 0 { return path }
+            let text: [CChar] = Self.cString(path)
+            // SAFETY: both calls read `text` and write `info` only while they run.
+            guard unsafe stat(text, &info) == 0 else { continue }
+            if info.st_mode & S_IFMT == S_IFREG, unsafe access(text, X_OK) == 0 { return path }
             code = EACCES
         }
         throw LaunchError(program: program, code: code)
@@ -55,17 +59,21 @@ struct ProgramLauncher: Sendable {
     /// Starts the program.
     ///
     /// It gets its own process group, so that a signal to this process's group does not stop it before the instance is
-    /// deregistered. If standard input is a terminal, it stays in the foreground group instead, to be able to read it.
+    /// deregistered. If this process is in the foreground of the terminal on standard input, that group replaces it.
     ///
     /// - Parameter watchdog: Stops the program within `stopTimeout` if this process dies.
-    func launch(watchedBy watchdog: ProgramWatchdog?, stopTimeout: Duration) throws(LaunchError) -> ChildProgram {
-        let hasOwnGroup = isatty(STDIN_FILENO) != 1
+    func launch(
+        watchedBy watchdog: ProgramWatchdog?, stopSignal: Int32, stopTimeout: Duration
+    ) throws(LaunchError) -> ChildProgram {
+        // A script's background commands ignore SIGINT and SIGQUIT, which would defeat such a stop signal.
+        let starter = ProgramStarter(
+            ignoredSignals: ignoredSignals.filter { $0 != stopSignal }, takesTerminal: ProgramTerminal.isInForeground)
         let pid: pid_t = try Self.spawn(
-            try locate(), command, hasOwnGroup: hasOwnGroup,
+            program, starter.arguments(path: try locate(), command: command),
             closing: Self.openDescriptors().subtracting(inheritedDescriptors))
-        let child = ChildProgram(pid: pid, hasOwnGroup: hasOwnGroup)
+        let child = ChildProgram(pid: pid)
         if let watchdog {
-            let message: String = ProgramWatchdog.message(child, stopTimeout: stopTimeout)
+            let message: String = ProgramWatchdog.message(child, stopSignal: stopSignal, stopTimeout: stopTimeout)
             // SAFETY: the call reads the string's bytes only while it runs. The pipe is empty, so it writes them all.
             _ = unsafe write(watchdog.pipe, message, message.utf8.count)
         }
@@ -80,7 +88,7 @@ struct ProgramLauncher: Sendable {
         defer { close(ends[0]) }
         do throws(LaunchError) {
             let pid: pid_t = try Self.spawn(
-                "/proc/self/exe", [ProgramWatchdog.processName], hasOwnGroup: true, blocksSignals: true, input: ends[0],
+                ProgramWatchdog.processName, [Array(ProgramWatchdog.processName.utf8)], input: ends[0],
                 closing: Self.openDescriptors().subtracting([STDIN_FILENO, STDERR_FILENO]))
             return ProgramWatchdog(pid: pid, pipe: ends[1])
         } catch {
@@ -89,10 +97,13 @@ struct ProgramLauncher: Sendable {
         }
     }
 
-    /// - Parameter input: The descriptor that replaces standard input, if any.
+    /// Starts another regdns process in a group of its own, with all signals blocked.
+    ///
+    /// - Parameters:
+    ///   - name: The subject of an error.
+    ///   - input: The descriptor that replaces standard input, if any.
     private static func spawn(
-        _ path: String, _ command: [String], hasOwnGroup: Bool, blocksSignals: Bool = false, input: Int32? = nil,
-        closing descriptors: Set<Int32>
+        _ name: String, _ command: [[UInt8]], input: Int32? = nil, closing descriptors: Set<Int32>
     ) throws(LaunchError) -> pid_t {
         // An inherited SIG_IGN would make the kernel discard the exit status.
         signal(SIGCHLD, SIG_DFL)
@@ -100,7 +111,7 @@ struct ProgramLauncher: Sendable {
         // returned, and it keeps none. The argument list ends with nil.
         var attributes = posix_spawnattr_t()
         var actions = unsafe posix_spawn_file_actions_t()
-        let arguments: [UnsafeMutablePointer<CChar>?] = unsafe command.map { unsafe strdup($0) } + [nil]
+        let arguments: [UnsafeMutablePointer<CChar>?] = unsafe command.map { unsafe strdup(cString($0)) } + [nil]
         unsafe posix_spawnattr_init(&attributes)
         unsafe posix_spawn_file_actions_init(&actions)
         defer {
@@ -109,22 +120,24 @@ struct ProgramLauncher: Sendable {
             for index in command.indices { unsafe free(arguments[index]) }
         }
         var (blocked, allSignals) = (sigset_t(), sigset_t())
-        if blocksSignals { unsafe sigfillset(&blocked) }
+        unsafe sigfillset(&blocked)
         // `sigfillset` omits the two signals that glibc reserves, which the program would then start with ignored.
         unsafe memset(&allSignals, 0xff, MemoryLayout<sigset_t>.size)
         unsafe posix_spawnattr_setsigmask(&attributes, &blocked)
         unsafe posix_spawnattr_setsigdefault(&attributes, &allSignals)
-        let flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | (hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0)
+        let flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP
         unsafe posix_spawnattr_setflags(&attributes, Int16(flags))
         if let input { unsafe posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO) }
         for descriptor in descriptors {
             unsafe posix_spawn_file_actions_addclose(&actions, descriptor)
         }
         var pid: pid_t = 0
-        let code = unsafe posix_spawn(&pid, path, &actions, &attributes, arguments, __environ)
-        guard code == 0 else { throw LaunchError(program: command.first ?? "", code: code) }
+        let code = unsafe posix_spawn(&pid, "/proc/self/exe", &actions, &attributes, arguments, __environ)
+        guard code == 0 else { throw LaunchError(program: name, code: code) }
         return pid
     }
+
+    private static func cString(_ bytes: [UInt8]) -> [CChar] { bytes.map { CChar(truncatingIfNeeded: $0) } + [0] }
 
     private static func openDescriptors() -> Set<Int32> {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")) ?? []

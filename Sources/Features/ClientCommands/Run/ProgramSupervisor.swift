@@ -13,9 +13,9 @@ struct ProgramSupervisor {
         case running
         /// Deregistering, and then waiting for cached DNS responses to expire.
         case draining
-        /// The program has been sent SIGTERM.
+        /// The program has been sent the stop signal.
         case stopping
-        /// The program has exited after SIGTERM, but other processes of its group may still be running.
+        /// The program has exited after that, but other processes of its group may still be running.
         case stoppingGroup(status: Int32)
         /// The program has exited or will not start. Only the deregistration remains.
         case exiting(status: Int32)
@@ -36,6 +36,7 @@ struct ProgramSupervisor {
     private let client: RegdnsClient
     /// The value of `--namespace`, which suggested commands repeat.
     private let namespace: String?
+    private let stopSignal: UnixSignal
     private let stopTimeout: Duration
     /// Unbounded, because no event may be lost and the loop handles each one without waiting.
     private let events = AsyncStream<Event>.makeStream()
@@ -54,17 +55,16 @@ struct ProgramSupervisor {
 
     /// How long a registry that does not respond may delay the start of the program.
     private static let maxStartDelay = Duration.seconds(3)
-    private static let stopSignals: [UnixSignal] = [.sigterm, .sigint]
-    private static let forwardedSignals: [UnixSignal] = [.sighup, .sigquit, .sigusr1, .sigusr2, .sigwinch]
 
     init(
         launcher: ProgramLauncher, instance: NewInstance, client: RegdnsClient, namespace: String?,
-        stopTimeout: Duration
+        stopSignal: UnixSignal, stopTimeout: Duration
     ) {
         self.launcher = launcher
         self.instance = instance
         self.client = client
         self.namespace = namespace
+        self.stopSignal = stopSignal
         self.stopTimeout = stopTimeout
         name = instance.service
     }
@@ -73,6 +73,7 @@ struct ProgramSupervisor {
     mutating func run() async -> Int32 {
         // A closed standard error must not end this process and leave the program unsupervised.
         ProcessLimits.ignoreBrokenPipes()
+        ProgramTerminal.prepare()
         do throws(ProgramLauncher.LaunchError) {
             _ = try launcher.locate()
         } catch {
@@ -80,7 +81,7 @@ struct ProgramSupervisor {
             return error.exitStatus
         }
         let queue = events.continuation
-        let signals = await UnixSignalsSequence(trapping: Self.stopSignals + Self.forwardedSignals)
+        let signals = await UnixSignalsSequence(trapping: UnixSignal.ofRun)
         Task { for await signal in signals { queue.yield(.signal(signal)) } }
         let programRegistration = ProgramRegistration(instance: instance, client: client) {
             queue.yield(.registration($0))
@@ -96,7 +97,7 @@ struct ProgramSupervisor {
 
     private mutating func handle(_ event: Event) {
         switch (event, phase) {
-        case (.signal(let signal), _) where Self.stopSignals.contains(signal): handleStopSignal(signal)
+        case (.signal(let signal), _) where [.sigterm, .sigint, stopSignal].contains(signal): handleStopSignal(signal)
         case (.signal(let signal), _): program?.send(signal.rawValue)
         case (.registration(let event), _): handle(event)
         case (.registrationIsSlow, .registering): start()
@@ -105,19 +106,25 @@ struct ProgramSupervisor {
             notify("the program did not exit within \(DurationText.format(stopTimeout))", "killing it")
             killProgram()
         case (.programExited, .stopping):
-            // A wrapper script may have exited without passing SIGTERM on.
-            program?.sendToGroup(SIGTERM)
+            // A wrapper script may have exited without passing the signal on.
+            program?.sendToGroup(stopSignal.rawValue)
+            if let program { ProgramTerminal.reclaim(from: program) }
             phase = .stoppingGroup(status: program?.reap() ?? 0)
             handle(.groupIsDue)
-        case (.programExited, _): finish(status: program?.reap() ?? 0)
+        case (.programExited, _):
+            let hadTerminal: Bool = program.map(ProgramTerminal.reclaim) ?? false
+            let status: Int32 = program?.reap() ?? 0
+            // Ctrl-C reached only the program, and must also end a script that has called this command.
+            if hadTerminal, status == 128 + SIGINT, !hasReceivedStopSignal { kill(0, SIGINT) }
+            finish(status: status)
         case (.groupIsDue, .stoppingGroup(let status)):
             guard !hasSentKill, program?.hasSurvivors() == true else { return finish(status: status) }
-            schedule(.groupIsDue, after: .milliseconds(20))
+            schedule(.groupIsDue, after: .milliseconds(50))
         case (.registrationIsSlow, _), (.ttlElapsed, _), (.stopTimedOut, _), (.groupIsDue, _): break
         }
     }
 
-    /// Each SIGTERM or SIGINT advances the shutdown by one step.
+    /// Each SIGTERM, SIGINT or stop signal advances the shutdown by one step.
     private mutating func handleStopSignal(_ signal: UnixSignal) {
         defer { hasReceivedStopSignal = true }
         switch phase {
@@ -128,8 +135,8 @@ struct ProgramSupervisor {
         case .draining: stopProgram()
         case .stopping, .stoppingGroup: killProgram()
         case .exiting:
-            // Ctrl-C reaches a program on a terminal too, and its exit may be noticed before the signal. Only a
-            // repeated signal therefore abandons the deregistration, which leaves the instance to its lease.
+            // The first signal may be the Ctrl-C that ended the program. Only a repeated one therefore abandons the
+            // deregistration, which leaves the instance to its lease.
             if hasReceivedStopSignal { hasRegistrationEnded = true }
         }
     }
@@ -171,7 +178,8 @@ struct ProgramSupervisor {
             notify(error.message.summary, "the program will keep running if this command is killed")
         }
         do throws(ProgramLauncher.LaunchError) {
-            let program = try launcher.launch(watchedBy: watchdog, stopTimeout: stopTimeout)
+            let program = try launcher.launch(
+                watchedBy: watchdog, stopSignal: stopSignal.rawValue, stopTimeout: stopTimeout)
             program.onExit { [queue = events.continuation] in queue.yield(.programExited) }
             (self.program, phase) = (program, .running)
         } catch {
@@ -182,7 +190,8 @@ struct ProgramSupervisor {
 
     private mutating func stopProgram() {
         phase = .stopping
-        program?.send(SIGTERM)
+        program?.send(stopSignal.rawValue)
+        program?.sendToGroup(SIGCONT)
         schedule(.stopTimedOut, after: stopTimeout)
     }
 
