@@ -69,7 +69,20 @@ struct AgentFailureTests {
         try await register(Self.checked)
         try await peerSees(.failed)
         try await peerSees(.alive)
+        #expect(peer.entry()?.isAnswered == false, "the agent may have newer results")
+        try await peerSees(.alive, after: AgentFailures.returnMilliseconds)
         #expect(peer.entry()?.isAnswered == true)
+    }
+
+    @Test("The successor does not mark a service again while the news of its agent's return may be on its way")
+    mutating func unmarked() async throws {
+        try await register(Self.checked)
+        try await peerSees(.failed)
+        try await heal()
+        try await peerSees(.failed)
+        #expect(peer.entry()?.isAnswered == true)
+        try await peerSees(.failed, after: AgentFailures.returnMilliseconds)
+        #expect(peer.entry()?.isAnswered == false)
     }
 
     @Test("A change of the membership is handled without waiting for the next interval")
@@ -81,7 +94,9 @@ struct AgentFailureTests {
         defer { supervisor.cancel() }
         for state in [MemberList.State.failed, .alive] {
             clock.advance(milliseconds: 10)
-            api.membership.update(MemberList(nodes: ["n1": state]), now: clock.registryClock.now)
+            var list = MemberList(nodes: ["n1": state])
+            if state == .alive { list.legacyNodes = ["n1"] }
+            api.membership.update(list, now: clock.registryClock.now)
             while peer.entry()?.isAnswered != (state == .alive) { try await Task.sleep(for: .milliseconds(1)) }
         }
     }

@@ -110,6 +110,19 @@ final class AgentHealingTests {
         #expect(self[2].entry()?.health == expected)
     }
 
+    @Test("The agent keeps its own result, even if it has never missed the writer")
+    func ownResult() async throws {
+        try await self[1].register(#"{"Name":"web","Check":{"TTL":"1h","Status":"passing"}}"#)
+        await step(1)
+        try self[3].merge(from: self[1])
+        show([3])
+        await step(3)
+        try await self[3].api.changes.clearFailure(of: "n1:web")
+        try await self[1].put("/v1/agent/check/fail/service:web")
+        try self[1].merge(from: self[3])
+        #expect(self[1].entry()?.isAnswered == false)
+    }
+
     @Test("The cut-off node accepts a correction, whichever peer it sees first")
     func converges() async throws {
         try await self[1].register(Self.service)

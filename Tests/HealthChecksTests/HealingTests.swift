@@ -87,6 +87,35 @@ struct HealingTests {
         #expect(try cluster.summary(at: 2) == "passing n2")
     }
 
+    @Test("A failure that a cut-off node only took over does not undo a recovery", arguments: [true, false])
+    func inheritedFailure(hasProbed: Bool) async throws {
+        let cluster = try await ClusterFixture(2)
+        try await cluster.probe([1: .refused, 2: .refused], times: 3)
+        cluster.show([2: .failed])
+        cluster.show([1: .failed])
+        try await cluster.sync([2])
+        if hasProbed { try await cluster.probe([2: .refused], times: 2, among: [2]) }
+        try await cluster.probe([1: .success], among: [1])
+        cluster.show()
+        try cluster.merge(from: 2, into: 1)
+        #expect(try cluster.summary() == "passing n1")
+    }
+
+    @Test("A node that holds its own failure back does not defend the pass that it has stored")
+    func heldFailure() async throws {
+        let cluster = try await ClusterFixture()
+        cluster.show([1: .failed])
+        cluster.show([2: .failed], to: [1])
+        try await cluster.probe([1: .refused], times: 2, among: [1])
+        try await cluster.sync([2, 3])
+        try await cluster.probe([2: .refused, 3: .refused], times: 3, among: [2, 3])
+        #expect(try cluster.summary() == "passing n1" && cluster[2].health().isFailing)
+        cluster.show([3: .failed], to: [1])
+        cluster.show()
+        try cluster.merge(from: 2, into: 1)
+        #expect(try cluster[1].health().isFailing)
+    }
+
     @Test("While no witness replies, a failure changes only this node's DNS responses", arguments: [true, false])
     func shortOutage(recovers: Bool) async throws {
         let cluster = try await ClusterFixture()
@@ -96,7 +125,9 @@ struct HealingTests {
         #expect(try cluster.summary() == "passing n1" && cluster[1].withheld == ["a"])
         try await cluster.sync()
         let outcome: ProbeOutcome = recovers ? .success : .refused
-        try await cluster.probe([2: outcome, 3: outcome])
+        try await cluster.probe([2: outcome])
+        #expect(try cluster.summary(at: 2) == "passing n1" && cluster[1].withheld == ["a"])
+        try await cluster.probe([1: outcome, 3: outcome])
         #expect(try cluster.summary(at: 2) == (recovers ? "passing n1" : "critical n1") && cluster[1].withheld.isEmpty)
     }
 
@@ -147,5 +178,27 @@ struct HealingTests {
         cluster.show()
         try cluster.merge(from: 2, into: 1)
         #expect(try cluster.summary() == (isReported ? "critical n2" : "passing n1"))
+    }
+
+    @Test("An expired report that a cut-off node brings back revives nothing, unlike the next one")
+    func expiredReport() async throws {
+        let cluster = try await ClusterFixture(2, check: MonitorFixture.ttl)
+        func report() async throws {
+            try await cluster[1].service.report(check: "ttl", of: "a", in: .default, state: .passing, output: "")
+            try await cluster.sync()
+        }
+        for _ in 0..<2 { try await report() }
+        cluster.show([2: .failed])
+        cluster.show([1: .failed])
+        cluster.clock.advance(milliseconds: 6_000)
+        for lease in cluster[2].registry.leases(ownedBy: "n1") { try cluster[2].registry.adopt(lease.id) }
+        cluster[1].registry.expireDue()
+        for node in 1...2 { try await cluster.sync([node]) }
+        #expect(try cluster.summary() == "critical n1" && cluster.summary(at: 2) == "passing n2")
+        cluster.show()
+        try await cluster.sync()
+        #expect(try cluster.recordCount == 1 && cluster.summary(at: 2) == "critical n1")
+        try await report()
+        #expect(try cluster.summary(at: 2) == "passing n1")
     }
 }

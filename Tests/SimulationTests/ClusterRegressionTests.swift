@@ -56,6 +56,16 @@ struct ClusterRegressionTests {
             "seed=27 \(noClients) checked=1 consul=true warmup=6000 chaos=61000 faults=isolate@30000+35000:2,0,0",
         "an outage is shorter than failure detection":
             "seed=4 \(noClients) checked=6 timing=lan faults=isolate@20000+4000:0,0,0",
+        "a cut-off node's copy has no deregistration lease": """
+        seed=7330 nodes=3 tick=50 latency=500 jitter=100 warmup=6000 chaos=40000 tombstones=86400 page=1024 \
+        queue=8388608 rate=65536 renewing=1 putting=0 permanent=0 granted=0 contested=0 lease=6000 actions=150 \
+        writers=7 preservation=4000 preservedmax=20000 checked=6 seeds=64 metadata=0 origins=4096 timing=local \
+        serf=false sealed=false disk=true varied=true consul=true \
+        faults=drift@0+46000:0,0,-184;offset@0+46000:0,0,10;offset@0+46000:1,0,-1707;\
+        isolate@6302+15398:2,0,0;cut@8984+7581:0,1,0;split@9100+12759:1,0,5;\
+        silence@13074+23767:2,0,0;ring@18407+10644:1,2,0;isolate@21653+19613:0,2,0;\
+        isolate@22206+1444:1,2,0;cut@23191+6735:1,0,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

@@ -2,8 +2,8 @@
 extension CheckResult {
     /// How much a result says about its instance, from least to most.
     enum Evidence: Comparable {
-        /// A healthy state that a node took over and has not probed yet.
-        case inherited
+        /// A state that its node has taken over, or cannot confirm at the moment.
+        case unverified
         /// A failure that a node concluded from silence while it was cut off.
         case inferred
         /// A response of the backend, a client's report, or silence that a connected node noticed.
@@ -36,7 +36,8 @@ extension CheckResult {
     }
 
     var evidence: Evidence {
-        guard let failure else { return state.isHealthy && passes == 0 ? .inherited : .observed }
+        guard passes != 0 else { return .unverified }
+        guard let failure else { return .observed }
         // A writer that stores no cause does not say what it could see either.
         return failure != .response && (isolation != nil || cause == nil) ? .inferred : .observed
     }

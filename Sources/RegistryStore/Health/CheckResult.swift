@@ -52,9 +52,9 @@ package struct CheckResult: Hashable, Sendable {
     package var cause: FailureCause?
     /// Set if the node that found the check silent was cut off from other nodes, which may still see the instance.
     package var isolation: Isolation?
-    /// How many probes in a row a failing check has passed, so that another node can continue the count. It is 0 from
-    /// a move until the first probe after it, and nil if the latest probe failed. For a healthy check, it is 0 from a
-    /// takeover until the first pass.
+    /// How many probes in a row a failing check has passed, so that another node can continue the count; nil if the
+    /// latest probe failed. In any state, it is 0 from a move until the first probe or report after it. For a healthy
+    /// check, it is also 0 while a cut-off node gets no response.
     package var passes: Int?
 
     /// The type of the result that an instance gets when the only node that can check it has failed.

@@ -12,12 +12,18 @@ extension StoreCore {
     ) -> Bool {
         guard seniority.isKnown else { return false }
         if case .registration(let incoming)? = operation.value {
-            guard let (value, lease) = correction(of: incoming, in: operation, over: current, now: now) else {
+            guard let (value, keepsResults) = correction(of: incoming, in: operation, over: current, now: now) else {
                 return false
             }
             var corrected: RemoteOperation = operation
-            (corrected.value, corrected.lease) = (.registration(value), lease)
-            if !isEquivalent(corrected, to: current) || lease != nil && !keepsLease(corrected, of: current) {
+            corrected.value = .registration(value)
+            // A deregistration lease comes and goes with a failure, so it stays with the results.
+            let keepsEntry: Bool =
+                keepsResults && operation.version.isSameClientWrite(as: current.version)
+                && !hasSameLeaseTerms(operation, as: current)
+            let isSame: Bool =
+                isEquivalent(corrected, to: current) && (operation.lease == nil || keepsLease(operation, of: current))
+            if !keepsEntry, !isSame {
                 write(corrected, .registration(value), over: current, in: index, &batch, now: now)
             }
         } else if !isUnfounded(operation, over: current, now: now) {
@@ -28,10 +34,10 @@ extension StoreCore {
         return true
     }
 
-    /// Returns the value and the lease to store instead of a registration's, or nil if they stand.
+    /// Returns the value to store instead of a peer's registration, or nil if that stands.
     private func correction(
         of incoming: Registration, in operation: RemoteOperation, over current: Entry, now: Moment
-    ) -> (Registration, RemoteOperation.RemoteLease?)? {
+    ) -> (Registration, keepsResults: Bool)? {
         guard current.storedValue == nil, incoming.instance?.hasHealth == true || current.health != nil,
             let kept = current.registration
         else { return nil }
@@ -47,9 +53,7 @@ extension StoreCore {
         guard keepsResults || keepsDrain else { return nil }
         var health: InstanceHealth = keepsResults ? own : theirs
         health.drain = keepsDrain ? recorded : theirs.drain
-        // A lease that came with a failure would deregister the instance.
-        let dropsLease: Bool = keepsResults && isAmendment && current.lease == nil
-        return ((keepsResults ? kept : incoming).withHealth(health), dropsLease ? nil : operation.lease)
+        return ((keepsResults ? kept : incoming).withHealth(health), keepsResults)
     }
 
     /// Returns whether an operation fails a check in an API's record, or deregisters a healthy instance, only because
@@ -85,7 +89,8 @@ extension StoreCore {
         }
         // An outage can end before this node has missed the runner, which then asks for confirmation again.
         if disputes.allSatisfy({ $0.theirs.isolation == .complete }) { return !isCatchingUp(now) }
-        guard isOtherSide, !disputes.contains(where: { $0.own?.isolation == .complete }) else { return false }
+        guard isOtherSide || own.node == leases.node, !disputes.contains(where: { $0.own?.isolation == .complete })
+        else { return false }
         // The writer did not run the checks. It has only copies, apart from the types that clients report to any node.
         return theirs.hasNodeFailure
             || seniority.byName[own.node] == 0

@@ -24,6 +24,9 @@ package struct Version: Hashable, Comparable, Sendable {
         self.sequence = sequence
     }
 
+    /// When the client wrote, in Unix milliseconds.
+    package var milliseconds: Int64 { HybridClock.milliseconds(of: hlc) }
+
     /// Returns whether both versions stem from the same client write. An internal rewrite changes the counter but not
     /// the milliseconds.
     package func isSameClientWrite(as other: Version) -> Bool { hlc >> 16 == other.hlc >> 16 }

@@ -108,7 +108,8 @@ extension ClusterWorld {
         }
         let backend = health.backends[number]
         let isSilence = after.results.contains { $0.failure ?? .response != .response }
-        if isFromReturningNode, isSilence, before.node == node.name, backend.state == .up,
+        let wasAway = ledger.made[change.version.dot]?.at ?? 0 <= writer.flatMap { process.missedAt[$0.name] } ?? 0
+        if isFromReturningNode, wasAway, isSilence, before.node == node.name, backend.state == .up,
             hasRoute(from: node, to: backend)
         {
             fail(.healing, "n\(node.number) takes a failure of \(id), which it reaches, from \(writer?.name ?? "")")

@@ -11,6 +11,8 @@ struct AgentFailures {
     /// How long the services of an agent that has left remain. It must have shut down by then, because otherwise it
     /// would store their removal in the data directory from which it restores them.
     static let leaveMilliseconds: Int64 = 3_000
+    /// How far apart gossip can deliver the news of an agent's return and the agent's own writes.
+    static let returnMilliseconds: Int64 = 3_000
 
     /// What was last done about a node.
     private struct Handled {
@@ -20,6 +22,8 @@ struct AgentFailures {
         var goneSince: Int64?
         /// When its records must be examined again, in Unix milliseconds.
         var dueAt: Int64?
+        /// Whether the agent may be returning, so that its own writes should decide about the marks.
+        var mayBeReturning: Bool = false
     }
 
     private let changes: ConsulChanges
@@ -59,8 +63,17 @@ struct AgentFailures {
             var node = Handled(status: status, isSuccessor: view.isSuccessor(for: name), dueAt: old?.dueAt)
             node.goneSince = status == .alive || status == .unknown ? nil : old?.goneSince ?? now
             var keys = changed[name] ?? []
-            if old?.status != status || old?.isSuccessor != node.isSuccessor || old?.dueAt ?? .max <= now {
+            let (isNew, isDue) = (old?.status != status, old?.dueAt ?? .max <= now)
+            if isNew || isDue || old?.isSuccessor != node.isSuccessor {
                 (keys, node.dueAt) = (inventory.records(ofNode: name), nil)
+            }
+            if changes.registry.isReplicating, isNew || !isDue {
+                switch status {
+                case .alive: node.mayBeReturning = !view.legacyNodes.contains(name)
+                // A record without a mark shows that another node has heard from the agent.
+                case .failed: node.mayBeReturning = !isNew && old?.isSuccessor == true
+                default: break
+                }
             }
             do throws(APIError) {
                 for key in keys {
@@ -93,14 +106,19 @@ struct AgentFailures {
             return nil
         case .alive:
             // An agent clears the mark itself, unless it runs an earlier version.
-            if failedSince != nil, node.isSuccessor { try await mark(key, failedSince: nil) }
+            guard failedSince != nil, node.isSuccessor else { return nil }
+            if node.mayBeReturning { return now + Self.returnMilliseconds }
+            try await mark(key, failedSince: nil)
             return nil
         // A node that has never been a member was registered through the catalog API, or imported.
         case .absent, .formerSelf: guard isOfAgent || failedSince != nil else { return nil }
         case .failed, .left: break
         }
         guard node.isSuccessor, isOfAgent || !key.isNode else { return nil }
-        if failedSince == nil, !key.isNode { try await mark(key, failedSince: now) }
+        if failedSince == nil, !key.isNode {
+            if node.mayBeReturning { return now + Self.returnMilliseconds }
+            try await mark(key, failedSince: now)
+        }
         // Agents of earlier versions, and those of an external store, cannot restore their services after a restart.
         let canRestore = isOfAgent && !changes.registry.isMirror
         let retention = node.status == .left && canRestore ? Self.leaveMilliseconds : Self.reapMilliseconds

@@ -12,7 +12,9 @@ struct CheckPlacement {
         var movesTo: String?
         /// Whether the node that runs the checks after this decision has passed each of them.
         var havePassed: Bool = false
-        /// Whether a failure counts although the witnesses have not replied.
+        /// The checks that are stored as healthy, and whose latest probes got no response.
+        var suspects: Set<String> = []
+        /// Whether the replies of the witnesses are overdue.
         var lacksReplies: Bool = false
         /// The monotonic time at which the decision may change without any event.
         var revisitAt: Int64?
@@ -72,7 +74,7 @@ struct CheckPlacement {
         var decision = Decision(results: status.mapValues { $0.storedResult(isMovable: isMovable) })
         decision.havePassed = !isMovable || status.values.allSatisfy(\.history.hasPassed)
         unreachable.remove(key)
-        unconfirmed[key] = nil
+        let wasUnconfirmed: Bool = unconfirmed.removeValue(forKey: key) != nil
         let suspects = health.checks.filter {
             status[$0.id]?.history.failure ?? .response != .response && health.result(of: $0)?.state.isHealthy == true
         }
@@ -81,6 +83,7 @@ struct CheckPlacement {
             handedOver.remove(key)
             return decision
         }
+        decision.suspects = Set(suspects.map(\.id))
         let failed = suspects.filter { status[$0.id]?.result.state.isHealthy == false }
         if service.isStoreCurrent?() == false {
             inquiries.close(key)
@@ -94,15 +97,16 @@ struct CheckPlacement {
             switch finding {
             case _ where failed.isEmpty: break
             case .counts(let time) where time <= now.monotonic: return decision
-            case .counts(let time): decision.revisitAt = time
-            case .unanswered(_, let end) where end <= now.monotonic:
+            case .counts(let time):
+                if wasUnconfirmed { unconfirmed[key] = InstanceID(key.namespace, id) }
+                decision.revisitAt = time
+            case .unanswered(let start, _) where start > now.monotonic: decision.revisitAt = start
+            case .unanswered(_, let end):
                 decision.lacksReplies = true
-                return decision
-            case .unanswered(let start, let end):
-                if start <= now.monotonic { unconfirmed[key] = InstanceID(key.namespace, id) }
-                decision.revisitAt = start <= now.monotonic ? end : start
+                if end <= now.monotonic { return decision }
+                (unconfirmed[key], decision.revisitAt) = (InstanceID(key.namespace, id), end)
             case .reachable(let witness):
-                (decision.movesTo, decision.havePassed) = (witness, true)
+                (decision.movesTo, decision.havePassed, decision.suspects) = (witness, true, [])
                 handedOver.insert(key)
             }
         }

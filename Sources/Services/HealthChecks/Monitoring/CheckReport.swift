@@ -1,3 +1,4 @@
+import Basics
 import JSON
 import RegistryStore
 
@@ -6,9 +7,10 @@ import RegistryStore
 struct CheckReport: Equatable {
     var state: HealthState
     var output: String
-    /// If the check was pending at the time of the report, the `since` of that result. Only a report with this mark
-    /// ends the pending state, so a new instance never passes on the report of an earlier one with the same ID.
-    var pendingSince: Int64?
+    /// The `reportMark` of the result that the check had at the time of the report. Only a report with this mark ends
+    /// the pending state, so a new instance never passes on the report of an earlier one with the same ID. Earlier
+    /// releases set it only for a pending check.
+    var mark: Int64?
 
     static let maxOutputBytes = 1_024
     private static let keyPrefix = Array("report/".utf8)
@@ -26,7 +28,7 @@ struct CheckReport: Equatable {
 
     var value: [UInt8] {
         var fields: [(String, JSONValue)] = [("state", .string(state.rawValue)), ("output", .string(output))]
-        if let pendingSince { fields.append(("pending_since", .integer(Int(pendingSince)))) }
+        if let mark { fields.append(("pending_since", .integer(Int(mark)))) }
         return JSONValue.object(fields).serialized()
     }
 
@@ -40,14 +42,31 @@ struct CheckReport: Equatable {
         var results: [String: CheckResult] = [:]
         for check in health.checks where !check.isActive {
             let key = key(instance: instance.id, check: check.id)
-            let report = registry.entry(namespace: entry.namespace.with(.health), key: key).flatMap(CheckReport.init)
+            let record: Entry? = registry.entry(namespace: entry.namespace.with(.health), key: key)
+            let report: CheckReport? = record.flatMap(CheckReport.init)
             guard let stored = health.result(of: check), report != nil || detectsExpiry else { continue }
-            if stored.isPending, report?.pendingSince != stored.since { continue }
+            if stored.isPending, report?.mark != stored.since { continue }
+            if registry.isReplicating, let record, report?.predates(stored, writtenAt: record.version, check) == true {
+                continue
+            }
             results[check.id] =
                 report.map { stored.reporting($0.state, output: $0.output, now: now) } ?? stored.expiring(now: now)
         }
         return results
     }
+
+    /// Returns whether the result already accounts for the report. A cut-off node can bring back a report that has
+    /// expired, and a successor inherits one along with the result.
+    private func predates(_ result: CheckResult, writtenAt version: Version, _ check: HealthCheck) -> Bool {
+        guard let mark, mark != result.reportMark else { return false }
+        return result.passes == 0 && state == result.state
+            || version.milliseconds + check.ttl.wholeMilliseconds / 2 < result.since
+    }
+}
+
+extension CheckResult {
+    /// Identifies the result in a report. It changes with the state, and with a takeover.
+    var reportMark: Int64 { passes == 0 ? ~since : since }
 }
 
 extension CheckReport {
@@ -58,6 +77,6 @@ extension CheckReport {
         else { return nil }
         self.init(
             state: state, output: json.text("output"),
-            pendingSince: json.member("pending_since")?.int64Value)
+            mark: json.member("pending_since")?.int64Value)
     }
 }

@@ -76,13 +76,14 @@ struct HealthPlanner: Sendable {
             health.move(to: view.localNode, isHome: isHome(of: health))
             if let node = decision.movesTo { health.move(to: node) }
             health.results = health.checks.map { check in
-                var stored = health.result(of: check) ?? .pending(check, since: now)
-                guard var result = decision.results[check.id] else {
-                    if isInherited, check.isActive, stored.state.isHealthy { stored.passes = 0 }
-                    return stored
+                var result: CheckResult = health.result(of: check) ?? .pending(check, since: now)
+                if var newer = decision.results[check.id] {
+                    newer.isolation = newer.failure ?? .response == .response ? nil : isolation
+                    result = result.updated(to: newer)
                 }
-                result.isolation = result.failure ?? .response == .response ? nil : isolation
-                return stored.updated(to: result)
+                let isDoubted: Bool = isolation != nil && decision.suspects.contains(check.id) && result.state.isHealthy
+                if isInherited && !result.isPending || isDoubted { result.passes = result.passes ?? 0 }
+                return result
             }
         case .reportingNodeFailure:
             if !health.results.contains(where: { $0.type == CheckResult.nodeType }) {

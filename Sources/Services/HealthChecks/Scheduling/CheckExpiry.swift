@@ -51,10 +51,8 @@ extension CheckResult {
         var result = newer
         if state == newer.state, isPending == newer.isPending { result.since = since }
         // Neither a change of the membership nor the cause that an earlier release's output implies is worth a write.
-        if failure == newer.failure {
-            result.isolation = isolation
-            if cause == nil, output == newer.output { result.cause = nil }
-        }
+        if failure == newer.failure, passes == newer.passes { result.isolation = isolation }
+        if failure == newer.failure, cause == nil, output == newer.output { result.cause = nil }
         return result
     }
 }

@@ -26,7 +26,9 @@ extension HealthService {
         let output: String = registry.affordable(output: output, in: namespace)
         let report = CheckReport(
             state: state, output: String(decoding: output.utf8.prefix(CheckReport.maxOutputBytes), as: UTF8.self),
-            pendingSince: entry.health?.result(of: check).flatMap { $0.isPending ? $0.since : nil })
+            mark: entry.health?.result(of: check).flatMap {
+                $0.isPending || registry.isReplicating ? $0.reportMark : nil
+            })
         // Like a heartbeat, a report does not wait for the disk and is accepted while it is full.
         try await (registry.isMirror ? writer : registry).apply([
             .put(
