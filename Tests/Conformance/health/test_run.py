@@ -131,7 +131,8 @@ class Terminal(CopyTest):
         file = self.directory() / "pid"
         self.type(f"{self.line(*WRAPPER)} >{file} &\n", "[1]")
         server = int(wait_for(lambda: file.exists() and file.read_text(), "the server has started"))
-        self.type("kill %1; wait $!; echo status $?\n", "status 143")
+        self.addCleanup(lambda: is_running(server) and os.kill(server, signal.SIGKILL))
+        self.type("kill $!; wait $!; echo status $?\n", "status 143")
         self.assertFalse(is_running(server))
 
     def test_ctrl_z_and_fg(self):
