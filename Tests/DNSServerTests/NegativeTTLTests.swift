@@ -73,6 +73,16 @@ extension ViewHarness {
         #expect(server.view.departedNames == (0, 0) && server.view.invariantViolations() == [])
     }
 
+    @Test("The last of the nested keys below a name counts as its last instance")
+    func removedKey() throws {
+        let server: ViewHarness = try ViewHarness()
+        let keys: [[UInt8]] = ["x1", "x2"].map { Array("/skydns/local/skydns/east/db/\($0)".utf8) }
+        let value: PutValue = .bytes(Array(#"{"host":"10.0.0.1"}"#.utf8))
+        try server.apply(keys.map { .put(namespace: .default, key: $0, value: value, lease: .permanent) })
+        for key in keys { try server.apply([.delete(namespace: .default, key: key)]) }
+        #expect(try ["x1.db.east", "x2.db.east", "db.east"].map { try server.negativeTTL($0) } == [60, 5, 5])
+    }
+
     @Test("A zone file's wildcard covers a removed service at once")
     func removedUnderWildcard() throws {
         let server: ViewHarness = try ViewHarness()

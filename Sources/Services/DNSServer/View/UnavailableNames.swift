@@ -102,7 +102,7 @@ package final class UnavailableNames: Sendable {
             guard previous == nil || current == nil || !named.hasSameRecords else { return false }
             var changed: [[UInt8]] = []
             // Add first, so that the names which both entries have stay in the table.
-            if let removed = named.change.previous, named.released.contains(where: { !tree.reserved.isHeld($0) }) {
+            if let removed = named.change.previous, Self.removesLastInstance(named, tree) {
                 changed += depart(removed, &tree, now: now())
             }
             if let current { changed += count(current, sign: 1, &tree) }
@@ -117,6 +117,15 @@ package final class UnavailableNames: Sendable {
             guard !expired.isEmpty else { return nil }
             let changed: [[UInt8]] = expired.flatMap { self.count($0.counts, at: $0.names, sign: -1, &tree) }
             return dropResponses(at: changed, staysServed: false, &tree, zones)
+        }
+
+        /// A key that is nested too deeply to reserve a service's name counts as an instance of the name above it.
+        private static func removesLastInstance(_ named: NamedChange, _ tree: borrowing ViewTree) -> Bool {
+            guard named.released.isEmpty else { return named.released.contains { !tree.reserved.isHeld($0) } }
+            guard named.change.current == nil, let parent = named.before.first.flatMap(TreeName.parent) else {
+                return false
+            }
+            return tree.names.node(of: parent).map { tree.memberCount(of: $0) } ?? 0 == 0
         }
 
         /// Counts a service's last instance after its removal, and returns the names whose negative TTLs may have
