@@ -127,33 +127,31 @@ class Terminal(CopyTest):
         os.write(self.controller, text.encode())
         wait_for(appeared, f"the terminal shows {expected}")
 
-    def test_the_children_of_a_wrapper_are_stopped(self):
+    def start_wrapper(self):
         file = self.directory() / "pid"
         self.type(f"{self.line(*WRAPPER)} >{file} &\n", "[1]")
         server = int(wait_for(lambda: file.exists() and file.read_text(), "the server has started"))
         self.addCleanup(lambda: is_running(server) and os.kill(server, signal.SIGKILL))
+        return server
+
+    def test_the_children_of_a_wrapper_are_stopped(self):
+        server = self.start_wrapper()
         self.type("kill $!; wait $!; echo status $?\n", "status 143")
         self.assertFalse(is_running(server))
+
+    def test_the_watchdog_stops_them_too(self):
+        server = self.start_wrapper()
+        os.write(self.controller, b"kill -KILL $!\n")
+        wait_for(lambda: not is_running(server), "the server has exited")
 
     def test_ctrl_z_and_fg(self):
         self.type(self.line("sh", "-c", "echo $((6 * 7)); read word; echo got $word") + "\n", "42\r")
         self.type("\x1a", "Stopped")
         self.type("fg\nhello\n", "got hello")
 
-    def test_a_background_program_reads_the_terminal_after_fg(self):
-        self.type(f"set -b; {self.line('sh', '-c', 'read word; echo got $word')} &\n", "Stopped")
-        self.type("fg\nhello\n", "got hello")
-
-    def test_a_script_gets_the_terminal_back(self):
-        script = f"{self.line('true')}; read word; echo got $word"
-        self.type(f"sh -c {shlex.quote(script)}\nhello\n", "got hello")
-
-    def test_ctrl_c_ends_the_program_and_the_calling_script(self):
-        script = f"while :; do {self.line('sh', '-c', 'echo $((6 * 7)); exec sleep 60')}; done"
-        self.type(f"sh -c {shlex.quote(script)}\n", "42\r")
-        self.type("\x03", "^C")
-        self.type("echo status $?\n", "status 130")
-        wait_for(lambda: not self.node.addresses("web"), "the instance is deregistered")
+    def test_the_rest_of_a_pipeline_keeps_the_terminal(self):
+        program = self.line("sh", "-c", "echo started; exec yes")
+        self.type(f"{program} | (read line; read word </dev/tty; echo got $word)\nhello\n", "got hello")
 
 
 class Tokens(CopyTest):

@@ -26,9 +26,10 @@ struct RunCommand: AsyncParsableCommand {
             If another service or endpoint takes the ID, the command reports that, and registers again once the ID is \
             free.
 
-            The program runs in its own process group, which is stopped with it. If standard input is a terminal, \
-            that group gets it, so Ctrl-C reaches the program directly, without the wait. If this command is killed, \
-            the group gets --stop-signal, and SIGKILL after --stop-timeout.
+            The program runs in its own process group. If standard input is a terminal, it shares this command's \
+            group instead, and Ctrl-C reaches it directly, without the wait. When this command stops the program, it \
+            stops its children too. If this command is killed, they all get --stop-signal, and SIGKILL after \
+            --stop-timeout.
 
             The exit status is the program's, or 128 plus the signal that killed it. It is 127 if the program is not \
             found, and 126 if it cannot be started.

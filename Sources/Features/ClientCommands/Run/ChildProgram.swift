@@ -1,75 +1,64 @@
 import Dispatch
-import FoundationEssentials
 import Glibc
 
-/// A running child process that leads its own process group. Its ID cannot be reused until `reap()`, so signals never
-/// reach another process.
+/// A running child process. Its ID cannot be reused until `reap()`, so signals never reach another process.
 struct ChildProgram: Sendable {
     let pid: pid_t
+    /// Whether the process leads its own process group. If not, the processes that it started are found by ancestry.
+    let hasOwnGroup: Bool
+    /// Without its own group: the process and its descendants. They are remembered, because an orphan loses its parent.
+    private var family: Set<ProcessStatus.Identity>
+
+    init(pid: pid_t, hasOwnGroup: Bool) {
+        self.pid = pid
+        self.hasOwnGroup = hasOwnGroup
+        family = ProcessStatus(pid).map { [$0.identity] } ?? []
+    }
 
     func send(_ signal: Int32) { kill(pid, signal) }
 
     /// Sends a signal to the process and to the processes that it started.
-    func sendToGroup(_ signal: Int32) {
-        if kill(-pid, signal) != 0 { send(signal) }
+    mutating func sendToAll(_ signal: Int32) {
+        guard !hasOwnGroup || kill(-pid, signal) != 0 else { return }
+        for member in runningFamily() { kill(member, signal) }
     }
 
-    /// Whether the process or a member of its group is running.
-    var isRunning: Bool { hasRunningMember || Self.status(of: "\(pid)")?.isRunning == true }
-
-    /// After `reap()`, returns whether its group still has running processes, which keep its ID from being reused.
-    func hasSurvivors() -> Bool {
-        // As PID 1 of a container, this process inherits them.
-        while waitpid(-pid, nil, WNOHANG) > 0 {}
-        return hasRunningMember
+    /// Returns whether the process, or one that it started, is running.
+    mutating func isAnyRunning() -> Bool {
+        guard hasOwnGroup, kill(-pid, 0) == 0 else { return !runningFamily().isEmpty }
+        let members: [ProcessStatus] = ProcessStatus.all().filter { $0.group == pid }
+        // /proc may hide the processes of other users.
+        return members.isEmpty || members.contains(where: \.isRunning)
     }
 
-    /// Zombies do not count, because a container's PID 1 may never reap them.
-    private var hasRunningMember: Bool {
-        guard kill(-pid, 0) == 0 else { return false }
-        var hasZombies: Bool = false
-        for name in (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? [] where pid_t(name) != nil {
-            guard let process = Self.status(of: name), process.group == pid else { continue }
-            if process.isRunning { return true }
-            hasZombies = true
+    private mutating func runningFamily() -> [pid_t] {
+        let processes: [ProcessStatus] = ProcessStatus.all()
+        var children: [pid_t: [ProcessStatus]] = Dictionary(grouping: processes, by: \.parent)
+        var unvisited: [ProcessStatus] = processes.filter { family.contains($0.identity) }
+        family = []
+        // A descendant that has left the group, like a daemon, is on its own.
+        while let process = unvisited.popLast() {
+            if process.isRunning { family.insert(process.identity) }
+            unvisited += children.removeValue(forKey: process.identity.pid)?.filter { $0.group == process.group } ?? []
         }
-        // Otherwise /proc hides the members.
-        return !hasZombies
-    }
-
-    /// Reads `/proc/PID/stat` (proc(5)).
-    private static func status(of pid: String) -> (group: pid_t?, isRunning: Bool)? {
-        guard let text = FileManager.default.contents(atPath: "/proc/\(pid)/stat"),
-            let nameEnd = text.lastIndex(of: UInt8(ascii: ")"))
-        else { return nil }
-        let fields: [Substring] = String(decoding: text[nameEnd...].dropFirst(), as: UTF8.self).split(separator: " ")
-        guard fields.count > 17 else { return nil }
-        // A process whose first thread has exited is shown as a zombie while the others run.
-        return (pid_t(fields[2]), fields[0] != "Z" || fields[17] != "1")
+        return family.map(\.pid)
     }
 
     /// Calls `handler` on another thread when the process has exited.
     ///
-    /// Meanwhile it relays job control, and reaps other children, because PID 1 of a container inherits all orphaned
-    /// processes.
+    /// Meanwhile it reaps other children, because PID 1 of a container inherits all orphaned processes.
     func onExit(_ handler: @escaping @Sendable () -> Void) {
-        DispatchQueue.global().async {
+        DispatchQueue.global().async { [pid] in
             while true {
                 // SAFETY: `info` is a live local that the call writes. It fills the SIGCHLD fields of the union.
                 var info = unsafe siginfo_t()
-                guard unsafe waitid(P_ALL, 0, &info, WEXITED | WSTOPPED | WNOWAIT) == 0 else {
+                guard unsafe waitid(P_ALL, 0, &info, WEXITED | WNOWAIT) == 0 else {
                     if errno == EINTR { continue }
                     break
                 }
-                let (child, signal) = unsafe (info._sifields._sigchld.si_pid, info._sifields._sigchld.si_status)
-                if unsafe info.si_code == CLD_STOPPED {
-                    unsafe waitid(P_PID, id_t(child), &info, WSTOPPED | WNOHANG)
-                    if child == pid { ProgramTerminal.relayStop(of: self, by: signal) }
-                } else if child == pid {
-                    break
-                } else {
-                    waitpid(child, nil, 0)
-                }
+                let exited = unsafe info._sifields._sigchld.si_pid
+                if exited == pid { break }
+                waitpid(exited, nil, 0)
             }
             handler()
         }

@@ -59,19 +59,21 @@ struct ProgramLauncher: Sendable {
     /// Starts the program.
     ///
     /// It gets its own process group, so that a signal to this process's group does not stop it before the instance is
-    /// deregistered. If this process is in the foreground of the terminal on standard input, that group replaces it.
+    /// deregistered. If standard input is a terminal, it stays in this group instead, so that job control and the other
+    /// commands of a pipeline work as without `run`.
     ///
     /// - Parameter watchdog: Stops the program within `stopTimeout` if this process dies.
     func launch(
         watchedBy watchdog: ProgramWatchdog?, stopSignal: Int32, stopTimeout: Duration
     ) throws(LaunchError) -> ChildProgram {
         // A script's background commands ignore SIGINT and SIGQUIT, which would defeat such a stop signal.
-        let starter = ProgramStarter(
-            ignoredSignals: ignoredSignals.filter { $0 != stopSignal }, takesTerminal: ProgramTerminal.isInForeground)
+        let arguments: [[UInt8]] = ProgramStarter.arguments(
+            path: try locate(), command: command, ignoring: ignoredSignals.filter { $0 != stopSignal })
+        let hasOwnGroup = isatty(STDIN_FILENO) != 1
         let pid: pid_t = try Self.spawn(
-            program, starter.arguments(path: try locate(), command: command),
+            program, arguments, hasOwnGroup: hasOwnGroup,
             closing: Self.openDescriptors().subtracting(inheritedDescriptors))
-        let child = ChildProgram(pid: pid)
+        let child = ChildProgram(pid: pid, hasOwnGroup: hasOwnGroup)
         if let watchdog {
             let message: String = ProgramWatchdog.message(child, stopSignal: stopSignal, stopTimeout: stopTimeout)
             // SAFETY: the call reads the string's bytes only while it runs. The pipe is empty, so it writes them all.
@@ -88,7 +90,8 @@ struct ProgramLauncher: Sendable {
         defer { close(ends[0]) }
         do throws(LaunchError) {
             let pid: pid_t = try Self.spawn(
-                ProgramWatchdog.processName, [Array(ProgramWatchdog.processName.utf8)], input: ends[0],
+                ProgramWatchdog.processName, [Array(ProgramWatchdog.processName.utf8)], hasOwnGroup: true,
+                input: ends[0],
                 closing: Self.openDescriptors().subtracting([STDIN_FILENO, STDERR_FILENO]))
             return ProgramWatchdog(pid: pid, pipe: ends[1])
         } catch {
@@ -97,13 +100,13 @@ struct ProgramLauncher: Sendable {
         }
     }
 
-    /// Starts another regdns process in a group of its own, with all signals blocked.
+    /// Starts another regdns process, with all signals blocked.
     ///
     /// - Parameters:
     ///   - name: The subject of an error.
     ///   - input: The descriptor that replaces standard input, if any.
     private static func spawn(
-        _ name: String, _ command: [[UInt8]], input: Int32? = nil, closing descriptors: Set<Int32>
+        _ name: String, _ command: [[UInt8]], hasOwnGroup: Bool, input: Int32? = nil, closing descriptors: Set<Int32>
     ) throws(LaunchError) -> pid_t {
         // An inherited SIG_IGN would make the kernel discard the exit status.
         signal(SIGCHLD, SIG_DFL)
@@ -125,7 +128,7 @@ struct ProgramLauncher: Sendable {
         unsafe memset(&allSignals, 0xff, MemoryLayout<sigset_t>.size)
         unsafe posix_spawnattr_setsigmask(&attributes, &blocked)
         unsafe posix_spawnattr_setsigdefault(&attributes, &allSignals)
-        let flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP
+        let flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | (hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0)
         unsafe posix_spawnattr_setflags(&attributes, Int16(flags))
         if let input { unsafe posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO) }
         for descriptor in descriptors {

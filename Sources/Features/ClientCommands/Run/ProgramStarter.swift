@@ -4,21 +4,16 @@ import ServerRuntime
 import Settings
 
 /// A short-lived regdns process that becomes the program. It does what only the new process itself can do, and what
-/// `posix_spawn` therefore cannot: ignore signals, name its own process ID and take the terminal.
-package struct ProgramStarter {
+/// `posix_spawn` therefore cannot: ignore signals, and name its own process ID.
+package enum ProgramStarter {
     /// Its `argv[0]`.
     static let processName: String = "run-starter"
     /// The variables in which a service manager names the process that its sockets and its watchdog are for.
     private static let processVariables: [String] = ["LISTEN_PID", "WATCHDOG_PID"]
 
-    /// The signals that the program starts with ignored.
-    let ignoredSignals: [Int32]
-    let takesTerminal: Bool
-
     /// Returns the arguments that start a program.
-    func arguments(path: [UInt8], command: [[UInt8]]) -> [[UInt8]] {
-        let options: [String] = [Self.processName, ignoredSignals.map(String.init).joined(separator: ",")]
-        return (options + ["\(takesTerminal)"]).map { Array($0.utf8) } + [path] + command
+    static func arguments(path: [UInt8], command: [[UInt8]], ignoring signals: [Int32]) -> [[UInt8]] {
+        [processName, signals.map(String.init).joined(separator: ",")].map { Array($0.utf8) } + [path] + command
     }
 
     /// Returns the signals that this process ignores. SIGCHLD is left out, because it would cost a program the exit
@@ -44,19 +39,17 @@ package struct ProgramStarter {
 
     /// If this process was started as a starter, executes the program, or exits as a shell would.
     package static func runIfRequested(by arguments: [String]) {
-        guard arguments.count > 4, arguments[0] == processName else { return }
-        // All signals are blocked, so a background process may take the terminal.
-        if arguments[2] == "true" { tcsetpgrp(STDIN_FILENO, getpgrp()) }
+        guard arguments.count > 3, arguments[0] == processName else { return }
         for name in processVariables where ProcessEnvironment.environment[name] == "\(getppid())" {
             // SAFETY: the call copies both strings, and no other thread reads the environment yet.
             unsafe setenv(name, "\(getpid())", 1)
         }
         for number in arguments[1].split(separator: ",").compactMap({ Int32($0) }) { signal(number, SIG_IGN) }
-        // SAFETY: `none` is a live local. `unsafeArgv` has more than four strings, and ends with nil.
+        // SAFETY: `none` is a live local. `unsafeArgv` has more than three strings, and ends with nil.
         var none = sigset_t()
         unsafe sigprocmask(SIG_SETMASK, &none, nil)
-        if let path = unsafe CommandLine.unsafeArgv[3] { unsafe execv(path, CommandLine.unsafeArgv + 4) }
-        let error = ProgramLauncher.LaunchError(program: arguments[4], code: errno)
+        if let path = unsafe CommandLine.unsafeArgv[2] { unsafe execv(path, CommandLine.unsafeArgv + 3) }
+        let error = ProgramLauncher.LaunchError(program: arguments[3], code: errno)
         StandardStreams.printError(error.message.description)
         exit(error.exitStatus)
     }

@@ -73,7 +73,6 @@ struct ProgramSupervisor {
     mutating func run() async -> Int32 {
         // A closed standard error must not end this process and leave the program unsupervised.
         ProcessLimits.ignoreBrokenPipes()
-        ProgramTerminal.prepare()
         do throws(ProgramLauncher.LaunchError) {
             _ = try launcher.locate()
         } catch {
@@ -107,18 +106,13 @@ struct ProgramSupervisor {
             killProgram()
         case (.programExited, .stopping):
             // A wrapper script may have exited without passing the signal on.
-            program?.sendToGroup(stopSignal.rawValue)
-            if let program { ProgramTerminal.reclaim(from: program) }
+            let signal: Int32 = stopSignal.rawValue
+            program?.sendToAll(signal)
             phase = .stoppingGroup(status: program?.reap() ?? 0)
             handle(.groupIsDue)
-        case (.programExited, _):
-            let hadTerminal: Bool = program.map(ProgramTerminal.reclaim) ?? false
-            let status: Int32 = program?.reap() ?? 0
-            // Ctrl-C reached only the program, and must also end a script that has called this command.
-            if hadTerminal, status == 128 + SIGINT, !hasReceivedStopSignal { kill(0, SIGINT) }
-            finish(status: status)
+        case (.programExited, _): finish(status: program?.reap() ?? 0)
         case (.groupIsDue, .stoppingGroup(let status)):
-            guard !hasSentKill, program?.hasSurvivors() == true else { return finish(status: status) }
+            guard !hasSentKill, program?.isAnyRunning() == true else { return finish(status: status) }
             schedule(.groupIsDue, after: .milliseconds(50))
         case (.registrationIsSlow, _), (.ttlElapsed, _), (.stopTimedOut, _), (.groupIsDue, _): break
         }
@@ -135,8 +129,8 @@ struct ProgramSupervisor {
         case .draining: stopProgram()
         case .stopping, .stoppingGroup: killProgram()
         case .exiting:
-            // The first signal may be the Ctrl-C that ended the program. Only a repeated one therefore abandons the
-            // deregistration, which leaves the instance to its lease.
+            // Ctrl-C reaches a program on a terminal too, and its exit may be noticed before the signal. Only a
+            // repeated signal therefore abandons the deregistration, which leaves the instance to its lease.
             if hasReceivedStopSignal { hasRegistrationEnded = true }
         }
     }
@@ -190,13 +184,14 @@ struct ProgramSupervisor {
 
     private mutating func stopProgram() {
         phase = .stopping
+        // This also finds a wrapper's children while it is still their parent.
+        program?.sendToAll(SIGCONT)
         program?.send(stopSignal.rawValue)
-        program?.sendToGroup(SIGCONT)
         schedule(.stopTimedOut, after: stopTimeout)
     }
 
     private mutating func killProgram() {
-        program?.sendToGroup(SIGKILL)
+        program?.sendToAll(SIGKILL)
         hasSentKill = true
     }
 

@@ -17,7 +17,7 @@ package struct ProgramWatchdog: Sendable {
 
     /// Returns the line that tells the watchdog what to stop.
     static func message(_ program: ChildProgram, stopSignal: Int32, stopTimeout: Duration) -> String {
-        "\(program.pid) \(stopSignal) \(DurationText.format(stopTimeout))\n"
+        "\(program.pid) \(program.hasOwnGroup) \(stopSignal) \(DurationText.format(stopTimeout))\n"
     }
 
     /// Ends the watchdog. No other thread may be reaping children.
@@ -34,15 +34,15 @@ package struct ProgramWatchdog: Sendable {
     package static func runIfRequested(by arguments: [String]) {
         guard arguments == [processName] else { return }
         let words: [String] = (readLine() ?? "").split(separator: " ").map(String.init)
-        guard words.count == 3, let pid = pid_t(words[0]), pid > 1, let stopSignal = Int32(words[1]),
-            let stopTimeout = DurationText.parse(words[2])
+        guard words.count == 4, let pid = pid_t(words[0]), pid > 1, let hasOwnGroup = Bool(words[1]),
+            let stopSignal = Int32(words[2]), let stopTimeout = DurationText.parse(words[3])
         else { exit(0) }
+        var program = ChildProgram(pid: pid, hasOwnGroup: hasOwnGroup)
         while readLine() != nil {}
-        let program = ChildProgram(pid: pid)
-        for signal in [stopSignal, SIGCONT] { program.sendToGroup(signal) }
+        for signal in [stopSignal, SIGCONT] { program.sendToAll(signal) }
         let deadline: ContinuousClock.Instant = .now + stopTimeout
-        while program.isRunning, .now < deadline { usleep(50_000) }
-        if program.isRunning { program.sendToGroup(SIGKILL) }
+        while program.isAnyRunning(), .now < deadline { usleep(50_000) }
+        if program.isAnyRunning() { program.sendToAll(SIGKILL) }
         // This comes last, because a full pipe would block it.
         let notice = UserError(
             what: "run", why: "was killed, so its program was stopped",
