@@ -29,7 +29,7 @@ package final class UnavailableNames: Sendable {
         private var ipv6: Int32 = 0
         /// Those with a TXT or MX record, or with a host name, which is an alias for any type.
         private var other: Int32 = 0
-        /// Those that have been removed.
+        /// How many of `all` have been removed.
         fileprivate var departed: Int32 = 0
 
         init() {}

@@ -7,8 +7,8 @@ struct Inquiries {
     enum Finding: Equatable {
         /// The failure counts from this monotonic time, unless a reply changes that.
         case counts(at: Int64)
-        /// Too few witnesses have replied, so this node may be cut off. It alone acts on the failure from the first
-        /// time, and stores it at the second.
+        /// Too few witnesses have replied, so this node may be cut off. It omits the instance from its own DNS
+        /// responses at `from`, and stores the failure at `until`.
         case unanswered(from: Int64, until: Int64)
         /// This node has passed the checks `fall` times in a row.
         case reachable(from: String)
