@@ -37,9 +37,25 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.ndots = 3 }
             #expect(await forwarder.forward(try ClientQuery("v4.example").request) == .failure(.nxDomain, nil))
-            #expect(try await forwarder.lookup("v4.example").rcode == .nxDomain)
             #expect(upstream.count == 0)
             try await forwarder.expectAddress(ClientQuery("v4.ext.example"))
+        }
+    }
+
+    @Test(arguments: [1, 2], [RRType.a, .srv])
+    func shortHostsAreResolvedButNotForClientQueries(hosts: Int, type: RRType) async throws {
+        try await ScriptedUpstream.run {
+            [$0.message.questions.first?.type == .a ? $0.message.address() : $0.message.reply(authorities: [soa(".")])]
+        } _: { upstream in
+            try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
+                for number in 1...hosts {
+                    try resolver.server.put("/skydns/local/skydns/web/x\(number)", #"{"host":"shop\#(number)"}"#)
+                }
+                let answer = try await resolver.sendQuery(ClientQuery("web.skydns.local", type))
+                #expect((answer.answers + answer.additionals).contains { $0.type == .a })
+                // The host's response is cached now.
+                #expect(try await resolver.sendQuery(ClientQuery("shop1")).rcode == .nxDomain)
+            }
         }
     }
 

@@ -90,11 +90,12 @@ extension Forwarder {
 
         /// Returns the cached result, or the fixed result for a name that is never forwarded.
         mutating func immediateResult(_ request: ForwardRequest, mayPrefetch: Bool, now: Int64) -> Admission? {
-            guard let resolution = cache.result(for: request.key, now: now) else {
-                guard let fixed = fixedResult(for: request) else { return nil }
+            // The cache holds short names too, if they are the hosts of instances.
+            if let fixed = fixedResult(for: request) {
                 counters.queries += 1
                 return Admission(resolution: fixed)
             }
+            guard let resolution = cache.result(for: request.key, now: now) else { return nil }
             counters.queries += 1
             if case .answer(_, .stale, _) = resolution { counters.cacheStale += 1 } else { counters.cacheHits += 1 }
             var admission = (mayPrefetch ? prefetch(request, now: now) : nil) ?? Admission()
@@ -104,12 +105,12 @@ extension Forwarder {
 
         /// Returns the origin of the result that `immediateResult` would return.
         func origin(of request: ForwardRequest, now: Int64) -> ForwardOrigin? {
-            cache.origin(of: request.key, now: now)
-                ?? fixedResult(for: request).map { _ in .name(isShort: isTooShort(request)) }
+            fixedResult(for: request).map { _ in .name(isShort: isTooShort(request)) }
+                ?? cache.origin(of: request.key, now: now)
         }
 
         private func isTooShort(_ request: ForwardRequest) -> Bool {
-            sharedCache.isTooShort(labels: request.key.labelCount, request.key.type)
+            request.isFromClient && sharedCache.isTooShort(labels: request.key.labelCount, request.key.type)
         }
 
         /// Returns the result for a name that must not be forwarded because it is too short or special-use.

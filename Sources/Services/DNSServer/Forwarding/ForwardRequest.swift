@@ -26,6 +26,8 @@ package struct ForwardRequest: Sendable {
     package let key: QuestionKey
     /// Set if the name is a special-use name that restricts forwarding.
     package let specialName: SpecialName?
+    /// False if the server needs the name itself, for example as an instance's host. `--ndots` does not limit those.
+    package private(set) var isFromClient: Bool = true
 
     /// Creates a request from a query parsed from `message`. Returns nil if the query should not be answered.
     package init?(parsed: ParsedQuery, message: RawSpan, transport: DNSTransport, limit: Int) {
@@ -59,6 +61,7 @@ package struct ForwardRequest: Sendable {
             id: 0, question: question,
             questionBytes: name.wire + [UInt8(number >> 8), UInt8(number & 0xff), 0, 1], recursionDesired: true,
             checkingDisabled: checkingDisabled, dnssecOK: dnssecOK, hasEDNS: false, transport: .udp, limit: 0xffff)
+        isFromClient = false
     }
 
     private init(

@@ -86,7 +86,6 @@ extension Resolver {
             return sections
         }
         if let blocked = zones.hosts?.blockedSections(of: name, types: types, &lookup, using: self) { return blocked }
-        guard route != .upstreams || TreeName.labelCount(name) >= configuration.ndots else { return sections }
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
             let question = ExternalQuestion(name: name, type: type, stubZone: route.stubZone)
             guard let answer = lookup.externals[question] else {
