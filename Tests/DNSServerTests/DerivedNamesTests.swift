@@ -33,11 +33,15 @@ import Testing
         }
     }
 
+    private static let longest = String(repeating: "c", count: 63)
+
     /// Keys in Registrator's format, and others that are not valid host names.
     @Test(arguments: [
         ("hello/node1:web_1:80", "node1-web-1-80.hello", ["node1:web_1:80.hello", "node1-web_1-80.hello"]),
         ("my_app/a", "a.my-app", ["a.my_app", "my_app", "my-app"]), ("web/UP", "UP.web", ["up.web"]),
         ("web/-x-", "x.web", ["-x-.web"]), ("a b/東", "xn--7rv.a-b", []), ("web/%3A", "3a.web", ["-3a.web"]),
+        ("web/", "web", []), ("web/a//", "a.web", ["web"]), ("/web//a", "a.web", ["web"]),
+        ("web/" + longest + "0", longest + ".web", ["web"]), (longest + "0/a/", "a." + longest, [longest]),
     ])
     func keysHaveHostNames(path: String, target: String, others: [String]) throws {
         let server = try ViewHarness()
@@ -52,6 +56,33 @@ import Testing
         try server.delete("/skydns/local/skydns/" + path)
         #expect(try server.sendQuery(target + ".skydns.local", .a).rcode == .nxDomain)
         #expect(server.view.invariantViolations() == [])
+    }
+
+    @Test(arguments: [("db", "db/"), ("db/" + longest + "0", "db/" + longest + "1")])
+    func keysWithOneDNSNameAreSeparateEntries(first: String, second: String) throws {
+        let server = try ViewHarness()
+        try server.put("/skydns/local/skydns/" + first, #"{"host":"10.0.0.1"}"#)
+        try server.put("/skydns/local/skydns/" + second, #"{"host":"10.0.0.2"}"#)
+        #expect(try server.sendQuery("db.skydns.local", .a).answers.count == 2)
+        try server.delete("/skydns/local/skydns/" + first)
+        #expect(try server.sendQuery("db.skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 2]])
+        #expect(server.view.invariantViolations() == [])
+    }
+
+    @Test func theDomainsOwnKeyMayEndWithASlash() throws {
+        let server = try ViewHarness()
+        try server.put("/skydns/local/skydns/", #"{"host":"10.0.0.1"}"#)
+        #expect(try server.sendQuery("skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 1]])
+    }
+
+    @Test(arguments: [
+        "/skydns/" + longest + "0", "/skydns/local/skydns/dns/ns/" + longest + "0",
+        "/skydns/local/skydns" + String(repeating: "/" + longest + "0", count: 4),
+    ])
+    func otherLongKeysAreSkipped(key: String) throws {
+        let server = try ViewHarness()
+        try server.put(key, #"{"host":"10.0.0.1"}"#)
+        #expect(server.registry.entry(namespace: .default, key: Array(key.utf8))?.content == .opaque)
     }
 
     @Test func keyFoldersResolveInAnyLetterCase() throws {

@@ -81,8 +81,8 @@ struct KeyLayoutTests {
             ("/skydns/local/skydns/east/Rails", ["Rails", "east", "skydns", "local"]),
             ("/skydns/arpa/in-addr/10/0", ["0", "10", "in-addr", "arpa"]), ("/skydns/a%20b", ["a%20b"]),
             ("/skydns/a.b", ["a.b"]), ("/skydns/", nil), ("/skydns", nil), ("/skydnsx/a", nil), ("/other/a", nil),
-            ("/skydns/a//b", nil), ("/skydns/a/", nil), ("/skydns//a", nil),
-            ("", nil),
+            ("/skydns/a//b", ["b", "a"]), ("/skydns/a/", ["a"]), ("/skydns//a//", ["a"]), ("/skydns//", nil),
+            ("//skydns/a", nil), ("", nil),
         ] as [(String, [String]?)])
     func ownerName(key: String, labels: [String]?) throws {
         let name = labels.map { labels -> [UInt8] in
@@ -110,7 +110,8 @@ struct KeyLayoutTests {
         arguments: [
             ("a", ("a", "a", [])), ("web/a", ("web", "a", [])), ("t/web/a", ("web", "a", ["t"])),
             ("t3/t2/t1/web/a", ("web", "a", ["t1", "t2", "t3"])), ("a%20b/x", ("a b", "x", [])),
-            ("", nil), ("web/", nil), ("/a", nil), ("dns/ns/a", nil), ("dns/stub/z/a", nil),
+            ("", nil), ("/", nil), ("web/", ("web", "web", [])), ("/t//web/a//", ("web", "a", ["t"])),
+            ("dns/ns/a", nil), ("dns/stub/z/a", nil), ("/dns/ns/a", nil), ("dns//ns/a/", nil),
             ("dns", ("dns", "dns", [])), ("dnsx/a", ("dnsx", "a", [])), ("config", ("config", "config", [])),
         ] as [(String, (String, String, [String])?)])
     func identity(path: String, expected: (String, String, [String])?) throws {

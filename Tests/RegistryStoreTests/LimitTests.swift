@@ -209,7 +209,7 @@ struct LimitTests {
         "Only unusable values under service keys are reported as skipped",
         arguments: [
             ("/skydns/local/skydns/a", "{}", true), ("/skydns/local/skydns/a", #"{"text":"x"}"#, false),
-            ("/skydns/local/skydns/a", #"{"service":"s"}"#, false), ("/skydns/local/skydns//a", #"{"host":"h"}"#, true),
+            ("/skydns/local/skydns/a", #"{"service":"s"}"#, false), ("/skydns//", #"{"host":"h"}"#, true),
             ("/skydns/local/skydns//a", #"{"host":"h","service":"s"}"#, false),
             ("/skydns/local/skydns/a", #"{"host":"h","alias_of":"/k"}"#, false), ("/other", "x", false),
             ("/skydns/config", "x", false), ("/skydns/arpa/x", "x", true),

@@ -5,6 +5,7 @@ package import DNSWire
 ///
 /// A key is `/<prefix>/<labels of the name, root first>`, for example `/skydns/local/skydns/east/rails` for
 /// `rails.east.skydns.local`. The key is an entry's identity and is stored byte for byte; names are derived from it.
+/// Empty path segments do not count, as in etcd's v2 API: `east//rails/` has the names of `east/rails`.
 package struct KeyLayout: Sendable {
     /// The path prefix, without leading and trailing slashes.
     package let prefix: String
@@ -131,7 +132,7 @@ package struct KeyLayout: Sendable {
     /// Returns a key's owner name in wire format, or nil if `hasOwnerName` is false. Labels are copied from the key
     /// without case folding or percent-decoding.
     package func ownerName(ofKey key: [UInt8]) -> [UInt8]? {
-        guard hasOwnerName(key) else { return nil }
+        guard spellsName(key) else { return withoutEmptySegments(key).flatMap(ownerName) }
         var name: [UInt8] = []
         name.reserveCapacity(key.count - prefixBytes.count + 2)
         var end = key.count
@@ -146,9 +147,32 @@ package struct KeyLayout: Sendable {
         return name
     }
 
-    /// Returns whether a key maps to a valid DNS name: it is below the prefix, every path segment has 1 to 63 bytes,
-    /// and the name has at most 255.
+    /// Returns whether a key maps to a valid DNS name.
     package func hasOwnerName(_ key: [UInt8]) -> Bool {
+        spellsName(key) || withoutEmptySegments(key).map(spellsName) == true
+    }
+
+    /// Returns the path segments of an instance's key, leaf first, if they would make a valid name when each is cut to
+    /// 63 bytes. A container ID, for example, is one byte too long for a label.
+    package func longLabels(ofKey key: [UInt8], in namespace: Namespace) -> [ArraySlice<UInt8>]? {
+        guard identity(ofKey: key, in: namespace) != nil else { return nil }
+        let labels: [ArraySlice<UInt8>] = segments(of: key).reversed()
+        return labels.reduce(1) { $0 + 1 + min($1.count, 63) } <= 255 ? labels : nil
+    }
+
+    /// Returns nil if the key has no empty segment, or is not below the prefix.
+    private func withoutEmptySegments(_ key: [UInt8]) -> [UInt8]? {
+        guard ByteOrder.starts(key, with: prefixBytes) else { return nil }
+        let cleaned: [UInt8] = prefixBytes + segments(of: key).joined(separator: "/".utf8)
+        return cleaned.count < key.count ? cleaned : nil
+    }
+
+    private func segments(of key: [UInt8]) -> [ArraySlice<UInt8>] {
+        key.dropFirst(prefixBytes.count).split(separator: UInt8(ascii: "/"))
+    }
+
+    /// Returns whether a key is below the prefix, every path segment has 1 to 63 bytes, and the name has at most 255.
+    private func spellsName(_ key: [UInt8]) -> Bool {
         // Each segment's leading slash becomes a length byte, and the root label adds one more byte.
         guard key.count > prefixBytes.count, key.count - prefixBytes.count + 2 <= 255,
             ByteOrder.starts(key, with: prefixBytes)
@@ -220,13 +244,16 @@ package struct KeyLayout: Sendable {
     ///
     /// The last three segments are tag, service and ID. Earlier segments are further tags, outermost last. A path of
     /// two segments has no tag, and a single segment is both service and ID. Returns nil for other keys, or if a
-    /// segment is empty or contains a zero byte.
+    /// segment contains a zero byte.
     package func identity(
         ofKey key: [UInt8], in namespace: Namespace = .default
     ) -> (service: String, id: String, tags: [String])? {
-        guard let path = servicePath(ofKey: key, in: namespace) else { return nil }
+        let path: ArraySlice<UInt8> = servicePath(ofKey: key, in: namespace) ?? []
         let parts = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-        guard parts.allSatisfy({ !$0.isEmpty && !$0.contains(0) }), let last = parts.last else { return nil }
+        guard parts.allSatisfy({ !$0.isEmpty && !$0.contains(0) }), let last = parts.last else {
+            // Start again, because an empty segment can hide a domain or a reserved path.
+            return withoutEmptySegments(key).flatMap { identity(ofKey: $0, in: namespace) }
+        }
         let id = Self.decode(last)
         guard parts.count > 1 else { return (id, id, []) }
         return (Self.decode(parts[parts.count - 2]), id, parts.dropLast(2).reversed().map { Self.decode($0) })

@@ -26,7 +26,10 @@ package struct ValueReader: Sendable {
         {
             registration.instance = nil
         }
-        guard registration.instance != nil || layout.hasOwnerName(key) else {
+        guard
+            registration.instance != nil || layout.hasOwnerName(key)
+                || layout.longLabels(ofKey: key, in: namespace) != nil
+        else {
             return Self.opaque(bytes, because: "the key is not a valid domain name")
         }
         guard registration.instance != nil || registration.host != .none || !registration.text.isEmpty else {

@@ -37,7 +37,7 @@ extension EntryNames {
         guard let tenant = domains.number(of: entry.namespace) else { return nil }
         if let instance = entry.instance { return ServiceKey(tenant: tenant, name: instance.service) }
         let domain = domains.tenants[tenant].domain.wire
-        guard let name = layout.ownerName(ofKey: entry.key), TreeName.isSubdomain(name, of: domain),
+        guard let name = layout.treeName(ofKeyOf: entry), TreeName.isSubdomain(name, of: domain),
             let label = TreeName.labels(of: name).dropLast(TreeName.labelCount(domain)).last
         else { return nil }
         return ServiceKey(tenant: tenant, label: label)

@@ -40,7 +40,7 @@ package struct EntryNames {
             // An instance's key is internal to the store, unless it was written through an etcd API.
             if entry.storedValue == nil { return names }
         }
-        if let name = layout.ownerName(ofKey: entry.key), domains.mayHave(tenant, name), !names.contains(name),
+        if let name = layout.treeName(ofKeyOf: entry), domains.mayHave(tenant, name), !names.contains(name),
             !isLocalhost(name)
         {
             names.append(name)
@@ -107,6 +107,21 @@ package struct EntryNames {
         case .ipv4, .ipv6: return host
         case .none, .name: return nil
         }
+    }
+}
+
+extension KeyLayout {
+    /// Returns the tree name that an entry's key spells. The long segments of a plain key become `TreeLabel`s, like an
+    /// instance's long ID.
+    func treeName(ofKeyOf entry: Entry) -> [UInt8]? {
+        if let name = ownerName(ofKey: entry.key) { return name }
+        guard entry.instance == nil, let segments = longLabels(ofKey: entry.key, in: entry.namespace) else {
+            return nil
+        }
+        let labels: [[UInt8]] = segments.map {
+            $0.count > 63 ? TreeLabel.make(String(decoding: $0, as: UTF8.self)) : Array($0)
+        }
+        return TreeName.join(labels, under: TreeName.root)
     }
 }
 

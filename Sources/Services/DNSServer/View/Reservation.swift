@@ -37,7 +37,7 @@ extension EntryNames {
                 ofService: instance.service, kubernetesNamespace: instance.kubernetesNamespace, tenant: tenant)
         }
         let domain = domains.tenants[tenant].domain.wire
-        guard let name = layout.ownerName(ofKey: entry.key), let parent = TreeName.parent(of: name) else { return [] }
+        guard let name = layout.treeName(ofKeyOf: entry), let parent = TreeName.parent(of: name) else { return [] }
         // The HTTP API lists the keys `SERVICE` and `SERVICE/ID` as instances of that service.
         let service = parent == domain ? name : TreeName.parent(of: parent) == domain ? parent : nil
         return service.flatMap { reservation(.service, $0, tenant: tenant) }.map { [$0] } ?? []
