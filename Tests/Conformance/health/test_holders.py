@@ -2,9 +2,11 @@
 
 import os
 import signal
+import subprocess
 import sys
 import time
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from holder_cases import PATH, HolderCases, body, heartbeat, hold, release
@@ -124,11 +126,12 @@ class Copies(CopyTest):
 
     def test_a_killed_copy_on_this_machine_does_not_keep_the_instance(self):
         server = self.server()
-        killed = self.keep(server)
-        killed.signal(signal.SIGKILL)
-        killed.wait()
-        self.stop(self.keep(server))
-        self.assertEqual(server.addresses("web"), [])
+        for options in (0, os.WNOWAIT):  # With WNOWAIT, the copy remains a zombie.
+            killed = self.keep(server)
+            killed.signal(signal.SIGKILL)
+            os.waitid(os.P_PID, killed.process.pid, os.WEXITED | options)
+            self.stop(self.keep(server))
+            self.assertEqual(server.addresses("web"), [])
 
     def test_a_command_whose_id_was_taken_says_so_and_waits(self):
         server = self.server("--lease-min", "1s")
@@ -189,6 +192,31 @@ class KilledRun(CopyTest):
         pid = self.started(run)
         run.signal(signal.SIGKILL)
         wait_for(lambda: not is_running(pid), "the program's child has exited")
+
+    def test_the_children_of_a_killed_wrapper_are_stopped(self):
+        server = self.server()
+        script = "(trap '' TERM; exec sh -c 'echo $$; exec sleep 60') & wait"
+        run = self.run_program(server, "sh", "-c", script, options=("--stop-timeout", "200ms"))
+        pid = self.started(run)
+        run.signal(signal.SIGHUP)
+        self.assertEqual((run.wait(), server.addresses("web")), (129, []))
+        wait_for(lambda: not is_running(pid), "the program's child has exited")
+
+    def test_the_children_of_a_wrapper_that_exits_during_the_drain_are_stopped(self):
+        server = self.server()
+        script = "trap 'exit 3' USR1; sleep 60 & echo $!; wait"
+        run = self.background(command(server, "run", "web", "10.0.0.1:80", "--ttl", "3600", "--", "sh", "-c", script))
+        pid = self.started(run)
+        run.signal(signal.SIGTERM)
+        wait_for(lambda: "waiting" in run.errors(), "the drain has begun")
+        wrapper = int(Path(f"/proc/{pid}/stat").read_text().split()[3])
+        run.signal(signal.SIGUSR1)
+        wait_for(lambda: not is_running(wrapper), "the wrapper has exited")
+        # The child keeps serving for the rest of the drain, which the next signal ends.
+        self.assertRaises(subprocess.TimeoutExpired, run.process.wait, 0.5)
+        self.assertTrue(is_running(pid))
+        run.signal(signal.SIGTERM)
+        self.assertEqual((run.wait(), is_running(pid)), (3, False))
 
     def test_a_normal_exit_leaves_the_programs_children_alone(self):
         run = self.run_program(self.server(), "sh", "-c", "sleep 60 & echo $!")

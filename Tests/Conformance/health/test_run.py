@@ -87,6 +87,13 @@ class Inheritance(CopyTest):
             own, *variables = run.lines()[0].split()
             self.assertEqual(variables, [own, own, "1"] if value == "$$" else ["1", "1", "1"])
 
+    def test_an_error_names_the_interpreter_line_of_a_script(self):
+        server, script = self.server(), self.directory() / "script"
+        for text, status in (("echo a\n", 126), ("#!/missing\n", 127)):
+            script.write_text(text)
+            script.chmod(0o755)
+            self.assertIn("#!", self.regdns(server, *RUN, "--", script, status=status).stderr)
+
     def test_arguments_and_paths_need_not_be_utf8(self):
         program = bytes(self.directory()) + b"/print-\xff"
         os.symlink("/usr/bin/printf", program)

@@ -19,10 +19,11 @@ enum HolderName {
 
     static func make() -> String { "\(machine)-\(getpid())-\(random())" }
 
-    /// Whether the holder was a process on this machine that no longer exists.
+    /// Whether the holder was a process on this machine that no longer runs.
     static func hasExited(_ name: String) -> Bool {
         let parts: [Substring] = name.split(separator: "-")
         guard parts.count == 3, parts[0] == machine, let pid = pid_t(parts[1]), pid > 0 else { return false }
-        return kill(pid, 0) != 0 && errno == ESRCH
+        // /proc may hide the processes of other users.
+        return kill(pid, 0) != 0 && errno == ESRCH || ProcessStatus(pid)?.isRunning == false
     }
 }

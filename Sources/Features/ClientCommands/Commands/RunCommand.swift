@@ -16,7 +16,7 @@ struct RunCommand: AsyncParsableCommand {
             On SIGTERM, SIGINT or --stop-signal, the command deregisters the instance, waits until cached DNS \
             responses have expired (--ttl), and then stops the program. A second signal skips the wait, and a third \
             kills the program. SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on. Signals that were \
-            ignored, as under nohup, stay ignored in the program.
+            ignored, as under nohup, stay ignored in the program, except for --stop-signal and SIGCHLD.
 
             The program keeps running while the registry is unreachable. Add a check, so that the instance resolves \
             only once the program is ready. If the server rejects the first registration, the command stops the \
@@ -28,8 +28,9 @@ struct RunCommand: AsyncParsableCommand {
 
             The program runs in its own process group. If standard input is a terminal, it shares this command's \
             group instead, and Ctrl-C reaches it directly, without the wait. When this command stops the program, it \
-            stops its children too. If this command is killed, they all get --stop-signal, and SIGKILL after \
-            --stop-timeout.
+            stops its children too, unless they have left the group. If this command is killed, they all get \
+            --stop-signal, and SIGKILL after --stop-timeout. The same happens if a signal kills a program that has \
+            its own group.
 
             The exit status is the program's, or 128 plus the signal that killed it. It is 127 if the program is not \
             found, and 126 if it cannot be started.

@@ -1,5 +1,6 @@
 import Dispatch
 import Glibc
+import RegistryClient
 
 /// A running child process. Its ID cannot be reused until `reap()`, so signals never reach another process.
 struct ChildProgram: Sendable {
@@ -47,11 +48,11 @@ struct ChildProgram: Sendable {
     /// Calls `handler` on another thread when the process has exited.
     ///
     /// Meanwhile it reaps other children, because PID 1 of a container inherits all orphaned processes.
-    func onExit(_ handler: @escaping @Sendable () -> Void) {
+    func onExit(_ handler: @escaping @Sendable (_ wasKilled: Bool) -> Void) {
         DispatchQueue.global().async { [pid] in
+            // SAFETY: `info` is a live local that the call writes. It fills the SIGCHLD fields of the union.
+            var info = unsafe siginfo_t()
             while true {
-                // SAFETY: `info` is a live local that the call writes. It fills the SIGCHLD fields of the union.
-                var info = unsafe siginfo_t()
                 guard unsafe waitid(P_ALL, 0, &info, WEXITED | WNOWAIT) == 0 else {
                     if errno == EINTR { continue }
                     break
@@ -60,7 +61,7 @@ struct ChildProgram: Sendable {
                 if exited == pid { break }
                 waitpid(exited, nil, 0)
             }
-            handler()
+            handler(unsafe info.si_code != CLD_EXITED)
         }
     }
 

@@ -12,6 +12,8 @@ struct ProgramLauncher: Sendable {
         let program: String
         /// The `errno` value.
         let code: Int32
+        /// Whether the program is an executable file, so that a missing or unknown file must be its interpreter.
+        var wasFound: Bool = false
 
         /// The exit status that shells use (POSIX, Shell Command Language §2.8.2).
         var exitStatus: Int32 { code == ENOENT || code == ENOTDIR ? 127 : 126 }
@@ -21,7 +23,14 @@ struct ProgramLauncher: Sendable {
             let reason = unsafe String(cString: strerror(code)).lowercased()
             return UserError(
                 what: PlainText.quoted(program, limit: 256), why: "cannot be started: \(reason)",
-                remedy: exitStatus == 127 ? "check the name and PATH" : "check that it is an executable file")
+                remedy: remedy)
+        }
+
+        private var remedy: String {
+            guard wasFound, code == ENOENT || code == ENOEXEC else {
+                return exitStatus == 127 ? "check the name and PATH" : "check that it is an executable file"
+            }
+            return "check that it was built for this system, or that its #! line names an installed interpreter"
         }
     }
 

@@ -49,7 +49,7 @@ package enum ProgramStarter {
         var none = sigset_t()
         unsafe sigprocmask(SIG_SETMASK, &none, nil)
         if let path = unsafe CommandLine.unsafeArgv[2] { unsafe execv(path, CommandLine.unsafeArgv + 3) }
-        let error = ProgramLauncher.LaunchError(program: arguments[3], code: errno)
+        let error = ProgramLauncher.LaunchError(program: arguments[3], code: errno, wasFound: true)
         StandardStreams.printError(error.message.description)
         exit(error.exitStatus)
     }

@@ -15,7 +15,7 @@ struct ProgramSupervisor {
         case draining
         /// The program has been sent the stop signal.
         case stopping
-        /// The program has exited after that, but other processes of its group may still be running.
+        /// The program has exited after that or was killed, but other processes of its group may still be running.
         case stoppingGroup(status: Int32)
         /// The program has exited or will not start. Only the deregistration remains.
         case exiting(status: Int32)
@@ -24,7 +24,7 @@ struct ProgramSupervisor {
     private enum Event: Sendable {
         case signal(UnixSignal)
         case registration(ProgramRegistration.Event)
-        case programExited
+        case programExited(wasKilled: Bool)
         case groupIsDue
         case registrationIsSlow
         case ttlElapsed
@@ -47,6 +47,8 @@ struct ProgramSupervisor {
     private var registration: Task<Void, Never>?
     private var hasRegistrationEnded = false
     private var hasReceivedStopSignal = false
+    /// Whether the program exited before it was sent the stop signal.
+    private var hasProgramExited: Bool = false
     private var hasSentKill: Bool = false
     /// The exit status that replaces the program's, because the registration was rejected.
     private var rejectionStatus: Int32?
@@ -104,12 +106,15 @@ struct ProgramSupervisor {
         case (.stopTimedOut, .stopping), (.stopTimedOut, .stoppingGroup):
             notify("the program did not exit within \(DurationText.format(stopTimeout))", "killing it")
             killProgram()
-        case (.programExited, .stopping):
-            // A wrapper script may have exited without passing the signal on.
-            let signal: Int32 = stopSignal.rawValue
-            program?.sendToAll(signal)
-            phase = .stoppingGroup(status: program?.reap() ?? 0)
-            handle(.groupIsDue)
+        case (.programExited, .stopping): stopGroup()
+        case (.programExited, .draining):
+            hasProgramExited = true
+            // A wrapper's children keep serving until the drain ends.
+            if program?.isAnyRunning() != true { stopProgram() }
+        case (.programExited(wasKilled: true), .running):
+            hasProgramExited = true
+            registration?.cancel()
+            stopProgram()
         case (.programExited, _): finish(status: program?.reap() ?? 0)
         case (.groupIsDue, .stoppingGroup(let status)):
             guard !hasSentKill, program?.isAnyRunning() == true else { return finish(status: status) }
@@ -174,7 +179,7 @@ struct ProgramSupervisor {
         do throws(ProgramLauncher.LaunchError) {
             let program = try launcher.launch(
                 watchedBy: watchdog, stopSignal: stopSignal.rawValue, stopTimeout: stopTimeout)
-            program.onExit { [queue = events.continuation] in queue.yield(.programExited) }
+            program.onExit { [queue = events.continuation] in queue.yield(.programExited(wasKilled: $0)) }
             (self.program, phase) = (program, .running)
         } catch {
             StandardStreams.printError(error.message.description)
@@ -188,6 +193,15 @@ struct ProgramSupervisor {
         program?.sendToAll(SIGCONT)
         program?.send(stopSignal.rawValue)
         schedule(.stopTimedOut, after: stopTimeout)
+        if hasProgramExited { stopGroup() }
+    }
+
+    /// Stops the processes that a wrapper script has left behind.
+    private mutating func stopGroup() {
+        let signal: Int32 = stopSignal.rawValue
+        program?.sendToAll(signal)
+        phase = .stoppingGroup(status: program?.reap() ?? 0)
+        handle(.groupIsDue)
     }
 
     private mutating func killProgram() {

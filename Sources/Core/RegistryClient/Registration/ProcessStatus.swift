@@ -1,27 +1,27 @@
 import FoundationEssentials
-import Glibc
+package import Glibc
 
 /// What `/proc/PID/stat` says about a process (proc(5)).
-struct ProcessStatus {
+package struct ProcessStatus {
     /// Differs from that of a later process with the same ID.
-    struct Identity: Hashable, Sendable {
-        let pid: pid_t
+    package struct Identity: Hashable, Sendable {
+        package let pid: pid_t
         let startTime: UInt64
     }
 
-    let identity: Identity
-    let parent: pid_t
-    let group: pid_t
+    package let identity: Identity
+    package let parent: pid_t
+    package let group: pid_t
     /// False for a zombie, which a container's PID 1 may never reap.
-    let isRunning: Bool
+    package let isRunning: Bool
 
     /// Returns the processes that this one can see.
-    static func all() -> [ProcessStatus] {
+    package static func all() -> [ProcessStatus] {
         let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
         return names.compactMap { pid_t($0).flatMap(ProcessStatus.init) }
     }
 
-    init?(_ pid: pid_t) {
+    package init?(_ pid: pid_t) {
         guard let text = FileManager.default.contents(atPath: "/proc/\(pid)/stat"),
             let nameEnd = text.lastIndex(of: UInt8(ascii: ")"))
         else { return nil }
