@@ -21,6 +21,9 @@ package protocol ExternalStore: RegistryWriter {
     /// How long another node's write can take to reach the mirror because the store must be polled for it.
     var pollMilliseconds: Int64 { get }
 
+    /// Announces that other nodes will soon write these records. A store that must be polled reads them more often.
+    func expectWrites(to keys: [EntryKey])
+
     /// Waits until the mirror has reached a revision of the store. Returns false on timeout.
     func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool
 
@@ -33,6 +36,7 @@ extension ExternalStore {
     package var extraMetrics: [MetricFamily] { [] }
     package var isOverLimit: Bool { false }
     package var pollMilliseconds: Int64 { 0 }
+    package func expectWrites(to keys: [EntryKey]) {}
     package func catchUp(with range: KeyRange, in namespace: Namespace) async throws(RegistryError) {}
 }
 

@@ -1,5 +1,6 @@
 import RegdnsTestKit
 import RegistryStore
+import Synchronization
 import Testing
 
 @testable import HealthChecks
@@ -41,6 +42,28 @@ struct ConfirmationTests {
             try await cluster.sync(after: 2_000)
             #expect(try cluster.summary() == "critical n1")
         }
+    }
+
+    @Test("The runner has the store look for its witnesses' replies")
+    func expectedReplies() async throws {
+        let cluster = try await ClusterFixture()
+        try await cluster.probe([1: .refused])
+        let keys = cluster.nodes.map { $0.store.expectedKeys.withLock { $0.compactMap { ConfirmationKey($0) } } }
+        #expect(keys.map { $0.map(\.writer).sorted() } == [["n2", "n3"], [], []])
+    }
+
+    @Test("A failure does not wait for the replies to a request that the store has rejected")
+    func rejectedRequest() async throws {
+        let cluster = try await ClusterFixture { intents in
+            guard case .put(let namespace, let key, _, _, _)? = intents.first,
+                ConfirmationKey(EntryKey(namespace, key)) != nil
+            else { return nil }
+            return .limitExceeded(limit: "namespace_capacity", value: 2, bound: 1)
+        }
+        try await cluster.probe([1: .refused], times: 2)
+        #expect(try cluster.summary() == "passing n1" && cluster.recordCount == 0)
+        try await cluster.sync(after: 7_000)
+        #expect(try cluster.summary(at: 2) == "critical n1")
     }
 
     @Test("A witness for which the address is on its own container bridge does not probe")

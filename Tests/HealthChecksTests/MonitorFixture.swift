@@ -47,6 +47,7 @@ final class MonitorFixture {
     private let withheldIDs = WithheldIDs()
     let clock: VirtualClock
     let registry: Registry
+    let store: FakeExternalStore
     let service: HealthService
     let probes = ManualProbes()
     private var monitor: HealthMonitor
@@ -61,9 +62,10 @@ final class MonitorFixture {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: node, origin: origin,
             clock: clock.registryClock)
+        store = FakeExternalStore(registry, refusal: refusal)
         service = HealthService(
-            registry: registry, writer: FakeExternalStore(registry, refusal: refusal), clock: clock.registryClock,
-            scheduler: probes, membership: membership, signer: signer, isStoreCurrent: isStoreCurrent,
+            registry: registry, writer: store, clock: clock.registryClock,
+            scheduler: probes, membership: membership, signer: signer, isStoreCurrent: isStoreCurrent, store: store,
             withhold: { [withheldIDs] ids in withheldIDs.ids.withLock { $0 = ids[.default] ?? [] } },
             listBridges: { bridges })
         monitor = HealthMonitor(service)

@@ -1,3 +1,4 @@
+import Metrics
 import RegdnsTestKit
 import RegistryStore
 import Testing
@@ -109,6 +110,25 @@ import Testing
         try await probe.call("PERSIST", Self.key)
         try await fixture.store.apply([fixture.amendment(nil)])
         #expect(try #require(try await probe.timeToLive(Self.key)) > 0)
+    }
+
+    @Test func expectedRecordsAreReadWithoutAScanUpToALimit() async throws {
+        let redis = try await RedisProcess()
+        let (fixture, probe) = (try await RedisFixture(redis) { $0.timings.scan = 600_000 }, try await redis.probe())
+        let keys = (0...ExpectedKeys.maxKeys).map { EntryKey(Namespace("t", .health), Array("k\($0)".utf8)) }
+        fixture.store.expectWrites(to: keys)
+        for number in keys.indices.reversed() {
+            try await probe.call("SET regdns:t:health:k\(number)", "0 {}")
+        }
+        try await fixture.until("the records") { fixture.registry.counts().entries == ExpectedKeys.maxKeys }
+        let unpolled = fixture.store.extraMetrics.first { $0.name == "regdns_store_unpolled_keys_total" }
+        #expect(unpolled?.samples.first?.value == 1)
+    }
+
+    @Test func aKeyIsExpectedUntilItsDeadline() {
+        let expected = ExpectedKeys()
+        #expect(expected.insert([1], until: 10) && expected.insert([2], until: 11))
+        #expect(expected.current(at: 10) == [[2]])
     }
 
     @Test func recordsAreMirroredRenewedAndDeleted() async throws {

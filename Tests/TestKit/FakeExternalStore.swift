@@ -1,6 +1,6 @@
 package import Metrics
 package import RegistryStore
-import Synchronization
+package import Synchronization
 
 /// A fake external store whose status the test controls. It applies writes to a local registry unless the test rejects
 /// them.
@@ -16,6 +16,7 @@ package final class FakeExternalStore: ExternalStore {
     private let seeking: Seek
     package let extraMetrics: [MetricFamily]
     package let takesSingleWrites: Bool
+    package let expectedKeys = Mutex<Set<EntryKey>>([])
 
     package init(
         _ registry: Registry, _ status: ExternalStoreStatus, extraMetrics: [MetricFamily] = [],
@@ -43,6 +44,7 @@ package final class FakeExternalStore: ExternalStore {
 
     package var status: ExternalStoreStatus { state.withLock { $0 } }
     package func change(_ body: (inout ExternalStoreStatus) -> Void) { state.withLock { body(&$0) } }
+    package func expectWrites(to keys: [EntryKey]) { expectedKeys.withLock { $0.formUnion(keys) } }
     package func run() async { for await _ in AsyncStream<Void>.makeStream().stream {} }
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool { status.revision >= revision }
 

@@ -8,6 +8,8 @@ final class RedisCounters: Sendable, MetricSet {
     let losses = AtomicCounter("losses", "Connections to Redis that failed or were lost.")
     let scans = AtomicCounter("scans", "Full scans of the keys in Redis.")
     let events = AtomicCounter("events", "Keyspace events received from Redis.")
+    let unpolledKeys = AtomicCounter(
+        "unpolled_keys", "Replies of other nodes that were left to the next scan, because too many were awaited.")
     let writes = AtomicCounter("writes", "Writes to Redis, excluding lease renewals.")
     let failedWrites = AtomicCounter("failed_writes", "Writes to Redis that failed or were refused.")
     let renewals = AtomicCounter("renewals", "Lease renewals written to Redis.")

@@ -61,6 +61,10 @@ package final class RedisStore: Sendable {
         return [refused] + counters.families()
     }
 
+    package func expectWrites(to keys: [EntryKey]) {
+        follower.expect(keys.compactMap { RedisKey(ofRecord: $0.key, in: $0.namespace) })
+    }
+
     /// Never waits. Redis has no revisions, so they are local, and every reported revision is already in the mirror.
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool { registry.revision >= revision }
 }

@@ -5,7 +5,7 @@ import RegistryStore
 import Synchronization
 
 /// Keeps the table in sync with Redis. It scans all keys on connecting and periodically. Between scans it reads the
-/// keys named in keyspace events and those whose deadline has passed.
+/// keys named in keyspace events, the expected ones, and those whose deadline has passed.
 final class RedisFollower: Sendable {
     /// A snapshot of the follower's status.
     struct Status: Sendable {
@@ -24,6 +24,7 @@ final class RedisFollower: Sendable {
     private let clock: RegistryClock
     private let logger: Logger
     private let hints = KeyspaceEventBuffer()
+    private let expected: ExpectedKeys = ExpectedKeys()
     private let status: Mutex<Status>
     private let hasLoggedDeniedRecords = Atomic(false)
 
@@ -44,6 +45,12 @@ final class RedisFollower: Sendable {
     }
 
     var currentStatus: Status { status.withLock { $0 } }
+
+    /// Reads the keys at every tick for two scan intervals, of which their writers may need one to see a request.
+    func expect(_ keys: [RedisKey]) {
+        let deadline: Int64 = clock.monotonicMilliseconds() + 2 * configuration.timings.scan
+        for key in keys where !expected.insert(key.bytes, until: deadline) { counters.unpolledKeys.count() }
+    }
 
     /// Mirrors Redis until the task is cancelled.
     func run() async {
@@ -110,6 +117,7 @@ final class RedisFollower: Sendable {
                 nextScan = clock.monotonicMilliseconds() + Int64.random(in: pause / 10 * 9...pause)
             }
             if try await !readChangedKeys(over: connection) { nextScan = 0 }
+            try await read(expected.current(at: clock.monotonicMilliseconds()), over: connection)
             // Only a scan finds the values that did not fit.
             if table.lacksRoom { nextScan = min(nextScan, clock.monotonicMilliseconds() + configuration.timings.scan) }
             try await connection.checkOpen()

@@ -52,7 +52,7 @@ struct CheckPlacement {
 
     init(_ service: HealthService) {
         self.service = service
-        inquiries = Inquiries(pollMilliseconds: service.pollMilliseconds)
+        inquiries = Inquiries(pollMilliseconds: service.store?.pollMilliseconds ?? 0)
         bridges = ContainerBridges(list: service.listBridges)
     }
 

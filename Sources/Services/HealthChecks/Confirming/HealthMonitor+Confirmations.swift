@@ -33,6 +33,7 @@ extension HealthMonitor {
         guard let value else {
             return entry.map { .expire(namespace: key.namespace, key: $0.key, modRevision: $0.modRevision) }
         }
+        if key.isRequest { service.store?.expectWrites(to: placement.inquiries.replyKeys(of: key)) }
         return .put(namespace: key.namespace, key: key.entryKey.key, value: .bytes(value), lease: .permanent)
     }
 

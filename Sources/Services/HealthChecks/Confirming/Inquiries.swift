@@ -145,6 +145,11 @@ struct Inquiries {
         return batches[key]?.request.value
     }
 
+    /// Returns the keys at which the witnesses of an open request reply.
+    func replyKeys(of key: ConfirmationKey) -> [EntryKey] {
+        batches[key]?.request.witnesses.map { key.written(by: $0).entryKey } ?? []
+    }
+
     /// Records a witness's reply, and returns the instances to examine again.
     mutating func receive(_ reply: ConfirmationReply, at key: ConfirmationKey) -> Set<EntryKey> {
         let slot = key.written(by: key.runner)

@@ -23,14 +23,14 @@ extension HealthService {
         let membership: NodeMembership
         var signer: Signer?
         var isStoreCurrent: (@Sendable () -> Bool)?
-        var pollMilliseconds: Int64 = 0
+        var externalStore: (any ExternalStore)?
         switch sharing {
         case .standalone: membership = .standalone(context.node)
         case .gossip(let cluster): membership = cluster
         case .externalStore(let store, let isWritableByClients):
             membership = .shared(context.node)
             isStoreCurrent = { store.hasContent && store.status.staleSeconds == nil }
-            pollMilliseconds = store.pollMilliseconds
+            externalStore = store
             if isWritableByClients {
                 let environment = ProcessEnvironment.environment
                 signer = CheckSigningKey(node: context.node, environment: environment, logger: logger).sign
@@ -40,7 +40,7 @@ extension HealthService {
         self.init(
             registry: registry, writer: writer, clock: clock, targetPolicy: configuration.targetPolicy,
             scheduler: CheckScheduler(policy: configuration.targetPolicy, slots: slots), membership: membership,
-            signer: signer, defaultTTL: defaultTTL, isStoreCurrent: isStoreCurrent, pollMilliseconds: pollMilliseconds,
+            signer: signer, defaultTTL: defaultTTL, isStoreCurrent: isStoreCurrent, store: externalStore,
             withhold: withhold, listBridges: ContainerBridges.ofThisMachine, logger: logger)
     }
 }

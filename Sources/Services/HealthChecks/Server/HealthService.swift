@@ -29,7 +29,7 @@ package final class HealthService: Service, ServerPart {
     let inbox = HealthInbox()
     let statistics: HealthStatistics
     let isStoreCurrent: (@Sendable () -> Bool)?
-    let pollMilliseconds: Int64
+    let store: (any ExternalStore)?
     let listBridges: @Sendable () -> [ContainerBridges.Network]
     let localFailures: LocalFailures
     private let defaultTTL: UInt32
@@ -40,12 +40,12 @@ package final class HealthService: Service, ServerPart {
     ///   - defaultTTL: The DNS TTL, in seconds, of a registration that sets none.
     ///   - isStoreCurrent: With an external store, returns whether the mirror is up to date. The service then updates
     ///     `membership` from presence records.
-    ///   - pollMilliseconds: See `ExternalStore.pollMilliseconds`.
+    ///   - store: The external store through which confirmations pass, if any.
     package init(
         registry: Registry, writer: any RegistryWriter, clock: RegistryClock = .system,
         targetPolicy: TargetPolicy = TargetPolicy(), scheduler: (any ProbeScheduling)? = nil,
         membership: NodeMembership? = nil, signer: Signer? = nil, defaultTTL: UInt32 = 3_600,
-        isStoreCurrent: (@Sendable () -> Bool)? = nil, pollMilliseconds: Int64 = 0,
+        isStoreCurrent: (@Sendable () -> Bool)? = nil, store: (any ExternalStore)? = nil,
         withhold: @escaping Withholder = { _ in },
         listBridges: @escaping @Sendable () -> [ContainerBridges.Network] = { [] },
         logger: Logger = Logger(label: "health") { _ in SwiftLogNoOpLogHandler() }
@@ -61,7 +61,7 @@ package final class HealthService: Service, ServerPart {
         self.signer = signer
         self.defaultTTL = defaultTTL
         self.isStoreCurrent = isStoreCurrent
-        self.pollMilliseconds = pollMilliseconds
+        self.store = store
         localFailures = LocalFailures(withhold)
         self.listBridges = listBridges
         registrants = LocalRegistrants(sign: signer)
