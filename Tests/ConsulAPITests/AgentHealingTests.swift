@@ -157,9 +157,10 @@ final class AgentHealingTests {
         self[1].registry.expireDue()
         try self[2].merge(from: self[1])
         await step(2)
-        #expect(self[2].entry()?.isAnswered == true)
+        #expect(self[2].entry()?.isAnswered == true && self[2].api.counts.deferredExpiries == 1)
         clock.advance(milliseconds: CheckExpiry.deferralMilliseconds)
         await step(2)
+        #expect(self[2].api.counts.deferredExpiries == 0)
         #expect(self[2].entry()?.health?.reason == "check service:web is critical: TTL expired")
     }
 

@@ -1,6 +1,6 @@
 import APISupport
 import HTTPServer
-import Metrics
+package import Metrics
 import RegistryStore
 import ServerRuntime
 import Synchronization
@@ -93,6 +93,7 @@ final class ChangeIndex: Sendable {
         var nextTimeout: ContinuousClock.Instant?
         /// The number of blocking queries rejected because of the limit.
         var refused = 0
+        var deferredExpiries: Int = 0
         /// Deleted or expired heartbeat entries, for `takeEnded`.
         var ended: [Entry] = []
         var needsFullScan = false
@@ -301,10 +302,14 @@ final class ChangeIndex: Sendable {
         }
     }
 
+    /// Records how many of the entries from `takeEnded` still wait for their agent.
+    func noteDeferredExpiries(_ count: Int) { state.withLock { $0.deferredExpiries = count } }
+
     var counts: ConsulStatistics {
         state.withLock {
             ConsulStatistics(
-                waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count, queries: $0.numbers.count)
+                waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count, queries: $0.numbers.count,
+                deferredExpiries: $0.deferredExpiries)
         }
     }
 }
@@ -393,4 +398,6 @@ package struct ConsulStatistics: Sendable, MetricSet {
     package var topics = 0
     @Metric(.gauge("questions", "Consul queries whose last result is tracked to detect changes."))
     package var queries = 0
+    @Metric(.gauge("deferred_expiries", "Missed TTL heartbeats that this node leaves to the check's agent for 30 s."))
+    package var deferredExpiries: Int = 0
 }

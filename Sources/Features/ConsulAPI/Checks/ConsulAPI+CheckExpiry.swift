@@ -52,6 +52,7 @@ extension ConsulAPI {
         let ended = index.takeEnded()
         var failure: APIError?
         let due: [Entry] = takeDue(adding: ended.entries, &backlog)
+        index.noteDeferredExpiries(backlog.deferred.count)
         (backlog.pending, failure) = await handleEnded(backlog.pending + due)
         backlog.needsFullScan = backlog.needsFullScan || ended.needsFullScan
         if backlog.needsFullScan {
