@@ -80,21 +80,24 @@ extension StoreCore {
     {
         let disputes: [(own: CheckResult?, theirs: CheckResult)] = theirs.results.compactMap { result in
             let known: CheckResult? = own.results.first { $0.id == result.id && $0.type == result.type }
-            return known?.state.isHealthy ?? true == result.state.isHealthy ? nil : (known, result)
+            let isHealthyHere: Bool = known?.state.isHealthy ?? true
+            return isHealthyHere == result.state.isHealthy ? nil : (known, result)
         }
         guard !disputes.isEmpty, !own.hasNodeFailure else { return false }
-        let isOtherSide: Bool = seniority.hasSeen(own.node, without: origin)
+        let sawRunnerWithoutWriter: Bool = seniority.hasSeen(own.node, without: origin)
+        // Each side of a partition had its own runner, so compare what the two could see.
         guard own.node == theirs.node else {
-            return isOtherSide && disputes.allSatisfy { $0.theirs.evidence < $0.own?.evidence ?? .observed }
+            return sawRunnerWithoutWriter
+                && disputes.allSatisfy { $0.theirs.evidence < ($0.own?.evidence ?? .observed) }
         }
         // An outage can end before this node has missed the runner, which then asks for confirmation again.
         if disputes.allSatisfy({ $0.theirs.isolation == .complete }) { return !isCatchingUp(now) }
-        guard isOtherSide || own.node == leases.node, !disputes.contains(where: { $0.own?.isolation == .complete })
-        else { return false }
+        let isOnRunnersSide: Bool = sawRunnerWithoutWriter || own.node == leases.node
+        guard isOnRunnersSide, !disputes.contains(where: { $0.own?.isolation == .complete }) else { return false }
         // The writer did not run the checks. It has only copies, apart from the types that clients report to any node.
-        return theirs.hasNodeFailure
-            || seniority.byName[own.node] == 0
-                && disputes.allSatisfy { HealthCheck.Kind(rawValue: $0.theirs.type) != nil }
+        if theirs.hasNodeFailure { return true }
+        let areCopies: Bool = disputes.allSatisfy { HealthCheck.Kind(rawValue: $0.theirs.type) != nil }
+        return areCopies && seniority.byName[own.node] == 0
     }
 
     private func isCatchingUp(_ now: Moment) -> Bool {
