@@ -174,7 +174,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--regdns", required=True, type=os.path.abspath, help="the binary under test")
     parser.add_argument(
-        "--old", type=os.path.abspath, help="a binary of release 05b2778 or 411651c, for mixed versions"
+        "--old", type=os.path.abspath, help="a binary of an earlier release, for mixed versions"
     )
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
     parser.add_argument("--first-seed", type=int, default=1)

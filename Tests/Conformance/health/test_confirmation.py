@@ -55,10 +55,7 @@ class ConfirmationCases:
         self.expect("web")
 
 
-class GossipTest(ConfirmationCases, MachinesTest):
-    def start(self):
-        return [self.member(number) for number in (1, 2, 3)]
-
+class ManyBackendsCases:
     def test_many_backends_that_die_at_once_leave_dns(self):
         nodes, check = self.start(), {"type": "tcp", "interval": "1s", "timeout": "1s", "fall": 2}
         for how in ("refuse connections", "drop packets"):
@@ -79,6 +76,11 @@ class GossipTest(ConfirmationCases, MachinesTest):
                         node.lose(BACKENDS)
                 wait_for(lambda: counts() == {0}, "no backend resolves")
                 print(f"measured: 200 backends that {how} left DNS after {time.monotonic() - killed:.1f} s")
+
+
+class GossipTest(ConfirmationCases, ManyBackendsCases, MachinesTest):
+    def start(self):
+        return [self.member(number) for number in (1, 2, 3)]
 
     def test_a_flapping_backend_turns_critical(self):
         home, witness = self.member(1), self.member(2)
@@ -150,7 +152,7 @@ class StoreCases(ConfirmationCases):
         self.expect("web", healthy.host, dying.host)
 
 
-class EtcdTest(StoreCases, MachinesTest):
+class EtcdTest(StoreCases, ManyBackendsCases, MachinesTest):
     start_store, etcdctl = test_stores.EtcdTest.start_store, test_stores.EtcdTest.etcdctl
 
 
