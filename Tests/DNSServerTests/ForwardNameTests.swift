@@ -59,6 +59,19 @@ import Testing
         }
     }
 
+    @Test(arguments: [RCODE.nxDomain, .servFail])
+    func aShortHostThatTheUpstreamDoesNotKnowIsLeftToTheClient(rcode: RCODE) async throws {
+        try await ScriptedUpstream.run {
+            [$0.message.reply(authorities: [soa(".")], rcode: rcode)]
+        } _: { upstream in
+            try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
+                try resolver.server.put("/skydns/local/skydns/web", #"{"host":"shop"}"#)
+                let answer = try await resolver.sendQuery(ClientQuery("web.skydns.local"))
+                #expect(answer.rcode == .noError && answer.answers.map(\.type) == [.cname] && upstream.count > 0)
+            }
+        }
+    }
+
     private static let reverse6 = "1." + String(repeating: "0.", count: 31) + "ip6.arpa."
 
     @Test(arguments: [

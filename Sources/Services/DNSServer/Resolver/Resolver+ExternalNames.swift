@@ -86,6 +86,7 @@ extension Resolver {
             return sections
         }
         if let blocked = zones.hosts?.blockedSections(of: name, types: types, &lookup, using: self) { return blocked }
+        let isShort: Bool = route == .upstreams && TreeName.labelCount(name) < configuration.ndots
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
             let question = ExternalQuestion(name: name, type: type, stubZone: route.stubZone)
             guard let answer = lookup.externals[question] else {
@@ -93,6 +94,8 @@ extension Resolver {
                 continue
             }
             lookup.notes?.note(target: name, route: route, answer: answer)
+            // The client may know a short name that the upstreams do not, for example from its hosts file.
+            if isShort, answer.rcode != .noError { continue }
             let found = self.sections(of: answer, to: question, through: route, chain: chain, ttl: ttl, &lookup)
             // The records of one type outweigh a denial or a failure for another.
             if !sections.end.hasRecords { sections.end = found.end }
