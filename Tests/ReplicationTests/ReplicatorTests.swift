@@ -25,6 +25,34 @@ struct ReplicatorTests {
         #expect(net.areEqual)
     }
 
+    @Test("A duplicated request cannot make a node skip operations")
+    func duplicatedWant() throws {
+        let net = try ReplicatorCluster(count: 2)
+        let text = String(repeating: "x", count: 100)
+        var session = net.registry(1).beginSession()
+        let sender = FrameExtension(type: Replicator.senderExtension, bytes: Array("n1".utf8))
+        let want = Frame(.want(WantFrame(session: 7, context: session.rows)), extensions: [sender]).encoded()
+        var (responder, random) = (net[0].replicator, SeededRandom(seed: 1))
+        func pages() throws -> [SyncPage] {
+            try responder.step(.message(want), now: net[0].clock.registryClock.now, random: &random).compactMap {
+                guard case .send(let bytes, _) = $0, case .page(_, let page) = try Frame(decoding: bytes).body else {
+                    return nil
+                }
+                return page
+            }
+        }
+        for id in 0..<7 { try net.put("i\(id)", at: 0, text: text) }
+        let first = try pages()
+        try net.put("i0", at: 0, text: "changed")
+        let second = try pages()
+        try #require(first.count > 1)
+        // The other pages of a second response overtake those of the first.
+        for page in first.prefix(1) + second.dropFirst() + first.dropFirst() {
+            if try net.registry(1).receive(page, in: &session).isComplete { break }
+        }
+        #expect((0..<7).allSatisfy { net.shows("i\($0)", at: 1) })
+    }
+
     @Test("After a stall, a node does not serve until it has synced with a peer or no peer responds")
     func stall() throws {
         for isCut in [false, true] {

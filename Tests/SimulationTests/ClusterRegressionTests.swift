@@ -66,6 +66,14 @@ struct ClusterRegressionTests {
         silence@13074+23767:2,0,0;ring@18407+10644:1,2,0;isolate@21653+19613:0,2,0;\
         isolate@22206+1444:1,2,0;cut@23191+6735:1,0,0
         """,
+        "a request for missing operations arrives twice": """
+        seed=9050 nodes=4 tick=50 latency=150 jitter=10 warmup=6000 chaos=87000 tombstones=41 page=1 queue=8388608 \
+        rate=3000 renewing=3 putting=4 permanent=1 granted=2 contested=0 lease=6000 actions=60 writers=7 \
+        preservation=0 preservedmax=20000 checked=6 seeds=64 metadata=0 origins=4096 timing=local serf=true \
+        sealed=false disk=true varied=true consul=true \
+        faults=duplicate@0+93000:0,0,23;isolate@17332+14806:2,3,0;split@31457+8757:3,1,14;\
+        isolate@53837+15117:1,0,0;split@70901+20515:0,3,11
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

@@ -1,3 +1,4 @@
+import DequeModule
 import RegistryStore
 
 /// The anti-entropy state: the known differences between this node and its peers.
@@ -13,6 +14,8 @@ struct RepairState: Sendable {
     var pendingRepairs: [PendingRepair] = []
     var sessions: [PacketSession] = []
     var lastSession: UInt64 = 0
+    /// The IDs of the peers' latest packet sessions, oldest first.
+    var servedSessions: Deque<UInt64> = []
     /// The peers with the same causal context but different entries, and when that was first seen.
     var diverged: [String: Int64] = [:]
     var assembler = DigestAssembler()
@@ -197,6 +200,14 @@ extension Replicator {
             counters.badFrames += 1
             return
         }
+        // A second response to a duplicated packet may be paged differently. A mix of the two would omit operations
+        // that its final context covers.
+        guard !repair.servedSessions.contains(want.session) else {
+            counters.duplicateRequests += 1
+            return
+        }
+        if repair.servedSessions.count == ReplicatorSettings.maxServedSessions { repair.servedSessions.removeFirst() }
+        repair.servedSessions.append(want.session)
         var source = registry.openSync(to: context)
         var pages: [Frame.Body] = []
         // Leave room for names and lengths.

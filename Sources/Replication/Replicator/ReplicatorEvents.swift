@@ -84,6 +84,8 @@ package struct ReplicatorCounters: Hashable, Sendable, MetricSet {
             "packet_sessions_failed", "Times the missing changes did not fit in UDP packets and were fetched over TCP.")
     )
     package var packetSessionsFailed = 0
+    @Metric(.counter("duplicate_requests", "Requests for missing changes that arrived twice over UDP."))
+    package var duplicateRequests = 0
     package var pulls = 0
     package var pullsFailed = 0
     package var pullsBusy = 0

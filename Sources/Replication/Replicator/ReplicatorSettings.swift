@@ -52,6 +52,8 @@ package struct ReplicatorSettings: Sendable {
     /// The maximum number of packets in the response to such a request.
     static let maxResponsePackets = 4
     static let maxPacketSessions = 8
+    /// How many requests are remembered to recognize duplicates, which matter only within `packetSessionTimeout`.
+    static let maxServedSessions: Int = 1_024
     /// The timeout of a sync session over UDP, after which a stream is used.
     static let packetSessionTimeout: Int64 = 1_000
     /// The maximum number of concurrent pulls.
