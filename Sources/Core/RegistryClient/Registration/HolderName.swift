@@ -23,7 +23,7 @@ enum HolderName {
     static func hasExited(_ name: String) -> Bool {
         let parts: [Substring] = name.split(separator: "-")
         guard parts.count == 3, parts[0] == machine, let pid = pid_t(parts[1]), pid > 0 else { return false }
-        // /proc may hide the processes of other users.
+        // `kill` finds the processes of other users, which /proc may hide. Only /proc shows that one is a zombie.
         return kill(pid, 0) != 0 && errno == ESRCH || ProcessStatus(pid)?.isRunning == false
     }
 }

@@ -12,7 +12,7 @@ struct ProgramLauncher: Sendable {
         let program: String
         /// The `errno` value.
         let code: Int32
-        /// Whether the program is an executable file, so that a missing or unknown file must be its interpreter.
+        /// Whether the executable file was found. ENOENT then refers to its interpreter.
         var wasFound: Bool = false
 
         /// The exit status that shells use (POSIX, Shell Command Language §2.8.2).
