@@ -74,14 +74,16 @@ struct AgentFailureTests {
         #expect(peer.entry()?.isAnswered == true)
     }
 
-    @Test("The successor does not mark a service again while the news of its agent's return may be on its way")
-    mutating func unmarked() async throws {
+    @Test(
+        "The successor does not mark a service again while the news of its agent's return may be on its way",
+        arguments: [MemberList.State.failed, .left])
+    mutating func unmarked(state: MemberList.State) async throws {
         try await register(Self.checked)
-        try await peerSees(.failed)
+        try await peerSees(state)
         try await heal()
-        try await peerSees(.failed)
+        try await peerSees(state)
         #expect(peer.entry()?.isAnswered == true)
-        try await peerSees(.failed, after: AgentFailures.returnMilliseconds)
+        try await peerSees(state, after: AgentFailures.returnMilliseconds)
         #expect(peer.entry()?.isAnswered == false)
     }
 

@@ -5,8 +5,8 @@ import Synchronization
 
 /// Logs membership events and samples the member list once a second.
 extension GossipService {
-    /// - Parameter onDeparture: Called when a member fails or leaves.
-    func followEvents(onDeparture: () -> Void) async {
+    /// - Parameter onChange: Called when a member joins, fails or leaves.
+    func followEvents(onChange: () -> Void) async {
         let events: AsyncStream<GossipEvent>
         do {
             events = try await node.events()
@@ -16,7 +16,7 @@ extension GossipService {
         for await event in events {
             logEvent(event)
             switch event {
-            case .failed, .left: onDeparture()
+            case .joined, .failed, .left: onChange()
             default: break
             }
         }

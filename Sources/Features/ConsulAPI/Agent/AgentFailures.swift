@@ -71,7 +71,7 @@ struct AgentFailures {
                 switch status {
                 case .alive: node.mayBeReturning = !view.legacyNodes.contains(name)
                 // A record without a mark shows that another node has heard from the agent.
-                case .failed: node.mayBeReturning = !isNew && old?.isSuccessor == true
+                case .failed, .left: node.mayBeReturning = !isNew && old?.isSuccessor == true
                 default: break
                 }
             }
