@@ -198,8 +198,11 @@ package struct HealthMonitor {
             ? placement.run(entry, at: key, planner, now: now)
             : placement.standBy(for: entry, at: key, planner, now: now)
         if role == .runner {
-            let hasAllRecords = registry.isMirror ? service.writer.hasContent : planner.view.isSettled
-            let reported = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
+            // A node that lacks room may never finish loading, but reports still reach it.
+            let hasReports: Bool =
+                registry.isMirror
+                ? service.writer.hasContent : planner.view.isSettled || registry.completeness.has(.refusedEntries)
+            let reported = CheckReport.results(of: entry, in: registry, detectsExpiry: hasReports, now: now.unix)
             decision.results.merge(reported) { probed, _ in probed }
         }
         if let time = decision.revisitAt { schedule.revisit(key, at: min(time, now.monotonic + Self.longestWait)) }
