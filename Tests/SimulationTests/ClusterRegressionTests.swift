@@ -74,6 +74,22 @@ struct ClusterRegressionTests {
         faults=duplicate@0+93000:0,0,23;isolate@17332+14806:2,3,0;split@31457+8757:3,1,14;\
         isolate@53837+15117:1,0,0;split@70901+20515:0,3,11
         """,
+        "an agent is declared dead as its link returns": """
+        seed=9490 nodes=4 tick=100 latency=150 jitter=100 warmup=6000 chaos=33000 tombstones=86400 page=1 \
+        queue=8388608 rate=65536 renewing=3 putting=3 permanent=1 granted=0 contested=2 lease=15000 actions=30 \
+        writers=7 preservation=0 preservedmax=20000 checked=6 seeds=64 metadata=0 origins=4096 timing=lan \
+        serf=false sealed=false disk=true varied=true consul=true \
+        faults=duplicate@0+39000:0,0,31;isolate@12505+11068:3,1,0;oldDisk@16800+12538:2,0,0;\
+        isolate@18493+10961:1,2,0;isolate@28278+10585:1,0,0
+        """,
+        "a syncing node briefly loses one of its two peers": """
+        seed=21718 nodes=3 tick=50 latency=40000 jitter=10 warmup=6000 chaos=22666 tombstones=86400 page=3 \
+        queue=8388608 rate=65536 renewing=4 putting=5 permanent=4 granted=1 contested=2 lease=15000 actions=60 \
+        writers=7 preservation=4000 preservedmax=8000 checked=0 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=false varied=false consul=false \
+        faults=duplicate@0+28666:0,0,6;late@7294+21372:0,2,1151;silence@11467+17199:0,0,1;crash@15018+679:0,1,0;\
+        crash@16476+5655:2,0,0;pause@18373+4155:0,1,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

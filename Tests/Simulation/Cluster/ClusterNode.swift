@@ -70,8 +70,10 @@ final class ClusterProcess {
     var monitor: HealthMonitor?
     /// Nil unless the scenario has Consul checks.
     var agent: AgentStepper?
-    /// When it last saw each peer as failed or left, in microseconds.
+    /// When its health monitor last saw each peer as failed or left, in microseconds.
     var missedAt: [String: Int64] = [:]
+    /// When gossip last removed each peer. The peer can be back before the health monitor's next step.
+    var removedAt: [String: Int64] = [:]
     /// Nil unless the scenario uses the APIs.
     var apis: ClusterAPIServer?
     /// The boot number on its machine, starting at 1.

@@ -161,7 +161,6 @@ extension ClusterWorld {
         pulls[id] = nil
         if outcome != .complete { figures.pullsFailed += 1 }
         give(.pulled(id: pull.id, outcome), to: node)
-        checkReadiness(of: node)
     }
 
     /// Handles the exit of a node's process: drops its own pulls and fails those that it was serving.

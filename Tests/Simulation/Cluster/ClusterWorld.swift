@@ -298,7 +298,6 @@ package final class ClusterWorld {
         } else {
             give(.tick, to: node)
         }
-        checkReadiness(of: node)
     }
 
     /// Feeds an event to the membership core and performs its effects.
@@ -350,7 +349,9 @@ package final class ClusterWorld {
             names.append(member.name.description)
         }
         guard names != process.peers else { return }
-        planted.left(Set(process.peers).subtracting(names), process)
+        let removed = Set(process.peers).subtracting(names)
+        for name in removed { process.removedAt[name] = now }
+        planted.left(removed, process)
         process.peers = names
         tell("n\(node.number) sees \(names)")
         let heard = planted.peers(names, of: node, process)
@@ -367,6 +368,7 @@ package final class ClusterWorld {
         node.setClock(now)
         let effects = process.replicator.step(event, now: node.moment, random: &coreRandom)
         drain(node)
+        checkReadiness(of: node)
         for effect in effects where node.process === process {
             switch effect {
             case .send(let bytes, let name):

@@ -63,7 +63,8 @@ extension ClusterWorld {
         guard isFailing != wasFailing else { return }
         if id == ConsulClients.programID {
             let agent = nodes[ConsulClients.agent]
-            let since = max(consul.passingSince, process.startedAt, process.missedAt[agent.name] ?? 0)
+            let missedAt = max(process.missedAt[agent.name] ?? 0, process.removedAt[agent.name] ?? 0)
+            let since = max(consul.passingSince, process.startedAt, missedAt)
             guard isFailing, consul.program == .passing, now - consul.passedAt < ConsulClients.ttl / 2,
                 !agent.isLeaving, now - since > recoveryTime
             else { return }
