@@ -11,18 +11,16 @@ extension GossipService {
         for await _ in requests {
             // Read readiness first, so that the view includes the peers that a ready node has found.
             let isReady = notReady == nil
-            // A node that lacks room is not ready, perhaps for days, but it still receives health records.
-            let lacksRoom: Bool = !isReady && replication.lacksRoom
-            let isSettled: Bool = isReady || lacksRoom && replication.status.phase == .ready
+            // A node that lacks room is not ready, perhaps for days, and needs witnesses for its checks meanwhile.
+            let knowsPeers: Bool = isReady || replication.lacksRoom
             guard let view = try? await node.view() else { return }
-            let list: MemberList? = isReady || lacksRoom ? memberList(view, isReady: isReady) : nil
-            nodeMembership.update(list, isSettled: isSettled, now: clock.now)
+            nodeMembership.update(knowsPeers ? memberList(view) : nil, isSettled: isReady, now: clock.now)
         }
     }
 
     /// Returns nil while this node is leaving or rejoining.
-    private func memberList(_ view: GossipSnapshot, isReady: Bool) -> MemberList? {
-        var list = MemberList(successors: isReady ? [nodeMembership.localNode] : [])
+    private func memberList(_ view: GossipSnapshot) -> MemberList? {
+        var list = MemberList(successors: [nodeMembership.localNode])
         switch membership.phase {
         case .leaving, .rejoining: return nil
         // A node that has left runs standalone, and no longer learns what happens to the others.

@@ -43,8 +43,10 @@ class FullNodeTest(MachinesTest):
     def test_checks_expire_move_and_return(self):
         self.assert_expires_ttl_check()
         self.assert_asks_for_confirmation()
+        self.peer.lose(BACKENDS)
+        self.expect("web", nodes=[self.peer])
         self.full.repair()
-        self.expect_runner("a", "n1", nodes=[self.peer])
+        self.expect("web", self.web.host, nodes=[self.peer])
 
     def test_checks_take_effect_when_it_cannot_finish_loading(self):
         def start():

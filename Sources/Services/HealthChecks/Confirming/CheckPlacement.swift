@@ -175,8 +175,9 @@ struct CheckPlacement {
             if handedOver.remove(key) != nil { decision.revisitAt = now.monotonic }
         }
 
-        // An external store's member list takes seconds to settle, for which a recovered instance should not wait.
-        let isCurrent: Bool = view.isSettled || health.isFailing && service.isStoreCurrent?() == true
+        // A recovered instance should not wait until this node has settled, which takes seconds with an external store,
+        // and does not happen while a gossip node lacks room.
+        let isCurrent: Bool = view.isSettled || health.isFailing && (service.isStoreCurrent?() ?? service.lacksRoom)
         guard isCurrent, role == .home || role == .rescuer else { return decision }
         // A runner that does not probe can notice no recovery, so it needs no head start.
         let isUnprobed: Bool = causes.contains(.blocked)

@@ -198,10 +198,7 @@ package struct HealthMonitor {
             ? placement.run(entry, at: key, planner, now: now)
             : placement.standBy(for: entry, at: key, planner, now: now)
         if role == .runner {
-            // A node that lacks room may never finish loading, but reports still reach it.
-            let hasReports: Bool =
-                registry.isMirror
-                ? service.writer.hasContent : planner.view.isSettled || registry.completeness.has(.refusedEntries)
+            let hasReports = registry.isMirror ? service.writer.hasContent : planner.view.isSettled || service.lacksRoom
             let reported = CheckReport.results(of: entry, in: registry, detectsExpiry: hasReports, now: now.unix)
             decision.results.merge(reported) { probed, _ in probed }
         }

@@ -33,6 +33,8 @@ package final class HealthService: Service, ServerPart {
     let listBridges: @Sendable () -> [ContainerBridges.Network]
     let localFailures: LocalFailures
     private let defaultTTL: UInt32
+    /// Whether this node cannot hold all entries. It still receives health records and changes to those that it has.
+    var lacksRoom: Bool { registry.completeness.has(.refusedEntries) }
 
     /// The defaults are those of a standalone node.
     ///
