@@ -90,6 +90,14 @@ struct ClusterRegressionTests {
         faults=duplicate@0+28666:0,0,6;late@7294+21372:0,2,1151;silence@11467+17199:0,0,1;crash@15018+679:0,1,0;\
         crash@16476+5655:2,0,0;pause@18373+4155:0,1,0
         """,
+        "a client moves a drained instance while a clock is ahead": """
+        seed=60194 nodes=3 tick=100 latency=500 jitter=100 warmup=6000 chaos=83000 tombstones=86400 page=1 \
+        queue=8388608 rate=65536 renewing=4 putting=2 permanent=4 granted=1 contested=2 lease=15000 actions=150 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 timing=lan serf=false \
+        sealed=false disk=false varied=true consul=true \
+        faults=offset@0+89000:1,0,79953;pause@6711+2371:0,1,0;stop@23994+9998:0,1,1;pause@31870+2312:1,0,0;\
+        isolate@48082+7265:0,2,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

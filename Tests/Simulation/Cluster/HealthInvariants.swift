@@ -89,8 +89,11 @@ extension ClusterWorld {
     func checkHealth(
         after change: Change, at node: ClusterNode, _ process: ClusterProcess, newDrains: [DrainRecord.Target]
     ) {
+        // While a skewed clock holds the hybrid clock ahead, all writes have the same milliseconds. One with another
+        // host is still a client's.
         guard scenario.checked > 0, let previous = change.previous, let entry = change.current,
-            change.version.isSameClientWrite(as: previous.version), entry.storedValue == nil
+            change.version.isSameClientWrite(as: previous.version), entry.host == previous.host,
+            entry.storedValue == nil
         else { return }
         let (before, after) = (previous.health ?? InstanceHealth(), entry.health ?? InstanceHealth())
         let writer = nodes.first { $0.process?.origin == change.version.origin }
