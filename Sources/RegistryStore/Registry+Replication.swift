@@ -180,6 +180,9 @@ extension Registry {
     /// Rejects writes that need a new version with `unavailable`. Pass nil to allow them again.
     package func setFence(_ fence: WriteFence?) { locked { $0.core.fence = fence } }
 
+    /// Whether `setFence` has stopped client writes.
+    package var isFenced: Bool { locked { $0.core.fence != nil } }
+
     /// Sets the maximum number of instances per namespace, or -1 for no limit. Existing instances are not removed.
     package func setNamespaceCapacity(_ capacity: Int) { locked { $0.core.limits.namespaceCapacity = capacity } }
 }

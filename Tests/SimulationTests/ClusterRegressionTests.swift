@@ -98,6 +98,20 @@ struct ClusterRegressionTests {
         faults=offset@0+89000:1,0,79953;pause@6711+2371:0,1,0;stop@23994+9998:0,1,1;pause@31870+2312:1,0,0;\
         isolate@48082+7265:0,2,0
         """,
+        "a node whose clock is wrong takes over during a restart": """
+        seed=70332 nodes=4 tick=75 latency=10000 jitter=100 warmup=6000 chaos=52000 tombstones=86400 page=3 \
+        queue=8388608 rate=65536 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=6000 actions=150 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=false varied=true consul=true \
+        faults=offset@0+58000:1,0,88455;stop@28174+2185:2,3,1;leave@53272+3035:3,0,0
+        """,
+        "the clocks of two witnesses are wrong": """
+        seed=70332 nodes=4 tick=75 latency=10000 jitter=100 warmup=6000 chaos=10270 tombstones=86400 page=3 \
+        queue=8388608 rate=65536 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=6000 actions=150 \
+        writers=0 preservation=0 preservedmax=20000 checked=2 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=false varied=true consul=false \
+        faults=offset@0+16270:0,0,2328;offset@0+16270:1,0,88455;offset@0+16270:2,0,-2848
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

@@ -74,6 +74,7 @@ extension GossipService: Cluster {
             tags.take(chain)
             tags.isReady = isReady
             tags.isFull = replication.lacksRoom
+            tags.isFenced = replication.registry.isFenced
             tags.hasNeverSynced = completeness.has(.neverSynced)
         }
         guard membership.phase == .joined, let update = localTags.takeUpdate() else { return }

@@ -17,6 +17,8 @@ struct GossipTags: Hashable, Sendable {
     var isReady = false
     /// Whether the replicated state does not fit in this node's memory.
     var isFull = false
+    /// Whether clock skew makes this node refuse writes, so that it cannot reply to a request for confirmation.
+    var isFenced: Bool = false
     /// Whether this node started empty and has never synced with a peer.
     var hasNeverSynced = false
     /// The shortened fingerprints of the gossip keys, with the primary key first.
@@ -60,7 +62,7 @@ struct GossipTags: Hashable, Sendable {
         var tags = ReplicationTags.tags(origin: origin)
         tags["v"] = version
         tags[Self.commonRevisionsTag] = "1"
-        tags[Self.healthChecksTag] = "2"
+        tags[Self.healthChecksTag] = isFenced ? "1" : "2"
         tags[ReplicationTags.readyTag] = isReady ? "1" : "0"
         if isFull { tags[ReplicationTags.fullTag] = "1" }
         if hasNeverSynced { tags[ReplicationTags.neverSyncedTag] = "1" }

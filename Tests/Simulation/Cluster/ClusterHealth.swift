@@ -190,8 +190,9 @@ extension ClusterWorld {
                 continue
             }
             list.successors.append(name)
-            list.witnesses.append(name)
-            list.origins[name] = numbers[member.address].flatMap { nodes[$0].process?.origin }
+            let peer = numbers[member.address].flatMap { nodes[$0].process }
+            if peer?.isFenced != true { list.witnesses.append(name) }
+            list.origins[name] = peer?.origin
         }
         return list
     }

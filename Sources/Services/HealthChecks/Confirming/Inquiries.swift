@@ -105,7 +105,10 @@ struct Inquiries {
             let witnesses = batch.request.witnesses.filter { !view.isSettled || view.witnesses.contains($0) }
             verdicts = witnesses.map { batch.verdicts[$0]?[index] ?? .pending }
             if let first = verdicts.firstIndex(of: .steady) { return .reachable(from: witnesses[first]) }
-            if let required, batch.verdicts[required]?[index] == .failing { earliest = now.monotonic }
+            // If the returned node cannot be asked, it still takes its checks back when they pass.
+            if let required, batch.isRejected || batch.verdicts[required]?[index] == .failing {
+                earliest = now.monotonic
+            }
             if !batch.isRejected {
                 guard 2 * witnesses.count(where: { batch.verdicts[$0] != nil }) >= witnesses.count else {
                     let from: Int64 = max(awaited?.until ?? repliesDue, repliesDue)
