@@ -174,6 +174,21 @@ class Writes(ScopeTest):
         self.ok(self.web, *put("us-east/web/x"))
         self.ok(self.web, *put("_tcp/_web/web/x"))
 
+    def test_an_id_cannot_spell_the_tag_name_of_another_service(self):
+        def put(path, **fields):
+            value = json.dumps({"host": "10.6.6.6", **fields})
+            return "POST", "/v3/kv/put", {"key": b64(f"{SKY}/{path}"), "value": b64(value)}
+
+        self.assert_denied(self.web, [
+            (DB, *put("v1/db")),
+            (DB, *put("v1//DB/")),
+            (UNSCOPED, *put("web", targetstrip=1)),
+        ])  # fmt: skip
+        for path in ("web/db", "eu/v1/db", "v1/other", "web2"):
+            self.ok(self.web, *put(path))
+        self.ok(self.web, *put("web/web", targetstrip=1))
+        self.assertEqual(self.node.addresses("db.v1"), ["127.0.0.1"])
+
     def test_consul_services_and_nodes(self):
         register, catalog = "/v1/agent/service/register", "/v1/catalog/register"
         self.ok(self.web, "PUT", register, {"Name": "web", "Check": {"TTL": "1h"}})

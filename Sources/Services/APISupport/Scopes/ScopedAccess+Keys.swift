@@ -62,6 +62,11 @@ extension ScopedAccess {
         // A key that ends in `_tcp/_SERVICE` is an RFC 2782 name itself.
         if previous == nil { try checkLabels(of: names.tags + (names.id.hasPrefix("_") ? [names.id] : [])) }
         guard let registration = value.flatMap({ try? SkyDNSMessage.decode($0) }) else { return }
+        if names.tags.isEmpty { try checkNotTagName(id: names.id, service: names.service) }
+        // With `--subtree-answers false`, such a key belongs to its parent, which here is the domain.
+        if registration.targetStrip == 1, self.names(ofKey: key + "/x1".utf8)?.tags.isEmpty == true {
+            throw .needsUnscopedToken("targetstrip in a key directly below the domain")
+        }
         if let instance = registration.instance,
             instance.storedExtra != nil || instance.origin != SkyDNSMessage.etcdOrigin
         {

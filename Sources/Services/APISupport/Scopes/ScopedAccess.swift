@@ -134,6 +134,18 @@ package final class ScopedAccess: Sendable {
         }
     }
 
+    /// Throws if `ID.SERVICE` is also the `SERVICE.TAG` name of another service.
+    func checkNotTagName(id: String, service: String) throws(RegistryError) {
+        let label: [UInt8] = KeyLayout.dnsLabel(service)
+        for name in registry.serviceNames(namespace: namespace, inAnyCaseOf: id) {
+            for other in registry.instances(namespace: namespace, service: name) where !scope.includes(other) {
+                if other.identity?.tags.contains(where: { KeyLayout.dnsLabel($0) == label }) == true {
+                    throw Self.shared("\(id).\(service)", with: name)
+                }
+            }
+        }
+    }
+
     /// The denial for a name that would put an instance into the responses for another service.
     package static func shared(_ name: String, with service: String) -> RegistryError {
         .denied(service: service, "the name \(PlainText.quoted(name)) belongs to another service, and")
@@ -145,15 +157,7 @@ package final class ScopedAccess: Sendable {
         try check(service: instance.service, origin: instance.origin)
         try check(instanceID: instance.id)
         // ID.SERVICE and SERVICE.TAG have the same form, so either can spell another service's name of the other form.
-        let label: [UInt8] = KeyLayout.dnsLabel(instance.service)
-        for service in registry.serviceNames(namespace: namespace, inAnyCaseOf: instance.id) {
-            for other in registry.instances(namespace: namespace, service: service) where !scope.includes(other) {
-                guard other.identity?.tags.contains(where: { KeyLayout.dnsLabel($0) == label }) == true else {
-                    continue
-                }
-                throw Self.shared("\(instance.id).\(instance.service)", with: service)
-            }
-        }
+        try checkNotTagName(id: instance.id, service: instance.service)
         if let other = registry.entry(namespace: namespace, id: instance.service), !scope.includes(other),
             let service = other.indexedService,
             instance.tags.contains(where: { KeyLayout.dnsLabel($0) == KeyLayout.dnsLabel(service) })
