@@ -15,7 +15,7 @@ struct NameContents: Sendable {
     /// The canonical RDATA that a query returns from the zone file, hosts files and registrations, by type. Wildcards
     /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME.
     let otherRRsets: [RRType: Set<[UInt8]>]
-    /// Whether this is the name of a service that has instances, even if none of them resolves now.
+    /// Whether this is a name of a service that has instances, even if none of them resolves now.
     let isService: Bool
     /// Whether the name has the label `any` as a SkyDNS wildcard. Dynamic records would hide what it matches.
     let isQueryWildcard: Bool
@@ -81,10 +81,23 @@ extension DNSView {
         return NameContents(
             tenant: tenant(ofRecordsAt: owner), zone: zone.flatMap { try? OwnerName(wire: $0.authority.apex) },
             servesDynamicRecords: isServed, otherRRsets: rrsets,
-            isService: read { $0.tree.reserved.isHeld(Reservation(.service, name)) },
+            isService: isServiceName(name, resolves: rrsets[.srv] != nil, resolver),
             isQueryWildcard: hasAny && zone.map { resolver.isQueryWildcard(name, in: $0, &lookup) } == true,
             isOverriddenByHosts: { [table] in base.zones.hostsAnswer(for: name, types: [$0], table)?.isOverride == true
             })
+    }
+
+    /// Whether a name is `SERVICE`, or `SERVICE.TAG`, `ID.SERVICE` or `ID.SERVICE.TAG` of a registered instance. The
+    /// first two labels suffice to tell these from the name of a tag or of the domain, which services share.
+    private func isServiceName(_ name: [UInt8], resolves: Bool, _ resolver: Resolver) -> Bool {
+        guard let start: Int = domains.domainOffset(name) else { return false }
+        let domain: [UInt8] = Array(name[start...])
+        let labels: [ArraySlice<UInt8>] = TreeName.labels(of: name).dropLast(TreeName.labelCount(domain))
+        guard labels.count == 1 || resolves || resolver.belongsToService(name, includingRemoved: false) else {
+            return false
+        }
+        let services: [[UInt8]] = labels.prefix(2).compactMap { TreeName.make(labels: [Array($0)], under: domain) }
+        return read { state in services.contains { state.tree.reserved.isServiceName($0) } }
     }
 
     /// Sets whether any key may send updates. Their clients look up the NS records of the zone.

@@ -128,6 +128,22 @@ class NsupdateTest(UpdateTest):
         self.assertEqual(resolve(server, "web"), ["10.0.0.9"])
         self.assertEqual(resolve(server, "ns.example.test."), ["10.0.0.53"])
 
+    def test_every_name_of_a_service_is_protected(self):
+        server = self.server(*self.flags, "--update-policy", f"dhcp={DOMAIN}")
+        for service in ("web", "ORDERS", "My.App", "東京"):
+            server.register(service, "10.0.0.8:80", instance_id=f"i{len(service.encode())}{service[0]}", tags=["v1"])
+        server.register("DOWN", "10.0.0.9:80", status="OUT_OF_SERVICE")
+        names = ("orders", "my-app", "xn--1lqs71d", "down", "web.v1", "orders.v1", "i3w.web", "i3w.web.v1")
+        for records in (["HTTPS 1 example.test."], ["A 10.6.6.6", "CNAME example.test."]):
+            for name in names:
+                for record in records:
+                    with self.subTest(name=name, record=record):
+                        self.assertEqual(self.nsupdate(server, f"add {name}.{DOMAIN} 60 {record}"), "REFUSED")
+            for name in (DOMAIN, f"v1.{DOMAIN}", f"other.web.{DOMAIN}"):
+                self.assertEqual(self.nsupdate(server, f"add {name} 60 HTTPS 1 example.test."), "NOERROR", name)
+            server.call("PUT", "/api/v1/hosts/10.0.0.8/drain", {})
+            self.assertEqual(resolve(server, "web"), [])
+
     def test_a_reverse_zone_as_a_domain_is_found_by_nsupdate(self):
         server = self.server(*self.flags, "--domain", DOMAIN, "--domain", "10.in-addr.arpa")
         self.assertEqual(self.nsupdate(server, f"add 1.0.0.10.in-addr.arpa 60 PTR a.{DOMAIN}."), "NOERROR")

@@ -70,6 +70,12 @@ package struct ReservedNames {
     /// Whether exactly this name is reserved by an entry that still exists.
     package func isHeld(_ reservation: Reservation) -> Bool { holders[reservation.id] ?? 0 > 0 }
 
+    /// Whether a service with instances has this name, or it is derived from a reserved name of a service.
+    package func isServiceName(_ name: [UInt8]) -> Bool {
+        let reservation: Reservation = Reservation(.service, name)
+        return isHeld(reservation) || derived[reservation.id] != nil
+    }
+
     /// Whether this name is reserved, or is derived from a reserved name.
     func covers(_ reservation: Reservation) -> Bool { contains(reservation) || derived[reservation.id] != nil }
 
