@@ -92,6 +92,9 @@ enum Main {
         do {
             try RegdnsCommand.rejectAbsentSubcommand(in: arguments)
             var command = try RegdnsCommand.parseAsRoot(arguments)
+            if command is ServeCommand || command is CheckConfigCommand {
+                try SettingOptions.rejectEmptyBoolean(in: arguments)
+            }
             if let serve = command as? ServeCommand {
                 // A call through the protocol could leave the main thread.
                 try await serve.run()

@@ -96,6 +96,13 @@ struct SettingOptions: ParsableArguments {
         config ?? ProcessEnvironment.environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
     }
 
+    /// ArgumentParser reads `--insecure=` as the bare flag, so an unset shell variable would turn the setting on.
+    static func rejectEmptyBoolean(in arguments: [String]) throws(UserError) {
+        for spec in SettingTable.server.all where spec.isBoolean && arguments.contains("--\(spec.name)=") {
+            throw UserError(what: "--\(spec.name)", why: "has an empty value", remedy: "use true or false")
+        }
+    }
+
     /// Merges the flags, the environment and the configuration file by precedence.
     func resolve(environment: [String: String]) throws(UserError) -> SettingValues {
         let file = try file.map { path throws(UserError) in try SettingsFile(path: path, table: .server) }

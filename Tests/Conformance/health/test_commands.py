@@ -110,6 +110,16 @@ class CommandTest(ServerTest):
         self.assertEqual(self.document(server, "kv", "delete", "app/", "--recurse"), {"deleted": [odd, "app/binary"]})
         self.assertEqual(self.document(server, "kv", "list"), ["other"])
 
+    def test_kv_uses_only_the_selected_namespace(self):
+        plain, trusted = self.server(), self.server("--auth", "trusted")
+        self.output(plain, "kv", "put", "a", "one", "--namespace", "default")
+        for words in (("delete", "a"), ("put", "a", "two"), ("get", "a"), ("list",)):
+            self.assert_reports(plain, ("kv", *words, "--namespace", "team"), 1, 'not "team"')
+        self.assertEqual(self.output(plain, "kv", "get", "a"), b"one")
+        self.output(trusted, "kv", "put", "a", "two", "--namespace", "team")
+        self.assertEqual(self.document(trusted, "kv", "list", "--namespace", "team"), ["a"])
+        self.assertEqual(self.document(trusted, "kv", "list", "--namespace", "other"), [])
+
     def test_namespaces(self):
         token = self.directory() / "operator.token"
         token.write_text("o" * 32)
@@ -159,6 +169,10 @@ class CommandTest(ServerTest):
             status, _, errors = run("check-config", flag, value)
             self.assertEqual(status, 2)
             self.assertIn(f"{flag}: '{value}' is not a", errors)
+        for command in ("check-config", "serve"):
+            status, _, errors = run(command, "--insecure=", "--forward", "off", "--ttl", "never")
+            self.assertEqual(status, 2)
+            self.assertIn("--insecure: has an empty value", errors)
         server = self.server("--lease-default", "45", "--round-robin")
         self.assertEqual(server.instance(server.register("web", "10.0.0.1:80"))["ttl"], 45)
         run("add", "web", "10.0.0.2:80", "--id", "b", "--lease", "90", "--server", server.http)

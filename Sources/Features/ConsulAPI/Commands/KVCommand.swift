@@ -31,7 +31,7 @@ struct KVCommand: AsyncParsableCommand {
 
         func run() async throws {
             let key = try validated(key: key)
-            guard let value = try await client.api().value(ofKey: key) else { throw notFound(key) }
+            guard let value = try await client.keysAPI().value(ofKey: key) else { throw notFound(key) }
             let text = String(decoding: value, as: UTF8.self)
             if client.output == .json {
                 let field: (String, JSONValue) =
@@ -72,7 +72,7 @@ struct KVCommand: AsyncParsableCommand {
         @OptionGroup(title: "Server") var client: ClientOptions
 
         func run() async throws {
-            let (key, api) = (try validated(key: key), try client.api())
+            let (key, api) = (try validated(key: key), try client.keysAPI())
             try await api.put(key: key, value: value == "-" ? Self.readStandardInput() : Array(value.utf8))
             client.format.print(["stored \(key)"], json: ["key": .string(key)])
         }
@@ -110,7 +110,7 @@ struct KVCommand: AsyncParsableCommand {
         @OptionGroup(title: "Server") var client: ClientOptions
 
         func run() async throws {
-            let (key, api) = (try validated(key: key), try client.api())
+            let (key, api) = (try validated(key: key), try client.keysAPI())
             // The response to a deletion does not report whether anything was deleted.
             let deleted: [String] =
                 recurse ? try await api.keys(withPrefix: key) : try await api.value(ofKey: key).map { _ in [key] } ?? []
@@ -131,7 +131,7 @@ struct KVCommand: AsyncParsableCommand {
         @OptionGroup(title: "Server") var client: ClientOptions
 
         func run() async throws {
-            let keys = try await client.api().keys(withPrefix: withoutLeadingSlash(prefix ?? ""))
+            let keys = try await client.keysAPI().keys(withPrefix: withoutLeadingSlash(prefix ?? ""))
             client.format.print(keys, json: .texts(keys))
         }
     }
@@ -151,4 +151,10 @@ struct KVCommand: AsyncParsableCommand {
     private static func notFound(_ key: String) -> UserError {
         UserError(.refused, what: key, why: "does not exist", remedy: "run 'regdns kv list' to see the keys")
     }
+}
+
+extension ClientOptions {
+    /// Also selects the namespace that is sent as a token. Like Consul, a server without `--auth` ignores tokens, and
+    /// would use the keys of its only namespace.
+    fileprivate func keysAPI() throws(UserError) -> APIClient { try api().selecting(namespace: namespace) }
 }
