@@ -162,7 +162,7 @@ struct AccessTests {
                 })
         }
         let routes = AuthorizedRoutes(
-            authenticator: Gate(), registry: handler.keyspace.registry, context: nil, tenantHandlers: TenantHandlers()
+            authenticator: Gate(), keyspace: handler.keyspace, context: nil, tenantHandlers: TenantHandlers()
         ).guarding(
             open)
         for (path, status, count) in [
@@ -186,7 +186,7 @@ struct AccessTests {
         let tenantHandlers = TenantHandlers()
         tenantHandlers.tenants = tenants
         let routes = AuthorizedRoutes(
-            authenticator: Gate(), registry: handler.keyspace.registry, context: nil, tenantHandlers: tenantHandlers
+            authenticator: Gate(), keyspace: handler.keyspace, context: nil, tenantHandlers: tenantHandlers
         ).guarding(
             open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Later"] else { throw Missing() }
@@ -203,7 +203,7 @@ struct AccessTests {
         open.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
         let others = KeyRange(prefix: Array("/t/".utf8))
         let routes = AuthorizedRoutes(
-            authenticator: Gate(), registry: handler.keyspace.registry, context: nil, tenantHandlers: TenantHandlers(),
+            authenticator: Gate(), keyspace: handler.keyspace, context: nil, tenantHandlers: TenantHandlers(),
             otherTenantsKeys: others
         ).guarding(open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Range"] else { throw Missing() }

@@ -13,7 +13,7 @@ extension EtcdHTTPHandler: HTTPResponder {
         guard let authorizer else { return .read { call in begin(call).map(\.httpResponse) } }
         let generation = authorizer.authenticator.openRequests?.generation
         switch authorizer.decision(on: head) {
-        case .now(.refused(let denial)): return .respond(denial.reply.httpResponse)
+        case .now(.refused(let denial)): return .respond(logged(denial, of: head))
         case .now(.admitted(let namespace, let scope)):
             return .read { call in
                 // The secrets may have been reloaded while the body arrived.
@@ -30,7 +30,7 @@ extension EtcdHTTPHandler: HTTPResponder {
                 let validity = authorizer.validity(of: call)
                 return .longPoll {
                     switch await wait() {
-                    case .refused(let denial): return denial.reply.httpResponse
+                    case .refused(let denial): return logged(denial, of: call)
                     case .admitted(let namespace, let scope):
                         switch authorizer.revocable(
                             respond(to: call, of: namespace, scope), call, validity: { validity })
@@ -42,6 +42,11 @@ extension EtcdHTTPHandler: HTTPResponder {
                 }
             }
         }
+    }
+
+    private func logged(_ denial: EtcdResponse, of call: HTTPCall) -> HTTPResponse {
+        keyspace.logRejection(denial, of: call)
+        return denial.reply.httpResponse
     }
 
     private func respond(to call: HTTPCall, of namespace: Namespace, _ scope: TokenScope?) -> Deferred<HTTPResponse> {

@@ -71,7 +71,7 @@ package struct EtcdHTTPHandler: Sendable {
         let authorizedRoutes =
             authenticator.map { authenticator in
                 AuthorizedRoutes(
-                    authenticator: authenticator, registry: keyspace.registry, context: context,
+                    authenticator: authenticator, keyspace: keyspace, context: context,
                     tenantHandlers: tenantHandlers,
                     otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys }
                 )
@@ -146,7 +146,7 @@ package struct EtcdHTTPHandler: Sendable {
     func begin(_ call: HTTPCall) -> Deferred<EtcdReply> {
         let method = call.method.text
         return respond(to: call).map { response in
-            keyspace.logRejection(response, of: call, keysPath: Self.keysPath)
+            keyspace.logRejection(response, of: call)
             return counted(response, method)
         }
     }
@@ -228,7 +228,7 @@ package struct EtcdHTTPHandler: Sendable {
         }
     }
 
-    private static let keysPath = Array("/v2/keys".utf8)
+    static let keysPath = Array("/v2/keys".utf8)
 }
 
 typealias PendingEtcdResponse = Deferred<EtcdResponse>

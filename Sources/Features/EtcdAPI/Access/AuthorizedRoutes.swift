@@ -7,7 +7,8 @@ import RegistryStore
 /// Wraps the v3 methods so that each one authorizes the caller before it runs.
 struct AuthorizedRoutes: Sendable {
     let authenticator: any EtcdAuthenticator
-    let registry: Registry
+    /// The default tenant's keys.
+    let keyspace: Keyspace
     /// The context of the default tenant's keys, or nil if an external etcd cluster serves v3.
     let context: V3Context?
     let tenantHandlers: TenantHandlers
@@ -34,15 +35,13 @@ struct AuthorizedRoutes: Sendable {
         switch method {
         case .immediate, .immediateOrLater:
             return .immediateOrLater { request, call throws(GRPCStatus) in
-                let caller = try caller(of: call, requiredLevel)
-                let request = try caller.admitted(request, of: name)
+                let (caller, request) = try admit(request, of: name, call, requiredLevel)
                 let response = try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
                 return try revocable(caller.filtered(response, of: name), call, requiredLevel)
             }
         case .unary:
             return .unary { request, call async throws(GRPCStatus) in
-                let caller = try caller(of: call, requiredLevel)
-                let request = try caller.admitted(request, of: name)
+                let (caller, request) = try admit(request, of: name, call, requiredLevel)
                 let response = try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
                 return try await revocable(caller.filtered(response, of: name), call, requiredLevel).bytes()
             }
@@ -62,6 +61,21 @@ struct AuthorizedRoutes: Sendable {
                     try caller.check(name, request)
                 }
             }
+        }
+    }
+
+    /// Authorizes a unary call, and returns its caller and the request to run.
+    private func admit(
+        _ request: ByteBuffer, of method: Substring, _ call: GRPCCall, _ requiredLevel: EtcdAccessLevel
+    ) throws(GRPCStatus) -> (Caller, ByteBuffer) {
+        var tenant: EtcdTenants.HandlerReference?
+        do throws(GRPCStatus) {
+            let caller: Caller = try caller(of: call, requiredLevel)
+            tenant = caller.tenant
+            return (caller, try caller.admitted(request, of: method))
+        } catch {
+            (tenant?.handler.keyspace ?? keyspace).logRejection(error, of: request, method: method, call: call)
+            throw error
         }
     }
 
@@ -168,7 +182,7 @@ struct AuthorizedRoutes: Sendable {
                 prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
         }
         caller.scope = scope.map {
-            ScopedCalls(access: ScopedAccess($0, in: namespace, of: registry), context: context)
+            ScopedCalls(access: ScopedAccess($0, in: namespace, of: keyspace.registry), context: context)
         }
         return caller
     }

@@ -17,10 +17,7 @@ extension KVService {
             (results, receipt) = try context.registry.transact(steps)
         } catch {
             let status = GRPCStatus(error)
-            for operation in request.success + request.failure {
-                guard case .requestPut(let put) = operation.request else { continue }
-                context.keyspace.logRejection(of: Array(put.key), operation: "EtcdPut", reason: status.message)
-            }
+            context.keyspace.logRejection(of: request, reason: status.message)
             throw status
         }
         guard case .branch(let succeeded, let inner)? = results.first else {

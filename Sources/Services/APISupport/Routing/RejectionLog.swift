@@ -20,7 +20,7 @@ package final class RejectionLog: Sendable {
     /// The most characters of a logged name or reason.
     private static let maxTextLength = 400
     /// The largest body that is parsed for the name of its service.
-    private static let maxBodyBytes = 128 << 10
+    package static let maxBodyBytes: Int = 128 << 10
     private static let operations: Set<String> = [
         "Register", "Update", "EurekaRegister", "ConsulAgentRegister", "ConsulAgentRegisterCheck",
         "ConsulCatalogRegister",
