@@ -102,6 +102,7 @@ class NodeAddress(IntegrationTest):
             (("--gossip", "10.77.0.2:0", "--http", "0.0.0.0:0", "--insecure"), "10.77.0.2"),
             (("--gossip", "10.77.0.2:0", "--http", "10.77.0.3:0", "--insecure"), "10.77.0.3"),
             (("--advertise", "10.77.0.4:0"), "10.77.0.4"),
+            ((*self.etcd_store(), "--dns", "10.77.0.2:0"), "10.77.0.2"),
         ):
             with self.subTest(flags):
                 node = self.server("--consul-domain", "consul", *flags, node="n1")
@@ -148,6 +149,19 @@ class OneNode(IntegrationTest):
     def rejections(self):
         lines = [json.loads(line) for line in self.node.log().split("\n")[:-1]]
         return [line for line in lines if line["msg"] == "registration rejected"]
+
+    def test_etcd_registrations_without_credentials_are_logged(self):
+        node = self.node = self.server("--log-format", "json", "--etcd", "127.0.0.1:0", "--auth", "trusted")
+        node.http, keys = node.etcd, [f"/skydns/local/skydns/web/x{number}" for number in range(3)]
+        put, other = ({"key": base64.b64encode(key.encode()).decode()} for key in keys[1:])
+        node.request("PUT", "/v2/keys/other?value=1")
+        node.request("PUT", f"/v2/keys{keys[0]}?value=1")
+        node.request("POST", "/v3/kv/range", put)
+        node.request("POST", "/v3/kv/put", put)
+        node.request("POST", "/v3/kv/txn", {"success": [{"request_put": other}]})
+        wait_for(lambda: len(self.rejections()) >= len(keys), "the rejections are logged")
+        self.assertCountEqual([line["key"] for line in self.rejections()], keys)
+        self.assertNotIn("{", "".join(line["reason"] for line in self.rejections()))
 
     def test_rejected_registrations_are_logged_with_a_rate_limit(self):
         node, key = self.node, "/skydns/local/skydns/" + "k" * 600

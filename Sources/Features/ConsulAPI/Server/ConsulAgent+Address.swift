@@ -6,7 +6,7 @@ extension ConsulAgent {
     /// Other machines use this address, so loopback is the last resort.
     ///
     /// - Parameters:
-    ///   - listeners: The HTTP listen addresses, without ports.
+    ///   - listeners: The listen addresses in order of preference, without ports.
     ///   - gossip: The address at which other members reach this node, if it has joined a cluster.
     package static func defaultAddress(listeners: [String], gossip: String?) -> String {
         let specific = listeners.filter { !["0.0.0.0", "::"].contains($0) }

@@ -79,9 +79,11 @@ package struct ConsulFeature: Feature {
 
     /// Returns how this node describes itself to Consul clients. Each result has a member list of its own.
     private func makeAgent(_ plan: ServerPlan) -> ConsulAgent {
+        // Nodes that share a store have no gossip address, and their APIs may be on loopback.
+        let dns: [String] = plan.store.externalName == nil ? [] : plan.dns.listen.map(\.host)
         let address: String =
             plan.advertisedAddress
-            ?? ConsulAgent.defaultAddress(listeners: plan.http.endpoints.map(\.host), gossip: plan.gossipAddress)
+            ?? ConsulAgent.defaultAddress(listeners: plan.http.endpoints.map(\.host) + dns, gossip: plan.gossipAddress)
         let agent = ConsulAgent(
             node: plan.runtime.node, address: address, datacenter: datacenter,
             version: BuildInfo.version, dnsTTL: plan.dns.ttl)
