@@ -87,7 +87,8 @@ struct KeyValues: Sendable {
         guard prefix.count > LongKey.headBytes || found.contains(where: { LongKey.expand($0) != nil }) else {
             return found
         }
-        return found.map { (name: Self.name(of: $0), entry: $0) }.filter { $0.name.starts(with: prefix) }
+        return found.filter { LongKey.mayStart($0, with: prefix) }
+            .map { (name: Self.name(of: $0), entry: $0) }.filter { $0.name.starts(with: prefix) }
             .sorted { $0.name.lexicographicallyPrecedes($1.name) }.map(\.entry)
     }
 

@@ -43,6 +43,14 @@ enum LongKey {
         return (name, value.dropFirst(2 + name.count))
     }
 
+    /// False if the name of an entry, which has the head of `prefix`, does not start with the rest of it. Unlike
+    /// `expand`, it computes no hash.
+    static func mayStart(_ entry: Entry, with prefix: [UInt8]) -> Bool {
+        let rest: ArraySlice<UInt8> = prefix.dropFirst(headBytes)
+        return KeyValues.name(ofKey: entry.key)?.dropFirst(headBytes).starts(with: rest) == true
+            || entry.storedValue?.dropFirst(2 + headBytes).starts(with: rest) == true
+    }
+
     static func expand(_ entry: Entry) -> (name: [UInt8], value: ArraySlice<UInt8>)? {
         KeyValues.name(ofKey: entry.key).flatMap { expand($0, entry.storedValue ?? []) }
     }
