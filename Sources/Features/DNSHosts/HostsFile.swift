@@ -52,13 +52,20 @@ extension HostsFile {
             ? HostsParser(path: path, byteCount: byteCount)
             : BlocklistParser(path: path, isAllowlist: role == .allowlist, byteCount: byteCount)
         var decoder = TextDecoder(invalidBytes: .keep)
+        // A file system can leave a file like that after a crash.
+        var hasOnlyZeros: Bool?
         do throws(TextFile.ReadError) {
             try TextFile.readChunks(path, maxBytes: Self.maxBytes) { chunk throws(TextFile.ReadError) in
-                parser.parse(try decoder.decode(chunk: Array(chunk), isLast: false))
+                let bytes: [UInt8] = Array(chunk)
+                if hasOnlyZeros != false, !bytes.isEmpty { hasOnlyZeros = bytes.allSatisfy { $0 == 0 } }
+                parser.parse(try decoder.decode(chunk: bytes, isLast: false))
             }
             parser.parse(try decoder.decode(chunk: [], isLast: true))
         } catch {
             throw UserError(what: "\(role.noun) \(path)", why: error.why, remedy: remedy)
+        }
+        if hasOnlyZeros == true {
+            throw UserError(what: "\(role.noun) \(path)", why: "contains only zero bytes", remedy: remedy)
         }
         self = parser.finish()
         if !hasValidEntry, let first = skipped.firstEntry {

@@ -204,6 +204,9 @@ package final class HostsPart: Service, ServerPart {
             logger.info(
                 "\(source.role.noun) loaded", metadata: ["file": "\(source.path)", "names": "\(file.nameCount)"])
         }
+        if file.nameCount == 0, source.file?.nameCount ?? 0 > 0 {
+            logger.warning("\(source.role.noun) has become empty", metadata: ["file": "\(source.path)"])
+        }
         source.file = file
         // An unchanged file keeps the indexes that are being served, instead of a second copy.
         if let previous { source.file?.indexes = previous.indexes }

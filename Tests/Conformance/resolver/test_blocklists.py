@@ -87,6 +87,15 @@ class BlocklistTest(ListTest):
         self.assertEqual([answer[4] for answer in server.query("cloak.test", "TXT")["an"]], ["ads.test."])
         self.assertIn(f"ads.test is blocked by {blocklist}:1", explain(server, "cloak.test")[1])
 
+    def test_a_list_does_not_vanish_silently(self):
+        path = self.file("ads.test")
+        server = self.server("--forward", self.upstream("192.0.2.1").address, "--blocklist", path)
+        for content, message, expected in ((bytes(4096), "only zero bytes", BLOCKED), (b"", "become empty", PUBLIC)):
+            path.with_name("new").write_bytes(content)
+            path.with_name("new").replace(path)
+            wait_for(lambda message=message: message in server.log(), "the change is logged")
+            wait_for(lambda expected=expected: addresses(server.query("ads.test")) == expected, "the list applies")
+
     def test_a_file_without_valid_entries_is_an_error(self):
         upstream = self.upstream("192.0.2.1")
         paths = {flag: self.file(f"0.0.0.0 {flag}.test") for flag in ("hosts", "blocklist", "allowlist")}
