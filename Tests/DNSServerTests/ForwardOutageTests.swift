@@ -36,6 +36,15 @@ struct ForwardOutageTests {
         #expect(routes.map(\.share.count) == [10, 80])
     }
 
+    @Test("Many routes that are down take no more from a healthy one than a single one does")
+    func manyDownRoutes() throws {
+        var slots = UpstreamSlots(limit: 90, maxWaiters: 0)
+        let (healthy, dead) = (try Self.route(), try (0..<200).map { _ in try Self.route() })
+        for route in dead { route.servers[0].recordNoResponse(.timeout, since: .now(), now: 0) }
+        for route in dead + [healthy] + dead { Self.fill(route, &slots) }
+        #expect(healthy.share.count >= 78)
+    }
+
     @Test("A dead zone that fills all slots and its part of the waiters fails no other name", arguments: [false, true])
     func deadZone(isStub: Bool) async throws {
         try await ScriptedUpstream.run(script: { _ in [] }) { dead in

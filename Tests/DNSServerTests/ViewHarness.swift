@@ -165,7 +165,8 @@ final class ViewHarness: @unchecked Sendable {
             notes.map { engine.explain(query, externals: [:], notes: $0) }
             ?? engine.answer(query, transport: tcp ? .tcp : .udp, client: client)
         var known: [ExternalQuestion: ExternalAnswer] = [:]
-        while let others, case .deferred(.external(let questions)) = outcome {
+        while let others, case .deferred(.external(let missing)) = outcome {
+            let questions = missing.questions
             for question in questions { known[question] = others(question) }
             outcome = engine.answer(query, externals: known, transport: tcp ? .tcp : .udp, client: client)
         }

@@ -68,7 +68,7 @@ extension SignedComposer {
         lookup.type = .any
         let found = resolver.findInHosts(&lookup) ?? resolver.findAny(&lookup)
         lookup.type = type
-        guard lookup.missing.isEmpty else { return .external(lookup.missing) }
+        guard lookup.missing.isEmpty else { return .external(MissingAnswers(lookup.missing)) }
         switch found {
         case .nxdomain(let zone) where !resolver.isAboveOtherRoute(name): return .nxdomain(zone: zone)
         case .sections(var sections, _) where type == .rrsig && !sections.answers.isEmpty:

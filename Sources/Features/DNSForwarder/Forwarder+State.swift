@@ -36,7 +36,7 @@ extension Forwarder {
         private(set) var routes: RouteTable
         /// The zone of the query that was dropped last, or the root for the default upstreams.
         private(set) var lastDroppedZone = OwnerName.root
-        private var stubRoutes = StubRoutes()
+        private(set) var stubRoutes: StubRoutes = StubRoutes()
         private var flights: [Flight.Key: Waiters] = [:]
         private var slots: UpstreamSlots
         private var generation = 0
@@ -141,7 +141,7 @@ extension Forwarder {
             }
             counters.queries += 1
             let key = Flight.Key(question: request.key, zone: zone, generation: generation)
-            let route = if let zone { stubRoutes.route(for: zone, now: now) } else { routes.route(for: request.key) }
+            let route: UpstreamRoute = route(for: request, in: zone, now: now)
             if let index = flights.index(forKey: key) {
                 guard slots.addWaiter(to: route) else { return reject(key, on: route, now: now) }
                 flights.values[index].others.append(waiter)
@@ -151,6 +151,10 @@ extension Forwarder {
             guard let grant = slots.acquire(for: route) else { return reject(key, on: route, now: now) }
             flights[key] = Waiters(first: waiter)
             return start(key, request, on: route, grant, now: now)
+        }
+
+        mutating func route(for request: ForwardRequest, in zone: StubZone?, now: Int64) -> UpstreamRoute {
+            if let zone { stubRoutes.route(for: zone, now: now) } else { routes.route(for: request.key) }
         }
 
         /// Starts refreshing a popular response that expires soon.

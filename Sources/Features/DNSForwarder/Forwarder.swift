@@ -98,6 +98,11 @@ package final class Forwarder: QueryForwarder {
 
     package func route(for name: OwnerName) -> ForwardRoute { state.withLock { $0.routes.route(for: name).summary } }
 
+    package func isDown(_ request: ForwardRequest, to zone: StubZone?) -> Bool {
+        let time: Int64 = now()
+        return state.withLock { $0.route(for: request, in: zone, now: time) }.isDown
+    }
+
     // MARK: - Configuration and status
 
     /// The current upstreams.
@@ -132,6 +137,15 @@ package final class Forwarder: QueryForwarder {
 
     /// The statistics of the default upstreams in configuration order, followed by those of the forward zones' servers.
     package var upstreamStatistics: [UpstreamStatistics] { state.withLock { $0.routes }.statistics() }
+
+    /// Like `upstreamStatistics`, followed by the servers of the stub zones in use.
+    var statisticsWithStubZones: [UpstreamStatistics] {
+        let (routes, stubs) = state.withLock { ($0.routes, $0.stubRoutes.all) }
+        return routes.statistics(stubs: stubs.map(\.route))
+    }
+
+    /// Drops the cached failures, so that those queries are sent upstream again. O(cache size).
+    func forgetFailures() { state.withLock { $0.cache.forgetFailures() } }
 
     /// The zone of the query that was dropped last, or the root for the default upstreams.
     var lastDroppedZone: OwnerName { state.withLock { $0.lastDroppedZone } }

@@ -294,9 +294,10 @@ final class ForwardingLoop {
         case .spoofed: break
         case .noResponse(let failure): recordNoResponse(failure, of: exchange)
         default:
+            let continuesOverTCP: Bool = if case .truncated = reply { exchange.hasSocket } else { false }
             exchange.server.recordResponse(
-                sentAt: exchange.sentAt, receivedAt: now, failure: reply.failure, probe: exchange.query.flight.probe,
-                now: environment.now())
+                sentAt: exchange.sentAt, receivedAt: now, failure: reply.failure, continuesOverTCP: continuesOverTCP,
+                probe: exchange.query.flight.probe, now: environment.now())
         }
         close(exchange, response: response)
         exchange.query.round.handle(reply, attempt: exchange.attempt)
@@ -310,9 +311,12 @@ final class ForwardingLoop {
     }
 
     private func recordNoResponse(_ failure: UpstreamFailure, of exchange: Exchange) {
-        let start = exchange.query.round.attempts[exchange.attempt].startedAt
-        exchange.server.recordNoResponse(
-            failure, since: start, probe: exchange.query.flight.probe, now: environment.now())
+        let (attempt, probe) = (exchange.query.round.attempts[exchange.attempt], exchange.query.flight.probe)
+        if attempt.wasTruncated {
+            exchange.server.recordFailureOverTCP(failure, probe: probe, now: environment.now())
+        } else {
+            exchange.server.recordNoResponse(failure, since: attempt.startedAt, probe: probe, now: environment.now())
+        }
     }
 
     /// Releases an exchange's socket or cancels its request. `response` is empty if there was none.

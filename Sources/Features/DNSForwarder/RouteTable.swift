@@ -4,6 +4,9 @@ import DNSWire
 
 /// An immutable table that maps each name to the closest forward zone, or else to the default upstreams.
 struct RouteTable: Sendable {
+    /// Clients create stub zones, and each server has its own metrics.
+    static let maxReportedStubZones: Int = 100
+
     let upstreams: Upstreams
     /// The servers that cause a forwarding loop.
     let excluded: Set<UpstreamAddress>
@@ -69,24 +72,29 @@ struct RouteTable: Sendable {
         return defaultRoute
     }
 
-    /// Returns the statistics of the default servers, followed by those of each zone's servers.
-    func statistics() -> [UpstreamStatistics] {
+    /// Returns the statistics of the default servers, followed by those of each forward zone's and stub zone's servers.
+    func statistics(stubs: [UpstreamRoute] = []) -> [UpstreamStatistics] {
         var result: [UpstreamStatistics] = []
         var indices: [UpstreamAddress: Int] = [:]
+        func add(_ server: UpstreamServer, of zone: OwnerName?) {
+            let index: Int = indices[server.address] ?? result.count
+            indices[server.address] = index
+            if index == result.count { result.append(UpstreamStatistics(address: server.address)) }
+            result[index].add(server.statistics, of: zone)
+            if excluded.contains(server.address) { result[index].health = .looping }
+        }
         func add(_ addresses: [UpstreamAddress], of zone: OwnerName?) {
             var remaining = servers[zone] ?? [:]
             for address in addresses {
-                guard let server = remaining.removeValue(forKey: address) else { continue }
-                let index = indices[address] ?? result.count
-                indices[address] = index
-                if index == result.count { result.append(UpstreamStatistics(address: address)) }
-                result[index].add(server.statistics)
-                if excluded.contains(address) { result[index].health = .looping }
-                if let zone { result[index].zones.append(zone) } else { result[index].isDefault = true }
+                if let server = remaining.removeValue(forKey: address) { add(server, of: zone) }
             }
         }
         add(upstreams.servers, of: nil)
         for (apex, addresses) in upstreams.zones.sorted(by: { $0.key < $1.key }) { add(addresses, of: apex) }
+        let sorted: [UpstreamRoute] = stubs.sorted { $0.zone ?? .root < $1.zone ?? .root }
+        for route in sorted.prefix(Self.maxReportedStubZones) {
+            for server in route.servers { add(server, of: route.zone) }
+        }
         return result
     }
 }

@@ -56,6 +56,8 @@ struct UpstreamRound {
         var usesStream: Bool
         /// Whether the attempt continues over UDP if TCP fails.
         var fallsBackToUDP = false
+        /// Whether the server has sent a truncated response over UDP.
+        var wasTruncated: Bool = false
         var usesEDNS = true
         var status = Status.waiting
 
@@ -144,6 +146,7 @@ struct UpstreamRound {
             for later in index..<attempts.count where attempts[later].isOpen { attempts[later].status = .closed }
             answer = .answer(response, .seconds(0), from: servers[attempt.server])
         case .truncated where !attempt.usesStream, .spoofed:
+            if case .truncated = reply { attempts[index].wasTruncated = true }
             attempts[index].usesStream = true
             counters.tcpFallbacks += 1
             resend = index

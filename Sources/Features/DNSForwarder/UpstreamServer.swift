@@ -77,8 +77,11 @@ final class UpstreamServer: Sendable {
     func recordQuery() { state.withLock { $0.queries += 1 } }
 
     /// Records a response. `failure` is set if the response is unusable.
+    ///
+    /// - Parameter continuesOverTCP: Whether it is truncated. The outcome over TCP then decides the health.
     func recordResponse(
-        sentAt: NIODeadline, receivedAt: NIODeadline, failure: UpstreamFailure?, probe: Flight.Probe? = nil, now: Int64
+        sentAt: NIODeadline, receivedAt: NIODeadline, failure: UpstreamFailure?, continuesOverTCP: Bool = false,
+        probe: Flight.Probe? = nil, now: Int64
     ) {
         let latency = max(1, (receivedAt - sentAt).nanoseconds / 1000)
         state.withLock { state in
@@ -90,24 +93,34 @@ final class UpstreamServer: Sendable {
                 state.latencySumMicroseconds &+= latency
             }
             state.lastResponse = receivedAt
-            if let failure { Self.count(failure, probe: probe, in: &state) }
-            switch failure?.kind {
-            case nil:
-                (state.standing.health, state.errorsInARow, state.nextRandomProbe) = (.healthy, 0, .min)
-            case .refused:
-                // A filtering resolver refuses some names and is still healthy.
-                if now >= state.acceptsUntil {
-                    state.standing.health = .refusing
-                } else if state.standing.health == .unresponsive {
-                    state.standing.health = .healthy
-                }
-            default:
-                state.errorsInARow += 1
-                if probe == .randomName || state.standing.health != .healthy { state.standing.health = .failing }
-            }
-            if failure?.kind != .refused { state.acceptsUntil = now &+ Self.acceptsMilliseconds }
-            state.standing.isSuspect = state.errorsInARow >= Self.suspiciousErrorCount
+            if !continuesOverTCP { Self.judge(failure, probe: probe, now: now, in: &state) }
         }
+    }
+
+    /// Records that the rest of a truncated response could not be fetched. That counts like an error response, because
+    /// the server may only fail for large responses.
+    func recordFailureOverTCP(_ failure: UpstreamFailure, probe: Flight.Probe?, now: Int64) {
+        state.withLock { Self.judge(failure, probe: probe, now: now, in: &$0) }
+    }
+
+    private static func judge(_ failure: UpstreamFailure?, probe: Flight.Probe?, now: Int64, in state: inout State) {
+        if let failure { count(failure, probe: probe, in: &state) }
+        switch failure?.kind {
+        case nil:
+            (state.standing.health, state.errorsInARow, state.nextRandomProbe) = (.healthy, 0, .min)
+        case .refused:
+            // A filtering resolver refuses some names and is still healthy.
+            if now >= state.acceptsUntil {
+                state.standing.health = .refusing
+            } else if state.standing.health == .unresponsive {
+                state.standing.health = .healthy
+            }
+        default:
+            state.errorsInARow += 1
+            if probe == .randomName || state.standing.health != .healthy { state.standing.health = .failing }
+        }
+        if failure?.kind != .refused { state.acceptsUntil = now &+ acceptsMilliseconds }
+        state.standing.isSuspect = state.errorsInARow >= suspiciousErrorCount
     }
 
     /// Records an attempt that got no response. The server stays healthy if it has responded to anything since the

@@ -20,7 +20,7 @@ struct UpstreamSlots {
         case taken(from: UpstreamRoute)
     }
 
-    /// The share of a route whose servers are all down is this many times smaller than that of the others.
+    /// The routes whose servers are all down divide one share, which is this many times smaller than the others.
     private static let downWeight = 8
 
     let limit: Int
@@ -52,9 +52,10 @@ struct UpstreamSlots {
     }
 
     private mutating func preempt(for route: UpstreamRoute) -> Grant? {
-        func weight(_ route: UpstreamRoute) -> Int { route.isDown ? Self.downWeight : 1 }
         guard count < 2 * limit else { return nil }
         prune()
+        let downCount: Int = max(1, routes.count { $0.isDown })
+        func weight(_ route: UpstreamRoute) -> Int { route.isDown ? Self.downWeight * downCount : 1 }
         var largest = (load: (route.share.count + 1) * weight(route), grant: Grant?.none)
         for other in routes where other !== route {
             let load = other.share.count * weight(other)

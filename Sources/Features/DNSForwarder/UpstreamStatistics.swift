@@ -20,8 +20,10 @@ package struct UpstreamStatistics: Hashable, Sendable {
     package let address: UpstreamAddress
     /// Whether the server is one of the default upstreams.
     package var isDefault = false
-    /// The forward zones that use the server, ordered by name.
+    /// The forward zones and stub zones that use the server.
     package var zones: [OwnerName] = []
+    /// The zones for which the server is down. The root stands for the default upstreams.
+    var downZones: [OwnerName] = []
     package var health = Health.healthy
     /// The moving average of the response time, or nil before the first response.
     package var smoothedLatency: Duration?
@@ -36,8 +38,12 @@ package struct UpstreamStatistics: Hashable, Sendable {
     /// The most recent failure, even if the server has recovered.
     package var lastError: UpstreamFailure?
 
-    /// Adds the statistics of the same server on another route. It counts as down if it is down on any.
-    mutating func add(_ other: UpstreamStatistics) {
+    /// Adds the statistics of the server on one route. It counts as down if it is down on any.
+    ///
+    /// - Parameter zone: Nil for the default upstreams.
+    mutating func add(_ other: UpstreamStatistics, of zone: OwnerName?) {
+        if let zone { zones.append(zone) } else { isDefault = true }
+        if other.health != .healthy { downZones.append(zone ?? .root) }
         if health == .healthy { (health, lastError) = (other.health, other.lastError ?? lastError) }
         smoothedLatency = smoothedLatency ?? other.smoothedLatency
         latencySum += other.latencySum

@@ -59,7 +59,8 @@ final class Explainer: Sendable {
             switch outcome {
             case .response(let response): return response
             case .drop: return []
-            case .deferred(.external(let missing)): known.merge(await deferred.answers(to: missing)) { $1 }
+            case .deferred(.external(let missing)):
+                known.merge(await deferred.tracedAnswers(to: missing.questions)) { $1 }
             case .deferred(.forward), .deferred(.stub):
                 let outcome = await forward(query, notes)
                 guard deferred.isDiverted(outcome, of: query, deferred.snapshot) else {

@@ -134,6 +134,7 @@ class Forwarding(LimitTest):
         self.flood(50, open_files=400)
         self.assertEqual(self.node.query("excess.example.com")["rcode"], SERVFAIL)
         self.assertEqual(self.node.metric("regdns_forward_dropped_total"), 1)
+        wait_for(lambda: "raise the open file limit" in self.node.log(), "the log names the limit that applies")
 
     def test_128_idle_sockets_stay_open(self):
         for query, source in self.flood(200, open_files=4096):

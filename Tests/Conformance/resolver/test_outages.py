@@ -1,6 +1,8 @@
 """Forwarding while an upstream is down, as clients and operators see it."""
 
+import json
 import socket
+from urllib.parse import quote
 
 import dnsraw
 from servers import wait_for
@@ -57,6 +59,57 @@ class OutageTests(ResolverTest):
             self.assertEqual(server.query(f"n{number}.example.org")["rcode"], NXDOMAIN)
         self.assertEqual(server.metric(f'regdns_forward_server_queries_total{{server="{shared.address}"}}'), 6)
         self.assertEqual(states(server), ["unresponsive", "healthy"])
+        wait_for(lambda: f"{shared.address} is not responding for vpn.test" in server.log(), "the log names the zone")
+
+    def test_a_service_does_not_wait_for_the_host_of_one_instance(self):
+        dead, public = self.upstream(lambda query: None), self.upstream("192.0.2.1")
+        for other, record_type, count in (
+            *(("10.0.0.1", "A", 1), ("10.0.0.1", "AAAA", 0), ("10.0.0.1", "SRV", 2)),
+            *(("www.example.org", "A", 1), ("www.example.org", "AAAA", 0)),
+        ):
+            with self.subTest(other=other, type=record_type):
+                server = self.server("--forward", public.address, "--forward-zone", f"vpn.test={dead.address}")
+                for host in (other, "db.vpn.test"):
+                    server.register("web", f"{host}:80")
+                answer = server.query("web.skydns.local", record_type)
+                self.assertEqual((answer["rcode"], len(answer["an"])), (0, count))
+                self.assertEqual(server.metric("regdns_forward_timeouts_total"), 0, "the lookup is still in flight")
+
+    def test_cached_failures_end_with_the_outage(self):
+        is_down = True
+        upstream = self.upstream(lambda query: response(query, rcode=SERVFAIL if is_down else NXDOMAIN))
+        server = self.server("--forward", upstream.address)
+
+        def failures():
+            server.query("popular.example.org")
+            return sum(name.startswith("popular.") for name in upstream.names) // 2
+
+        # Each failure takes two attempts. The fourth is cached for 16 seconds, longer than the probes need.
+        wait_for(lambda: failures() >= 4, "the failure has been repeated", 60)
+        wait_for(lambda: "fails every query" in server.log(), "the outage is logged")
+        is_down = False
+        wait_for(lambda: "has recovered" in server.log(), "a probe has succeeded")
+        wait_for(lambda: server.query("popular.example.org")["rcode"] == NXDOMAIN, "the name resolves", 3)
+
+    def test_an_upstream_that_truncates_and_has_no_tcp_is_failing(self):
+        def truncate(query):
+            return dnsraw.header(query["id"], 0x8380, 1) + dnsraw.question(*query["qs"][0])
+
+        broken, good = self.upstream(truncate), self.upstream("192.0.2.1")
+        server = self.server("--forward", f"{broken.address},{good.address}", "--forward-policy", "sequential")
+        for number in range(5):
+            self.assertEqual(addresses(server.query(f"n{number}.example.org")), ["192.0.2.1"])
+        wait_for(lambda: states(server) == ["failing", "healthy"], "a probe has failed too")
+
+    def test_the_server_of_a_stub_zone_is_reported(self):
+        refusing = self.upstream(lambda query: response(query, rcode=5))
+        server = self.server("--stubzones")
+        value = quote(json.dumps({"host": "127.0.0.1", "port": dnsraw.hostport(refusing.address)[1]}))
+        server.call("PUT", f"/v2/keys/skydns/local/skydns/dns/stub/test/corp/ns1?value={value}")
+        wait_for(lambda: server.query("a.corp.test") and refusing.names, "the stub zone is in use")
+        wait_for(lambda: f"{refusing.address} responds with REFUSED for corp.test" in server.log(), "it is logged")
+        self.assertEqual(states(server), ["refusing"])
+        self.assertEqual(server.metric(f'regdns_forward_server_healthy{{server="{refusing.address}"}}'), 0)
 
     def test_an_alias_fails_with_its_target_only_for_clients_that_get_recursion(self):
         failing = self.upstream(lambda query: response(query, rcode=SERVFAIL))

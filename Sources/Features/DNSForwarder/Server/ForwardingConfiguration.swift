@@ -79,8 +79,13 @@ package struct ForwardingConfiguration: Sendable {
 
     /// Returns the maximum number of forwarded queries in flight. Each uses its own socket.
     package func maxInFlight(memory: MemoryPlan) -> Int {
+        ProcessLimits.shareOfOpenFiles(limit: wantedInFlight(memory: memory))
+    }
+
+    /// Returns what `maxInFlight` would be with enough open files.
+    func wantedInFlight(memory: MemoryPlan) -> Int {
         // A query and its socket take a few KiB, which come out of the tenth of the limit that is reserved.
-        ProcessLimits.shareOfOpenFiles(limit: concurrency ?? min(4096, (memory.limit ?? .max) / (64 << 10)))
+        concurrency ?? min(4096, (memory.limit ?? .max) / (64 << 10))
     }
 
     var recursion: RecursionPolicy {

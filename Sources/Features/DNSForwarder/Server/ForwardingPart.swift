@@ -18,6 +18,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     private let provider: UpstreamProvider
     /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
     private let usesSystemResolvers: Bool
+    /// Whether the open file limit allows fewer queries in flight than the settings.
+    private let isLimitedByFiles: Bool
     private let loopDetector: LoopDetector
     private let logger: Logger
 
@@ -28,6 +30,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
         configuration.maxInFlight = settings.maxInFlight(memory: context.memory)
+        isLimitedByFiles = configuration.maxInFlight < settings.wantedInFlight(memory: context.memory)
         configuration.maxCacheBytes = context.memory.bytes(for: .forwardCache)
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
         logger = context.logs.logger("forward")
@@ -100,9 +103,11 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     private func watchUpstreams() async {
         var log = UpstreamLog(logger)
         while (try? await Task.sleep(for: UpstreamLog.interval)) != nil {
-            log.update(upstreams)
+            // The failures of an outage would otherwise outlast it by up to their whole lifetime in the cache.
+            if log.update(upstreams) { forwarder.forgetFailures() }
             log.update(
-                dropped: forwarder.counters.dropped, zone: forwarder.lastDroppedZone, limit: forwarder.maxInFlight)
+                dropped: forwarder.counters.dropped, zone: forwarder.lastDroppedZone, limit: forwarder.maxInFlight,
+                isLimitedByFiles: isLimitedByFiles)
             forwarder.probeUpstreams()
         }
     }
@@ -110,7 +115,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     private func detectLoops() async {
         var excluded: Set<UpstreamAddress> = []
         while (try? await Task.sleep(for: LoopDetector.interval)) != nil {
-            let looping = await loopDetector.check(upstreams, coalesced: forwarder.counters.coalesced)
+            let looping = await loopDetector.check(
+                forwarder.upstreamStatistics, coalesced: forwarder.counters.coalesced)
             if looping != excluded { forwarder.exclude(looping) }
             excluded = looping
         }
@@ -154,8 +160,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         ]
     }
 
-    /// The health, latency and errors of every upstream, including those of the forward zones.
-    package var upstreams: [UpstreamStatistics] { forwarder.upstreamStatistics }
+    /// The health, latency and errors of every upstream, including those of forward zones and stub zones.
+    package var upstreams: [UpstreamStatistics] { forwarder.statisticsWithStubZones }
 
     /// Removes the cached responses for `name` and all names below it, and returns their number.
     package func flushCache(_ name: OwnerName) -> Int {

@@ -18,7 +18,9 @@ struct UpstreamLog {
 
     init(_ logger: Logger) { self.logger = logger }
 
-    mutating func update(_ upstreams: [UpstreamStatistics]) {
+    /// Returns whether an upstream that was reported as down has recovered.
+    mutating func update(_ upstreams: [UpstreamStatistics]) -> Bool {
+        var hasRecovered: Bool = false
         var counts: [UpstreamAddress: Int] = [:]
         for upstream in upstreams {
             let before = downCounts[upstream.address, default: 0]
@@ -30,17 +32,22 @@ struct UpstreamLog {
                     metadata: ["server": "\(upstream.address)", "reason": "\(upstream.lastError?.message ?? "")"])
             } else if upstream.health == .healthy, before >= Self.updatesBeforeWarning {
                 logger.notice("upstream \(upstream.address) has recovered", metadata: ["server": "\(upstream.address)"])
+                hasRecovered = true
             }
         }
         downCounts = counts
+        return hasRecovered
     }
 
-    /// - Parameter zone: The zone of the query that was dropped last, or the root for the default upstreams.
-    mutating func update(dropped: Int, zone: OwnerName, limit: Int) {
+    /// - Parameters:
+    ///   - zone: The zone of the query that was dropped last, or the root for the default upstreams.
+    ///   - isLimitedByFiles: Whether the open file limit has lowered `limit`.
+    mutating func update(dropped: Int, zone: OwnerName, limit: Int, isLimitedByFiles: Bool) {
         dropPause = max(0, dropPause - 1)
         guard dropped > loggedDrops, dropPause == 0 else { return }
+        let setting: String = isLimitedByFiles ? "the open file limit (ulimit -Hn)" : "--forward-concurrency"
         logger.warning(
-            "too many upstream queries in flight; check the zone's servers, or raise --forward-concurrency",
+            "too many upstream queries in flight; check the zone's servers, or raise \(setting)",
             metadata: ["zone": "\(zone)", "count": "\(dropped - loggedDrops)", "limit": "\(limit)"])
         (loggedDrops, dropPause) = (dropped, Self.updatesBetweenDropWarnings)
     }
@@ -49,10 +56,14 @@ struct UpstreamLog {
 extension UpstreamStatistics {
     /// Describes an upstream that is down. `LoopDetector` describes loops.
     var problem: String? {
-        switch health {
-        case .unresponsive: "upstream \(address) is not responding"
-        case .refusing: "upstream \(address) responds with REFUSED"
-        case .failing: "upstream \(address) fails every query"
+        var scope: String = ""
+        if let zone = downZones.first, !zone.isRoot {
+            scope = " for \(zone.textWithoutFinalDot)" + (downZones.count > 1 ? " and \(downZones.count - 1) more" : "")
+        }
+        return switch health {
+        case .unresponsive: "upstream \(address) is not responding\(scope)"
+        case .refusing: "upstream \(address) responds with REFUSED\(scope)"
+        case .failing: "upstream \(address) fails every query\(scope)"
         case .healthy, .looping: nil
         }
     }

@@ -17,7 +17,7 @@ package struct AnswerEngine: ~Copyable {
         /// The name is outside our zones and must be forwarded.
         case forward
         /// The name is ours, but its response needs upstream answers to these questions.
-        case external(Set<ExternalQuestion>)
+        case external(MissingAnswers)
         /// The name is in a stub zone, whose servers must be queried.
         case stub
         /// Composing the response would exceed `stepBudget`.

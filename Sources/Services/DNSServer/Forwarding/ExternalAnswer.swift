@@ -14,6 +14,18 @@ package struct ExternalQuestion: Hashable, Sendable {
     }
 }
 
+/// The questions that other servers must answer to complete a response.
+package struct MissingAnswers: Hashable, Sendable {
+    package let questions: Set<ExternalQuestion>
+    /// Whether the name has usable records without them. Addresses of the other family count, because clients wait for
+    /// both their A and their AAAA query.
+    let isOptional: Bool
+
+    package init(_ questions: Set<ExternalQuestion>, isOptional: Bool = false) {
+        (self.questions, self.isOptional) = (questions, isOptional)
+    }
+}
+
 /// Another server's response to an `ExternalQuestion`.
 package struct ExternalAnswer: Sendable {
     package struct Record: Sendable {

@@ -14,6 +14,8 @@ package protocol QueryForwarder: AnyObject, Sendable {
 
     /// Returns the closest forward zone that contains `name`, if any, and the servers that its queries go to.
     func route(for name: OwnerName) -> ForwardRoute
+    /// Whether none of the servers that a request would be sent to is healthy.
+    func isDown(_ request: ForwardRequest, to zone: StubZone?) -> Bool
     /// Whether `query` was sent upstream to detect a loop, and has come back. It must not be forwarded again.
     func interceptLoopProbe(_ query: [UInt8], from client: IPAddress) -> Bool
 

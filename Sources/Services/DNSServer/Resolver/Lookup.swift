@@ -69,6 +69,8 @@ package struct Lookup {
     var providedKey: ProvidedResponses.Key?
     /// The questions that must be forwarded before the response can be completed.
     package var missing: Set<ExternalQuestion> = []
+    /// Whether a registration has an address, even if it is not of the queried family.
+    var hasFoundAddress: Bool = false
     /// Whether the response depends on names outside the query name's subtree.
     package var dependsOnOthers = false
     /// When the response must be recomposed, in monotonic milliseconds. Set for samples of large sets, for example.
@@ -178,7 +180,7 @@ package enum ComposedResult {
     /// The name is outside our zones.
     case forward
     /// The name is ours, but these questions must be forwarded first.
-    case external(Set<ExternalQuestion>)
+    case external(MissingAnswers)
 
     /// Whether the result is NXDOMAIN or NODATA.
     var isNegative: Bool {

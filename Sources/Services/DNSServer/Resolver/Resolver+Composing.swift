@@ -5,7 +5,10 @@ package import RegistryStore
 extension Resolver {
     /// Composes the response, unless some questions must be forwarded first.
     func finish(_ found: Sections, location: NameLocation?, _ lookup: inout Lookup) -> ComposedResult {
-        if !lookup.missing.isEmpty { return .external(lookup.missing) }
+        if !lookup.missing.isEmpty {
+            let isOptional: Bool = lookup.hasFoundAddress || found.answers.contains { $0.type == lookup.type }
+            return .external(MissingAnswers(lookup.missing, isOptional: isOptional))
+        }
         let found = failingUnresolvedAlias(found, &lookup)
         let location = lookup.externals.isEmpty && lookup.isCacheable ? location : nil
         lookup.isCacheable = location != nil

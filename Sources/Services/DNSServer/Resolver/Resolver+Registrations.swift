@@ -36,7 +36,7 @@ extension Resolver {
                 break
             }
             if let address = addressRecord(of: member, owner: owner) {
-                hasConclusiveMember = true
+                (hasConclusiveMember, lookup.hasFoundAddress) = (true, true)
                 if types.contains(address.type) {
                     sections.answers.append(address.weighted(like: member))
                     lookup.notes?.use(member, records: sections.answers.suffix(1))

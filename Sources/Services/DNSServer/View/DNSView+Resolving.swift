@@ -17,7 +17,7 @@ extension DNSView {
         /// The name is ours, but its data is currently unavailable.
         case failure(ExtendedErrorCode)
         /// The name is ours, but these questions must be forwarded first.
-        case external(Set<ExternalQuestion>)
+        case external(MissingAnswers)
         /// The response needs more work than the step budget allows.
         case slow(SlowQueryQueue.Priority)
         /// The response needs a signature that is not cached.
