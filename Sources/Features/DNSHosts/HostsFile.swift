@@ -52,7 +52,7 @@ extension HostsFile {
             ? HostsParser(path: path, byteCount: byteCount)
             : BlocklistParser(path: path, isAllowlist: role == .allowlist, byteCount: byteCount)
         var decoder = TextDecoder(invalidBytes: .keep)
-        // A file system can leave a file like that after a crash.
+        // A crash can leave a file filled with NUL bytes. Nil until a byte has been read.
         var hasOnlyZeros: Bool?
         do throws(TextFile.ReadError) {
             try TextFile.readChunks(path, maxBytes: Self.maxBytes) { chunk throws(TextFile.ReadError) in

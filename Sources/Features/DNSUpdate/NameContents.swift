@@ -87,8 +87,10 @@ extension DNSView {
             })
     }
 
-    /// Whether a name is `SERVICE`, or `SERVICE.TAG`, `ID.SERVICE` or `ID.SERVICE.TAG` of a registered instance. The
-    /// first two labels suffice to tell these from the name of a tag or of the domain, which services share.
+    /// Whether a name is `SERVICE`, or `SERVICE.TAG`, `ID.SERVICE` or `ID.SERVICE.TAG` of a registered instance. In all
+    /// of these, the first or second label names a service. Services share the names of tags and of the domain.
+    ///
+    /// - Parameter resolves: Whether the name currently returns SRV records, as every healthy instance's does.
     private func isServiceName(_ name: [UInt8], resolves: Bool, _ resolver: Resolver) -> Bool {
         guard let start: Int = domains.domainOffset(name) else { return false }
         let domain: [UInt8] = Array(name[start...])

@@ -14,7 +14,7 @@ package struct ExternalQuestion: Hashable, Sendable {
     }
 }
 
-/// The questions that other servers must answer to complete a response.
+/// The lookups at other servers that a response still needs.
 package struct MissingAnswers: Hashable, Sendable {
     package let questions: Set<ExternalQuestion>
     /// Whether the name has usable records without them. Addresses of the other family count, because clients wait for

@@ -11,9 +11,9 @@ extension DeferredAnswers {
 
     /// The maximum number of external lookups in one round. Further ones count as failed, so that composing terminates.
     private static let maxLookups: Int = 64
-    /// How long a name that already has records waits for more, from servers that are down and from any. The second
-    /// is below the shortest timeout of a resolv.conf file.
+    /// How long a name that already has records waits for servers that are known to be down.
     private static let waitForDownServers: Duration = .milliseconds(100)
+    /// How long it waits for any server. This is below the shortest timeout that a resolv.conf file can set.
     private static let waitForAll: Duration = .milliseconds(900)
 
     /// Resolves external targets concurrently. Once the name has records, slow lookups count as failed, so that one
