@@ -81,12 +81,16 @@ struct ConnectionSetup: Sendable {
     // MARK: Request handling shared by HTTP/1 and HTTP/2
 
     func origin(of channel: any Channel) -> HTTPCall.Origin {
-        HTTPCall.Origin(
-            peer: channel.remoteAddress?.ipAddress,
-            arrival: channel.localAddress.flatMap { address in
-                address.ipAddress.map { ListenAddress(host: $0, port: address.port ?? 0) }
-            },
-            isTLS: tls != nil, peerAddress: channel.remoteAddress, localAddress: channel.localAddress)
+        let (peer, local): (SocketAddress?, SocketAddress?) = (channel.remoteAddress, channel.localAddress)
+        return HTTPCall.Origin(
+            peer: peer.flatMap(Self.ipAddress),
+            arrival: local.flatMap(Self.ipAddress).map { ListenAddress(host: $0, port: local?.port ?? 0) },
+            isTLS: tls != nil, peerAddress: peer, localAddress: local)
+    }
+
+    /// The `host` of an accepted socket's address is the IP address, which `ipAddress` would format again.
+    private static func ipAddress(of address: SocketAddress) -> String? {
+        if case .v4(let ipv4) = address, !ipv4.host.isEmpty { ipv4.host } else { address.ipAddress }
     }
 
     /// The decision made from a request head.

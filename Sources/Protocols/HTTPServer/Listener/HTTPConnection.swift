@@ -46,6 +46,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var isClosed = false
     /// Whether the server is shutting down, so the connection closes after the requests already received.
     private var isStopping = false
+    /// Whether the last response needs no lingering close, because the client will send nothing more.
+    private var mayCloseAtOnce: Bool = false
     /// A handle to this connection for other threads. Nil after the handler is removed.
     private var loopBoundSink: LoopBoundSink?
     private var origin = HTTPCall.Origin()
@@ -87,7 +89,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         isReading = true
-        guard state != .finished else { return }
+        guard state != .finished else { return mayCloseAtOnce = false }
         requests.append(unwrapInboundIn(data))
         processRequests(context)
     }
@@ -196,10 +198,11 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     private func receive(_ head: RequestHead, _ context: ChannelHandlerContext) {
+        // After an upgrade request or CONNECT, the client may continue in another protocol.
+        let staysHTTP: Bool = !head.requestsUpgrade && head.method.text != "CONNECT"
         exchange = Exchange(
-            isHTTP10: head.isHTTP10, isHead: head.method == .head,
-            // After an upgrade request or CONNECT, the client may continue in another protocol.
-            keepAlive: head.keepAlive && !head.requestsUpgrade && head.method.text != "CONNECT")
+            isHTTP10: head.isHTTP10, isHead: head.method == .head, keepAlive: head.keepAlive && staysHTTP,
+            isLast: !head.keepAlive && staysHTTP)
         if let rejectionResponse { return sendAndClose(rejectionResponse, context: context) }
         let (call, plan): (HTTPCall, HTTPPlan)
         switch setup.plan(head, from: origin) {
@@ -265,26 +268,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     // MARK: Responses
 
-    /// Adapts the connection to `ResponseSink`.
-    private final class Sink: ResponseSink {
-        let connection: HTTPConnection
-        let context: ChannelHandlerContext
-
-        init(_ connection: HTTPConnection, _ context: ChannelHandlerContext) {
-            self.connection = connection
-            self.context = context
-        }
-
-        func onDisconnect(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
-            connection.onClose(cancelsOnShutdown, context, cancelWork)
-        }
-        func respond(_ response: HTTPResponse) { connection.respond(response, context: context) }
-        func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void) {
-            connection.stream(part, context: context, done: done)
-        }
-    }
-
-    private func onClose(_ orStop: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void) {
+    func onClose(_ orStop: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void) {
         guard context.channel.isActive, !inputClosed, !isStopping || !orStop else { return cancel() }
         switch state {
         case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancel, orStop)
@@ -292,7 +276,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    private func respond(_ response: HTTPResponse, context: ChannelHandlerContext) {
+    func respond(_ response: HTTPResponse, context: ChannelHandlerContext) {
         guard case .handling = state, !isClosed, isProcessing || context.channel.isActive else { return }
         cancelWork = nil
         hangCheck?.cancel()
@@ -311,6 +295,9 @@ final class HTTPConnection: ChannelDuplexHandler {
         let keepAlive = exchange.keepAlive && hasMoreRequests && !isStopping
         guard keepAlive, batch.bytes + Self.estimatedHeadBytes + size <= Self.maxBatchBytes else {
             state = keepAlive ? .sending : .finished
+            // A TLS client may still send its closure alert.
+            mayCloseAtOnce =
+                exchange.isLast && !requests.hasBegun && !origin.isTLS && size <= Self.maxBytesWithoutLinger
             return send(response, keepAlive: keepAlive, context)
         }
         writer.write(response, to: exchange, keepAlive: true, into: &output)
@@ -372,7 +359,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if !isReading { flushBatch(context) }
     }
 
-    private func stream(_ part: HTTPJob.Part, context: ChannelHandlerContext, done: @escaping (Bool) -> Void) {
+    func stream(_ part: HTTPJob.Part, context: ChannelHandlerContext, done: @escaping (Bool) -> Void) {
         switch (part, state) {
         case (.head(let response), .handling) where context.channel.isActive && !inputClosed:
             flushBatch(context)
@@ -427,8 +414,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func send(_ response: HTTPResponse, keepAlive: Bool, _ context: ChannelHandlerContext) {
         flushBatch(context)
         connectionGuard.enter(.sending)
-        writer.write(response, to: exchange, keepAlive: keepAlive, withBody: false, into: &output)
+        let isShort: Bool = response.bytes.count <= Self.maxBatchBytes
+        writer.write(response, to: exchange, keepAlive: keepAlive, withBody: isShort, into: &output)
         var chunk = takeOutput()
+        if isShort { return sendLastChunk(chunk, keepAlive: keepAlive, context) }
         var rest = ByteBuffer(bytes: exchange.body(of: response))
         while let next = rest.readSlice(length: min(Self.writeChunkBytes, rest.readableBytes)), next.readableBytes > 0 {
             let connectionGuard = connectionGuard
@@ -449,7 +438,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func responseWritten(keepAlive: Bool, _ context: ChannelHandlerContext) {
         release(reservedBytes - batch.reserved)
         guard context.channel.isActive else { return }
-        if isStopping { return close(context) }
+        if isStopping || mayCloseAtOnce { return close(context) }
         guard keepAlive, hasMoreRequests else {
             state = .finished
             return connectionGuard.linger()

@@ -13,7 +13,9 @@ package struct HangReport: Sendable {
 
     /// Returns whether the fallback applies to a request target.
     func covers(_ target: String) -> Bool {
-        let path = target.utf8.prefix { $0 != UInt8(ascii: "?") }
-        return paths.contains { $0.utf8.elementsEqual(path) }
+        paths.contains { path in
+            target.utf8.starts(with: path.utf8)
+                && target.utf8.dropFirst(path.utf8.count).first.map { $0 == UInt8(ascii: "?") } ?? true
+        }
     }
 }
