@@ -13,7 +13,7 @@ package enum EndpointAddress: Equatable, Sendable {
     package init(_ value: String) {
         var authority = value[...]
         var defaultPort = 0
-        if let mark = value.firstRange(of: "://") {
+        if value.utf8.contains(UInt8(ascii: "/")), let mark = value.firstRange(of: "://") {
             let scheme = value[..<mark.lowerBound]
             guard Self.isScheme(scheme) else {
                 self = .unusable(reason: "\"\(scheme)\" is not a valid URL scheme")
@@ -39,11 +39,10 @@ package enum EndpointAddress: Equatable, Sendable {
             }
             return with(host: inner, port: authority[authority.index(after: end)...], defaultPort: defaultPort)
         }
+        let bytes: Substring.UTF8View = authority.utf8
         // More than one colon without brackets is a bare IPv6 address.
-        if let colon = authority.firstIndex(of: ":"), authority.lastIndex(of: ":") != colon {
-            return with(host: authority, port: "", defaultPort: defaultPort)
-        }
-        guard let colon = authority.firstIndex(of: ":") else {
+        guard let colon = bytes.firstIndex(of: UInt8(ascii: ":")), bytes.lastIndex(of: UInt8(ascii: ":")) == colon
+        else {
             return with(host: authority, port: "", defaultPort: defaultPort)
         }
         return with(host: authority[..<colon], port: authority[colon...], defaultPort: defaultPort)

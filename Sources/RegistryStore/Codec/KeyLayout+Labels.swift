@@ -12,23 +12,27 @@ extension KeyLayout {
     /// The name is lowercased and used as is if it contains only `a-z 0-9 - _`. A name with non-ASCII letters or digits
     /// becomes an A-label (`xn--…`, RFC 5890). Otherwise each invalid byte becomes `-`, and runs of `-` are collapsed.
     /// The result is truncated to 63 bytes, and is empty only if the name is empty.
-    package static func dnsLabel(_ original: String) -> [UInt8] {
-        let lower = original.utf8.map { (0x41...0x5a).contains($0) ? $0 + 32 : $0 }
+    package static func dnsLabel(_ original: String) -> [UInt8] { dnsLabel(utf8: Array(original.utf8)) }
+
+    package static func dnsLabel(utf8 original: [UInt8]) -> [UInt8] {
+        let lower: [UInt8] = original.map { (0x41...0x5a).contains($0) ? $0 + 32 : $0 }
         if isLabel(lower.span) { return lower }
-        return aLabel(original) ?? asciiLabel(lower)
+        let isASCII: Bool = original.allSatisfy { $0 < 0x80 }
+        return (isASCII ? nil : aLabel(String(decoding: original, as: UTF8.self))) ?? asciiLabel(lower)
     }
 
     /// Converts a lowercased name to a label by replacing each invalid byte, including non-ASCII ones, with `-` and
     /// collapsing runs of `-`.
-    package static func asciiLabel(_ lower: some Collection<UInt8>) -> [UInt8] {
-        var label: [UInt8] = []
-        label.reserveCapacity(min(lower.count, maxLabelBytes))
-        for byte in lower {
-            let mapped = isLabelByte(byte) ? byte : hyphen
-            if mapped == hyphen, label.last == mapped { continue }
-            guard label.count < maxLabelBytes else { break }
-            label.append(mapped)
+    package static func asciiLabel(_ lower: [UInt8]) -> [UInt8] {
+        var label: [UInt8] = Array(repeating: 0, count: min(lower.count, maxLabelBytes))
+        var (count, last): (Int, UInt8) = (0, 0)
+        for byte in lower where count < label.count {
+            let mapped: UInt8 = isLabelByte(byte) ? byte : hyphen
+            if mapped == hyphen, last == hyphen { continue }
+            (label[count], last) = (mapped, mapped)
+            count += 1
         }
+        label.removeLast(label.count - count)
         return label
     }
 
@@ -52,7 +56,6 @@ extension KeyLayout {
 
     /// Returns the A-label for a name, or nil if the name has no non-ASCII letters or digits.
     private static func aLabel(_ original: String) -> [UInt8]? {
-        guard original.utf8.contains(where: { $0 >= 0x80 }) else { return nil }
         let hyphen: Unicode.Scalar = "-"
         var scalars: [Unicode.Scalar] = []
         for scalar in original.lowercased()._nfc {

@@ -57,9 +57,10 @@ extension ConsulChanges {
             record.checks.shortenOutputs(to: limit)
             value = record.value
         }
+        let isSame: Bool = known?.entry?.storedValue == value || known?.value == value
         let write: Intent? =
-            if let known, let entry = known.entry {
-                intent(writing: known.value == value ? nil : .bytes(value), over: entry, cause: cause, lease: .keep)
+            if let entry = known?.entry {
+                intent(writing: isSame ? nil : .bytes(value), over: entry, cause: cause, lease: .keep)
             } else {
                 .put(
                     namespace: namespace.with(.consul), key: NodeRecord.key(of: name), value: .bytes(value),

@@ -10,10 +10,13 @@ package struct JSONMembers: Sendable {
         /// The value's byte range in the body. Empty for nested fields, where it is not needed.
         let text: Range<Int>
         let hasUnderscore: Bool
+        /// The length of every name that matches; nil if names of several lengths can.
+        let matchingLength: Int?
 
         init(name: String, value: JSONValue, text: Range<Int>) {
             (self.name, self.value, self.text) = (name, value, text)
             hasUnderscore = name.utf8.contains(UInt8(ascii: "_"))
+            matchingLength = !hasUnderscore && name.utf8Span.isKnownASCII ? name.utf8.count : nil
         }
     }
 
@@ -105,9 +108,8 @@ package struct JSONMembers: Sendable {
     /// Returns an integer field. As in Go, fractions, exponents and `-0` are rejected.
     package func integer(_ name: String, in range: ClosedRange<Int64>) throws(APIError) -> Int64? {
         guard let value = value(name) else { return nil }
-        let expected = "a whole number from \(range.lowerBound) to \(range.upperBound)"
         guard case .number(let text) = value, text != "-0", let number = Int64(text), range.contains(number) else {
-            throw mismatch(name, value, expected: expected)
+            throw mismatch(name, value, expected: "a whole number from \(range.lowerBound) to \(range.upperBound)")
         }
         return number
     }
@@ -207,6 +209,7 @@ package struct JSONMembers: Sendable {
     }
 
     private func isNamed(_ field: Field, _ name: String) -> Bool {
+        if let length = field.matchingLength, length != name.utf8.count { return false }
         if JSONText.matches(field.name, field: name) { return true }
         return ignoresUnderscores && field.hasUnderscore
             && JSONText.matches(field.name.filter { $0 != "_" }, field: name)

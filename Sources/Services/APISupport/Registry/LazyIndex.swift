@@ -62,6 +62,8 @@ package final class LazyIndex<Index: InstanceIndex>: RegistryObserver {
     private let registry: Registry
     private let memory: IndexMemory
     private let slots = Mutex<[Namespace: Slot]>([:])
+    /// Spares writers the lock of `slots` until the first index is built. The store's lock orders the two.
+    private let hasBeenRead: Atomic<Bool> = Atomic(false)
 
     /// - Parameter empty: The index of a namespace without instances.
     package init(_ empty: Index, of registry: Registry, in memory: IndexMemory) {
@@ -110,7 +112,8 @@ package final class LazyIndex<Index: InstanceIndex>: RegistryObserver {
     }
 
     private func slot(for namespace: Namespace) -> Slot {
-        slots.withLock { slots in
+        hasBeenRead.store(true, ordering: .relaxed)
+        return slots.withLock { slots in
             let slot: Slot = slots[namespace] ?? Slot(memory.budget)
             slots[namespace] = slot
             return slot
@@ -183,6 +186,7 @@ package final class LazyIndex<Index: InstanceIndex>: RegistryObserver {
     }
 
     private func enqueue(_ changes: [Change]) {
+        guard hasBeenRead.load(ordering: .relaxed) else { return }
         slots.withLock { slots in
             guard !slots.isEmpty else { return }
             for change in changes {

@@ -17,7 +17,7 @@ package enum TreeLabel {
     package static func make(_ original: String) -> [UInt8] {
         let text = Array(original.utf8)
         if KeyLayout.isLabel(text[...]) { return text }
-        var label = KeyLayout.dnsLabel(original)
+        var label = KeyLayout.dnsLabel(utf8: text)
         if label == text || text.count <= 63 && label != TreeName.folded(text) { return text }
         label.append(separator)
         label += text.count <= maxOriginalLength ? text : Array(SHA256.hex(text, digits: 64).utf8)
@@ -36,7 +36,7 @@ package enum TreeLabel {
     /// Returns the DNS label for a tree label.
     package static func plain(_ label: ArraySlice<UInt8>) -> [UInt8] {
         if isMarked(label) { return Array(label.prefix { $0 != separator }) }
-        return KeyLayout.isLabel(label) ? Array(label) : KeyLayout.dnsLabel(String(decoding: label, as: UTF8.self))
+        return KeyLayout.isLabel(label) ? Array(label) : KeyLayout.dnsLabel(utf8: Array(label))
     }
 
     /// Returns the DNS label without Punycode (IDNA A-labels): `gr-e` for `größe`.

@@ -62,13 +62,13 @@ extension ViewTree {
     }
 
     private mutating func claim(_ name: [UInt8], _ claimant: Claimant) {
-        var claimants = claims[name]?.claimants ?? []
-        let position = position(of: claimant, in: claimants)
-        guard position == claimants.count || claimants[position].index != claimant.index else { return }
-        // Drop the stored reference so that the array is mutated in place.
-        claims[name]?.claimants = []
-        claimants.insert(claimant, at: position)
-        claims[name, default: Claim()].claimants = claimants
+        if let slot = claims.index(forKey: name) {
+            let position: Int = position(of: claimant, in: claims.values[slot].claimants)
+            guard claims.values[slot].claimants.dropFirst(position).first?.index != claimant.index else { return }
+            claims.values[slot].claimants.insert(claimant, at: position)
+        } else {
+            claims[name] = Claim(claimants: [claimant])
+        }
         assignToBestClaimant(name, hasExactNode: exactNode(of: name) != nil)
     }
 
@@ -105,13 +105,14 @@ extension ViewTree {
     ///
     /// - Parameter leaving: A node that is releasing its names.
     mutating func assignToBestClaimant(_ name: [UInt8], hasExactNode: Bool, leaving: Index? = nil) {
-        guard let claim = claims[name] else { return }
+        guard let slot = claims.index(forKey: name) else { return }
+        let claim: Claim = claims.values[slot]
         let next = hasExactNode ? nil : claim.claimants.first?.index
         let last = claim.derivedNode
         guard next != last?.number else { return }
         // Insert the new entry before removing the old one, so that readers never see NXDOMAIN in between.
         let derivedNode = next.map { assign(name, to: $0) }
-        claims[name]?.derivedNode = derivedNode
+        claims.values[slot].derivedNode = derivedNode
         if derivedNode != nil { removePlaceholder(name) } else if !hasExactNode { addPlaceholder(name) }
         guard let last else { return }
         // Read this first, because `unassign` may free the node immediately.
