@@ -359,7 +359,7 @@ let testTargets: [Target] = [
         "ConsulAPITests",
         [
             "APISupport", "ConsulAPI", "DNSWire", "FeatureAPI", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON",
-            "RE2", "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Settings", "Logging",
+            "Metrics", "RE2", "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Settings", "Logging",
         ]),
     tests("CryptographyTests", ["Cryptography", "RegdnsTestKit"]),
     tests(

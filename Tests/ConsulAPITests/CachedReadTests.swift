@@ -128,10 +128,8 @@ struct CachedReadTests {
         for number in 0..<80 { try await server.register(#"{"Name":"s\#(number)"}"#) }
         for limit in [1_000, 100_000] {
             let memory = IndexMemory(limit: limit, metricPrefix: "", of: "")
-            let summaries = LazyIndex(CatalogSummary(server.registry), of: server.registry, in: memory)
-            let catalog = ConsulCatalog(
-                registry: server.registry, agent: server.api.agent, summaries: summaries, cache: server.api.index.cache)
-            #expect(catalog.summary(of: .default).services.count == 80)
+            let summary = CatalogSummary(of: server.registry, in: memory)
+            #expect(summary.services.current(.default).services.count == 80)
             #expect((memory.bytes > 0) == (limit == 100_000))
         }
     }

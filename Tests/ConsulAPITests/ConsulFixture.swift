@@ -5,6 +5,7 @@ import JSON
 import Logging
 import RegdnsTestKit
 import RegistryStore
+import ServerRuntime
 import Testing
 
 @testable import APISupport
@@ -24,7 +25,7 @@ struct ConsulFixture {
         limits: RegistryLimits = RegistryLimits(), checkSigner: ConsulAPI.CheckSigner? = nil,
         maxWaiting: Int = 100, origin: UInt64 = 1, node: String = "n1",
         membership: NodeMembership? = nil, clock: VirtualClock = VirtualClock(), registry: Registry? = nil,
-        writer: ((Registry) -> any RegistryWriter)? = nil
+        memory: MemoryPlan = .unlimited, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         self.clock = clock
         let counters = HTTPCounters()
@@ -47,8 +48,7 @@ struct ConsulFixture {
             agent: ConsulAgent(node: node, address: "10.0.0.1", version: "1"), dialect: dialect,
             requiresTokens: requiresTokens, maxWaiting: maxWaiting, checkSigner: checkSigner,
             running: RunningChecks(scheduler: scheduler, clock: clock.registryClock), membership: membership,
-            clock: clock.registryClock,
-            roundTrips: { ["Far": 900, "mid": 20] })
+            clock: clock.registryClock, memory: memory, roundTrips: { ["Far": 900, "mid": 20] })
         api.addRoutes(to: &routes)
         router = Router(
             routes: routes, dialect: dialect, authenticator: authenticator, counters: counters,

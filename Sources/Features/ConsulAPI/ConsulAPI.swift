@@ -61,7 +61,7 @@ package struct ConsulAPI: Sendable {
             limit: memory.bytes(for: .consulResponses) / 2, metricPrefix: "regdns_consul_", of: "Consul API")
         catalog = ConsulCatalog(
             registry: registry, agent: agent,
-            summaries: LazyIndex(CatalogSummary(registry), of: registry, in: indexMemory), cache: cache)
+            summary: CatalogSummary(of: registry, in: indexMemory), cache: cache)
         keys = KeyValues(
             registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites, clock: clock)
         index = ChangeIndex(

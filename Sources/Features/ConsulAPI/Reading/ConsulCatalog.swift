@@ -9,28 +9,23 @@ import RegistryStore
 struct ConsulCatalog: Sendable {
     let registry: Registry
     let agent: ConsulAgent
-    let summaries: LazyIndex<CatalogSummary>
+    let summary: CatalogSummary
     let cache: ResponseCache
 
     var lookup: NodeLookup { NodeLookup(registry: registry, members: agent.members) }
-
-    /// Release the result soon, because the next read would otherwise have to copy it.
-    func summary(of tenant: Namespace) -> CatalogSummary {
-        summaries.current(tenant) ?? CatalogSummary(scanning: tenant, in: registry)
-    }
 
     // MARK: Nodes
 
     /// Returns the members, the registered nodes and the nodes that services refer to, in order. They are parsed
     /// lazily.
     private func nodes(_ tenant: Namespace) -> AnySequence<NodeRecord> {
-        let summary: CatalogSummary = self.summary(of: tenant)
-        let names = AnySequence(lookup.names(in: tenant).union(summary.nodes.keys).sorted())
+        let instances: NodeInstances = summary.nodeInstances.current(tenant)
+        let names = AnySequence(lookup.names(in: tenant).union(summary.nodeNames.current(tenant).counts.keys).sorted())
         let nodes = names.lazy.compactMap { name -> NodeRecord? in
             if let node = lookup.node(named: name, in: tenant) { return node }
-            guard let entry = summary.instances(onNode: name, limit: 1).first, let record = ServiceRecord(entry) else {
-                return nil
-            }
+            guard let entry = instances.instances(onNode: name, of: tenant, limit: 1).first,
+                let record = ServiceRecord(entry)
+            else { return nil }
             return CatalogInstance(record, entry: entry, on: nil).node
         }
         return AnySequence(nodes)
@@ -88,7 +83,7 @@ struct ConsulCatalog: Sendable {
 
     private func find(node name: String, _ tenant: Namespace) -> NodeContent? {
         let name = name.lowercased()
-        let entries = Entry.sortedByService(summary(of: tenant).instances(onNode: name))
+        let entries = Entry.sortedByService(summary.nodeInstances.current(tenant).instances(onNode: name, of: tenant))
         return content(ofNode: name, entries, tenant)
     }
 
@@ -160,7 +155,7 @@ struct ConsulCatalog: Sendable {
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         var services: [(name: String, tags: [String])]
         if request.nodeMeta.isEmpty, !request.hasFilter {
-            services = summary(of: request.namespace).services
+            services = summary.services.current(request.namespace).services
             let own: String = ConsulMember.serviceName
             let position = services.firstIndex { !$0.name.utf8.lexicographicallyPrecedes(own.utf8) } ?? services.count
             if position == services.count || services[position].name != own { services.insert((own, []), at: position) }
@@ -225,12 +220,10 @@ struct ConsulCatalog: Sendable {
     /// Responds with all checks that have a status; `any` matches every status.
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let (tenant, meta, wanted) = (request.namespace, request.nodeMeta, request.name)
-        let summary: CatalogSummary = self.summary(of: tenant)
-        let keys: KeyPath<CatalogSummary.Checked, Set<[UInt8]>> = Self.checked(forState: wanted)
-        let entries = summary.checkedInstances[keyPath: keys].compactMap { registry.entry(namespace: tenant, key: $0) }
+        let keys: CheckedEntries = summary.entries(inState: wanted).current(tenant)
+        let entries = keys.instances.compactMap { registry.entry(namespace: tenant, key: $0) }
         let names: [String] =
-            summary.checkedNodes[keyPath: keys].compactMap(NodeRecord.name)
-            + agent.members.servers.map { $0.name.lowercased() }
+            keys.nodes.compactMap(NodeRecord.name) + agent.members.servers.map { $0.name.lowercased() }
         let checks = nodeContents(Entry.sortedByService(entries.filter(\.isVisibleInstance)), adding: names, tenant)
             .lazy
             .filter { $0.node.has(meta) }
@@ -253,31 +246,31 @@ struct ConsulCatalog: Sendable {
         return AnySequence(names.lazy.compactMap { content(ofNode: $0, groups[$0] ?? [], tenant) })
     }
 
-    private static func checked(forState state: String) -> KeyPath<CatalogSummary.Checked, Set<[UInt8]>> {
-        state == "any" || state == "passing" ? \.all : \.failing
-    }
-
     // MARK: Estimates of how many items a request examines
 
-    /// Includes the work of updating or building the summary.
-    private func items(_ request: ConsulRequest, _ count: (CatalogSummary) -> Int) -> Int {
-        let work: Int = summaries.work(toUpdate: request.namespace)
-        return work < LargeListLimiter.items ? work + count(summary(of: request.namespace)) : work
+    /// Includes the work of updating or building the index.
+    private func items<Index>(_ index: LazyIndex<Index>, _ request: ConsulRequest, _ count: (Index) -> Int) -> Int {
+        let work: Int = index.work(toUpdate: request.namespace)
+        return work < LargeListLimiter.items ? work + count(index.current(request.namespace)) : work
     }
 
     func itemsOfServices(_ request: ConsulRequest) -> Int {
-        request.has("node-meta") ? registry.entryCount(of: request.namespace) : items(request, \.services.count)
+        if request.has("node-meta") { return registry.entryCount(of: request.namespace) }
+        return items(summary.services, request, \.services.count)
     }
 
     func itemsOfNodes(_ request: ConsulRequest) -> Int {
         let (namespace, keys) = (request.namespace.with(.consul), NodeRecord.keys)
         let registered: Int = registry.range(namespace: namespace, lower: keys.lower, upper: keys.upper, limit: 0)
             .totalCount
-        return items(request) { max($0.nodes.count, registered) }
+        let listed: Int = items(summary.nodeNames, request) { max($0.counts.count, registered) }
+        return max(listed, summary.nodeInstances.work(toUpdate: request.namespace))
     }
 
     func itemsOfNode(_ request: ConsulRequest) -> Int {
-        let count: Int = items(request) { $0.nodes[request.name.lowercased()] ?? 0 }
+        let count: Int = items(summary.nodeInstances, request) {
+            $0.instances(onNode: request.name.lowercased(), of: request.namespace, limit: LargeListLimiter.items).count
+        }
         return ConsulCatalog.mayBeNodeID(request.name) ? max(count, itemsOfNodes(request)) : count
     }
 
@@ -286,8 +279,7 @@ struct ConsulCatalog: Sendable {
     }
 
     func itemsOfState(_ request: ConsulRequest) -> Int {
-        let keys: KeyPath<CatalogSummary.Checked, Set<[UInt8]>> = Self.checked(forState: request.name)
-        return items(request) { $0.checkedInstances[keyPath: keys].count + $0.checkedNodes[keyPath: keys].count }
+        items(summary.entries(inState: request.name), request) { $0.instances.count + $0.nodes.count }
     }
 }
 

@@ -85,8 +85,17 @@ package final class LazyIndex<Index: InstanceIndex>: RegistryObserver {
         }
     }
 
-    /// Like `read`, for a caller that has already chosen its thread by `work(toUpdate:)`.
-    package func current(_ namespace: Namespace) -> Index? { read(now: namespace) { $0 } }
+    /// Returns the index, or a temporary one where `read` would return nil. The caller has already chosen its thread by
+    /// `work(toUpdate:)`. Release the result soon, because the next read would otherwise have to copy it.
+    package func current(_ namespace: Namespace) -> Index {
+        if let index = read(now: namespace, { $0 }) { return index }
+        var index: Index = empty
+        for entry in registry.instances(namespace: namespace) + Index.records(of: namespace, in: registry) {
+            index.add(entry)
+        }
+        index.finishChanges()
+        return index
+    }
 
     /// Returns how many entries the next read has to add or remove.
     package func work(toUpdate namespace: Namespace) -> Int {
