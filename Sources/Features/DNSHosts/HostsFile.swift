@@ -65,7 +65,7 @@ extension HostsFile {
             throw UserError(what: "\(role.noun) \(path)", why: error.why, remedy: remedy)
         }
         if hasOnlyZeros == true {
-            throw UserError(what: "\(role.noun) \(path)", why: "contains only zero bytes", remedy: remedy)
+            throw UserError(what: "\(role.noun) \(path)", why: "contains only NUL bytes", remedy: remedy)
         }
         self = parser.finish()
         if !hasValidEntry, let first = skipped.firstEntry {

@@ -90,7 +90,7 @@ class BlocklistTest(ListTest):
     def test_a_list_does_not_vanish_silently(self):
         path = self.file("ads.test")
         server = self.server("--forward", self.upstream("192.0.2.1").address, "--blocklist", path)
-        for content, message, expected in ((bytes(4096), "only zero bytes", BLOCKED), (b"", "become empty", PUBLIC)):
+        for content, message, expected in ((bytes(4096), "only NUL bytes", BLOCKED), (b"", "become empty", PUBLIC)):
             path.with_name("new").write_bytes(content)
             path.with_name("new").replace(path)
             wait_for(lambda message=message: message in server.log(), "the change is logged")
