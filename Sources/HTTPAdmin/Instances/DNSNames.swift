@@ -10,6 +10,8 @@ package struct DNSNames: Sendable {
     let ofEntry: @Sendable (Entry) -> [String]
     /// Returns the names that resolve to all instances of a service in a namespace.
     let ofService: @Sendable (String, Namespace) -> [String]
+    /// Returns whether this node omits an entry from DNS because of a failure that is not stored.
+    let isWithheld: @Sendable (Entry) -> Bool
     /// Changes whenever any name may have changed. It takes no lock.
     private let version: @Sendable () -> UInt64
     /// Returns true only if each entry resolves under its service's name, or its namespace has no domain. Unless it may
@@ -23,12 +25,14 @@ package struct DNSNames: Sendable {
         hasDomain: @escaping @Sendable (Namespace) -> Bool = { _ in true },
         ofEntry: @escaping @Sendable (Entry) -> [String],
         ofService: @escaping @Sendable (String, Namespace) -> [String],
+        isWithheld: @escaping @Sendable (Entry) -> Bool = { _ in false },
         version: @escaping @Sendable () -> UInt64 = { 0 },
         areUsual: @escaping @Sendable ([Entry], _ mayWait: Bool) -> Bool = { _, _ in false }
     ) {
         self.hasDomain = hasDomain
         self.ofEntry = ofEntry
         self.ofService = ofService
+        self.isWithheld = isWithheld
         self.version = version
         self.areUsual = areUsual
     }

@@ -79,7 +79,7 @@ struct InstanceLists: Sendable {
         case nil, "healthy=false": return false
         case let other?:
             let value: String = PlainText.quoted(String(other.dropFirst("healthy=".count)))
-            throw APIError(.badRequest, serviceFailure, detail: "healthy: \(value), expected true or false")
+            throw APIError(.badRequest, "Invalid instance filter", detail: "healthy: \(value), expected true or false")
         }
     }
 

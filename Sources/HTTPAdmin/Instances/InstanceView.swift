@@ -130,7 +130,9 @@ struct InstanceView {
             unresolvedReason = "the namespace has no DNS domain; assign one with --namespace-domain"
         } else if unresolvedReason == nil, resolvingNames?.isEmpty == true {
             unresolvedReason =
-                "the instance has no DNS name: its key or names are too long, or outside the served domains"
+                names?.isWithheld(entry) == true
+                ? "the instance fails a check on this node, which cannot store or confirm the failure yet"
+                : "the instance has no DNS name: its key or names are too long, or outside the served domains"
         }
         if fields.wants(.dns) {
             json.name("dns")

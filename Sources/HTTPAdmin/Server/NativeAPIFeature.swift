@@ -15,7 +15,8 @@ package struct NativeAPIFeature: Feature {
         let served = ServedNames(view)
         let names = DNSNames(
             hasDomain: { served.isServed($0) }, ofEntry: { served.of($0) },
-            ofService: { served.of(service: $0, in: $1) }, version: { served.version },
+            ofService: { served.of(service: $0, in: $1) }, isWithheld: { served.isWithheld($0) },
+            version: { served.version },
             areUsual: { served.areUsual(for: $0, mayWait: $1) })
         let operations = OperationsAPI(
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),

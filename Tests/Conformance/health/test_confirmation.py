@@ -143,11 +143,13 @@ class StoreCases(ConfirmationCases):
         home = self.start()[0]
         healthy, dying = self.backend("10.77.0.2"), self.backend("10.77.0.3")
         home.register("web", healthy.endpoint, CHECK)
-        home.register("web", dying.endpoint, CHECK)
+        home.register("web", dying.endpoint, CHECK, instance_id="dying")
         self.expect("web", healthy.host, dying.host)
         self.store.kill()
         dying.stop()
         self.expect("web", healthy.host, nodes=[home])
+        listed = home.call("GET", "/api/v1/instances?id=dying&fields=dns")["instances"]
+        self.assertIn("fails a check on this node", listed[0]["dns_reason"])
         dying.start()
         self.expect("web", healthy.host, dying.host)
 

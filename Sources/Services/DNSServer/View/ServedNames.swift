@@ -1,5 +1,6 @@
 import DNSWire
 package import RegistryStore
+import Synchronization
 
 /// Reports the DNS names under which registrations are served, for display.
 package struct ServedNames: Sendable {
@@ -23,6 +24,9 @@ package struct ServedNames: Sendable {
     package func of(service: String, in namespace: Namespace = .default) -> [String] {
         text(view.read { $0.servedNames(ofService: service, in: namespace) })
     }
+
+    /// Whether `DNSView.withhold` applies to an entry.
+    package func isWithheld(_ entry: Entry) -> Bool { view.withheld.withLock { $0.viewed(entry) !== entry } }
 
     /// Changes whenever any name may have changed. It takes no lock.
     package var version: UInt64 { view.changeCount }
