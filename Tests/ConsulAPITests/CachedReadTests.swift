@@ -21,7 +21,7 @@ struct CachedReadTests {
         for node in nodes { consul += ["catalog/node/\(node)", "health/node/\(node)"] }
         let native = [
             "services", "services/web", "services/db?healthy=true", "instances?status=STARTING",
-            "instances?service_name=Web",
+            "instances?service_name=Web", "prometheus/targets", "prometheus/targets?service=web&tag=x&healthy=true",
         ]
         return consul.map { "/v1/\($0)" } + native.map { "/api/v1/\($0)" }
     }()

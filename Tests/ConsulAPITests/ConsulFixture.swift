@@ -50,6 +50,7 @@ struct ConsulFixture {
             running: RunningChecks(scheduler: scheduler, clock: clock.registryClock), membership: membership,
             clock: clock.registryClock, memory: memory, roundTrips: { ["Far": 900, "mid": 20] })
         api.addRoutes(to: &routes)
+        PrometheusAPI(registry: registry, writer: registry, cache: api.index.cache).addRoutes(to: &routes)
         router = Router(
             routes: routes, dialect: dialect, authenticator: authenticator, counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
