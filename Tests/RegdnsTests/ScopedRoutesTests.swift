@@ -82,6 +82,37 @@ struct ScopedRoutesTests {
         #expect(denials > 50)
     }
 
+    @Test("Only the reviewed operations admit scoped tokens")
+    func reviewedOperations() {
+        let native = """
+            Register Update Deregister Renew RenewMany GetInstance ListInstances ListServices ListServiceInstances
+            Events ListSkipped Lookup ListRecords ReportCheck DrainInstance UndrainInstance ListDrains ListDefinitions
+            GetDefinition Define Undefine ListPolicies GetPolicy SetPolicy DeletePolicy Export Import Backup Restore
+            Dashboard ListPrometheusTargets
+            """
+        let consul = """
+            AgentServices AgentChecks AgentService AgentRegister AgentDeregister AgentMaintenance AgentRegisterCheck
+            AgentDeregisterCheck AgentCheck AgentHealth AgentSelf AgentMembers CatalogRegister CatalogDeregister
+            ListServices ListNodes GetService GetNode GetHealth GetChecks GetNodeChecks GetState ListDatacenters GetKey
+            PutKey DeleteKey CreateSession RenewSession DestroySession GetSession ListSessions Leader Peers
+            RaftConfiguration Coordinates
+            """
+        let eureka = """
+            Register Renew Deregister SetStatus RemoveStatus SetMetadata ListApplications GetApplication GetInstance
+            FindInstance ListVIP ListSecureVIP ListChanges
+            """
+        let reviewed = [("", native), ("Consul", consul), ("Eureka", eureka)].flatMap { prefix, names in
+            names.split(whereSeparator: \.isWhitespace).map { prefix + $0 }
+        }
+        for (_, pattern, operation) in routes where operation.access == .tenant {
+            let checksWrites = ["Etcd", "ConsulTransaction"].contains(operation.name)
+            let expected: APISupport.Operation.ScopedTokens =
+                checksWrites ? .admittedWithAnyMethod : reviewed.contains(operation.name) ? .admitted : .rejected
+            #expect(operation.scopedTokens == expected, "\(operation.name) at \(pattern)")
+        }
+        #expect(Set(reviewed).subtracting(routes.map(\.target.name)).isEmpty)
+    }
+
     @Test("A route that was added later is closed")
     func newRoute() async {
         #expect(await send(.get, "/new", token: "full").status == .ok)

@@ -5,6 +5,16 @@ package import RegistryStore
 
 /// What a scoped token may do with Consul's checks, sessions and nodes.
 extension ConsulAPI: ScopedAccess.Rule {
+    /// The operations, other than transactions, that scoped tokens may call.
+    static let scopedOperations: [String] = [
+        "AgentServices", "AgentChecks", "AgentService", "AgentRegister", "AgentDeregister", "AgentMaintenance",
+        "AgentRegisterCheck", "AgentDeregisterCheck", "AgentCheck", "AgentHealth", "AgentSelf", "AgentMembers",
+        "CatalogRegister", "CatalogDeregister", "ListServices", "ListNodes", "GetService", "GetNode", "GetHealth",
+        "GetChecks", "GetNodeChecks", "GetState", "ListDatacenters", "GetKey", "PutKey", "DeleteKey", "CreateSession",
+        "RenewSession", "DestroySession", "GetSession", "ListSessions", "Leader", "Peers", "RaftConfiguration",
+        "Coordinates",
+    ]
+
     /// A check's ID is unique on its node, so a new check must not take that of the node or of another service. An
     /// imported service must not change the address of a node that other services use.
     package func check(

@@ -95,6 +95,11 @@ package struct ConsulAPI: Sendable {
             return options.has("recurse") || options.has("keys")
         }
         routes.declare("ConsulGetKey", reading: .oneEntry(isList: listsKeys))
+        routes.declare(Self.scopedOperations.map { "Consul" + $0 }, scopedTokens: .admitted)
+        routes.declare(["ConsulTransaction"], scopedTokens: .admittedWithAnyMethod)
+        routes.declare("ConsulAgentRegister", registering: .field(["Name"]))
+        routes.declare("ConsulAgentRegisterCheck", registering: .field(["ServiceID"]))
+        routes.declare("ConsulCatalogRegister", registering: .field(["Service", "Service"]))
         // Unknown `/v1` paths get Consul's error format rather than the listener's.
         ConsulPath.addFallback(to: &routes, dialect: dialect)
     }

@@ -14,7 +14,7 @@ package struct DashboardAPI: Sendable {
     /// The number of recent changes shown next to the service list.
     private static let recentChangeRows = 14
 
-    /// The pages that are open to scoped tokens (see `ScopedOperations`).
+    /// The pages that are open to scoped tokens (see `Operation.ScopedTokens`).
     private static let scopedPages: Set<Link.Destination> = [
         .services, .service, .instance, .keys, .key, .records, .changes, .resolve, .cluster, .sources, .events,
         .register, .change,
@@ -99,7 +99,7 @@ package struct DashboardAPI: Sendable {
                     guard Self.scopedPages.contains(destination) else { throw .needsUnscopedToken("this page") }
                 }
                 return try await handle(PageRequest(invocation, requiresTokens: requiresTokens))
-            }
+            }.alsoForScopedTokens
             // These two pages show why the node is not ready.
             let isOperational = destination == .cluster || destination == .sources
             routes.add(

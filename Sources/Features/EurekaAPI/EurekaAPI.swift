@@ -66,6 +66,7 @@ package struct EurekaAPI: Sendable {
             if mount.dialect == .netflix { addNetflixRoutes(mount, to: &routes) }
         }
         routes.declare("EurekaGetInstance", "EurekaFindInstance", reading: .oneEntry())
+        routes.declare("EurekaRegister", registering: .lastPathSegment)
     }
 
     /// - Parameter cached: The kind of the operation's responses in the response cache, if they are cached.
@@ -86,7 +87,7 @@ package struct EurekaAPI: Sendable {
                     return .failure(error)
                 }
             }
-        }
+        }.alsoForScopedTokens
         // Netflix's server is built on JAX-RS, which ignores a trailing slash. Amalgam8 allows one only on /apps.
         for suffix in dialect == .netflix || path == "/apps" ? ["", "/"] : [""] {
             routes.add(method, mount.prefix + path + suffix, isList ? operation.cancelOnDisconnect : operation)

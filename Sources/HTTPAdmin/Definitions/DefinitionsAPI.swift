@@ -27,7 +27,7 @@ package struct DefinitionsAPI: Sendable {
             _ method: RequestMethod, _ pattern: String, _ name: String,
             _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
-            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
+            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle).alsoForScopedTokens)
         }
         add(.get, "/api/v1/definitions", "ListDefinitions") { invocation throws(APIError) in try list(invocation) }
         add(.get, "/api/v1/definitions/{service}", "GetDefinition") { invocation throws(APIError) in

@@ -49,6 +49,7 @@ package struct HealthAPI: Sendable {
             try await undrain(.host(Self.host(invocation.parameters[0])), in: invocation.namespace)
         }
         add(.get, "/api/v1/drains", "ListDrains") { invocation throws(APIError) in try list(invocation.namespace) }
+        routes.declare(["ReportCheck", "DrainInstance", "UndrainInstance", "ListDrains"], scopedTokens: .admitted)
     }
 
     private func report(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {

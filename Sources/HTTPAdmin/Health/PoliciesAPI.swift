@@ -27,7 +27,7 @@ package struct PoliciesAPI: Sendable {
             _ method: RequestMethod, _ pattern: String, _ name: String,
             _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
-            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
+            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle).alsoForScopedTokens)
         }
         add(.get, "/api/v1/policies", "ListPolicies") { invocation throws(APIError) in try list(invocation) }
         let pattern = "/api/v1/policies/{service}"

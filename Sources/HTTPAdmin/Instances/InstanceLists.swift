@@ -28,7 +28,7 @@ struct InstanceLists: Sendable {
                     try await build(invocation, &sources)
                 }.conditional(on: invocation.call)
             }
-            routes.add(.get, pattern, operation.cancelOnDisconnect)
+            routes.add(.get, pattern, operation.cancelOnDisconnect.alsoForScopedTokens)
         }
         add("/api/v1/instances", "ListInstances", failing: "Failed to list instances", instances)
         add("/api/v1/services", "ListServices", failing: "Failed to list services", services)

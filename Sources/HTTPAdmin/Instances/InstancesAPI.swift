@@ -41,7 +41,7 @@ package struct InstancesAPI: Sendable {
             _ method: RequestMethod, _ pattern: String, _ name: String,
             _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
-            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
+            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle).alsoForScopedTokens)
         }
         add(.post, "/api/v1/instances", "Register") { invocation throws(APIError) in try await register(invocation) }
         InstanceLists(registry: registry, writer: writer, names: names, cache: cache).addRoutes(to: &routes)
@@ -56,7 +56,7 @@ package struct InstancesAPI: Sendable {
             try tryRenew(invocation)
         } handle: { invocation throws(APIError) in
             try await renew(invocation)
-        }
+        }.alsoForScopedTokens
         routes.add(.put, "/api/v1/instances/{id}/heartbeat", renewal.withScopedFastPath { tryRenew($0, in: $1) })
         let heartbeats = BatchHeartbeatHandler(writer: writer, registrar: registrar)
         add(.post, "/api/v1/heartbeats", "RenewMany") { invocation throws(APIError) in
@@ -69,6 +69,7 @@ package struct InstancesAPI: Sendable {
         }
         routes.add(.get, "/api/v1/namespaces", namespaces.forOperators.cancelOnDisconnect)
         routes.declare("GetInstance", reading: .oneEntry())
+        routes.declare("Register", "Update", registering: .field(["service_name"]))
     }
 
     // MARK: Writing

@@ -28,7 +28,7 @@ package struct LookupAPI: Sendable {
                 let question = try Self.question(invocation.call.query)
                 let client = invocation.call.origin.peer
                 return .json(.ok, try await explain(question.name, question.type, invocation.namespace, client))
-            }.operational)
+            }.operational.alsoForScopedTokens)
     }
 
     private static func question(_ query: String?) throws(APIError) -> (name: String, type: String?) {

@@ -19,7 +19,7 @@ package struct PrometheusAPI: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         let list = Operation("ListPrometheusTargets", access: .tenant) { invocation async throws(APIError) in
             try await listTargets(invocation)
-        }
+        }.alsoForScopedTokens
         // Prometheus retains its targets after an error, but silently stops monitoring those that a list omits.
         routes.add(.get, "/api/v1/prometheus/targets", list.cancelOnDisconnect.reading(.snapshot))
     }

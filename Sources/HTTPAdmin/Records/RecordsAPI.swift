@@ -21,9 +21,10 @@ package struct RecordsAPI: Sendable {
     }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
-        routes.add(
-            .get, "/api/v1/records",
-            Operation("ListRecords", access: .tenant) { invocation async throws(APIError) in try list(invocation) })
+        let operation = Operation("ListRecords", access: .tenant) { invocation async throws(APIError) in
+            try list(invocation)
+        }
+        routes.add(.get, "/api/v1/records", operation.alsoForScopedTokens)
     }
 
     /// Lists the records in key order. If there is another page, `next` holds the value to pass as `?after=`.

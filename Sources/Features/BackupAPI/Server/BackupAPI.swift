@@ -31,7 +31,7 @@ struct BackupAPI: Sendable {
         func operation(
             _ name: String, _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) -> Operation {
-            Operation(name, access: .tenant, handle: handle)
+            Operation(name, access: .tenant, handle: handle).alsoForScopedTokens
         }
         routes.add(.get, Self.exportPath, operation("Export", export).reading(.snapshot))
         routes.add(.post, Self.importPath, operation("Import", importEntry))

@@ -13,7 +13,7 @@ extension EtcdTenants {
             // Always use a task, even for quick requests, because this port's event loops must never wait for the
             // store.
             .longPoll { .success(await self.respond(to: invocation.call, of: invocation.namespace)) }
-        }
+        }.with(scopedTokens: .admittedWithAnyMethod)
         // The handler checks the node's completeness itself, because it knows which paths are keys.
         let route = operation.operational.forOperators { EtcdHTTPHandler.needsOperator($0) }
         for path in ["/v2", "/v2/{path...}", "/version", "/health"] { routes.add(nil, path, route) }

@@ -59,13 +59,6 @@ extension Operation {
     }
 }
 
-extension RouteTable<Operation> {
-    /// Declares what the operations with these names read.
-    package mutating func declare(_ names: String..., reading reads: Operation.Reads) {
-        updateTargets { names.contains($0.name) ? $0.reading(reads) : $0 }
-    }
-}
-
 extension Completeness {
     /// Returns the gap that prevents an API request other than a backup or an export, if there is one.
     package func gap(blockingList isList: Bool, isDelete: Bool) -> Gap? {

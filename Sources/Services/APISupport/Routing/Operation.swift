@@ -44,6 +44,18 @@ package final class Operation: Sendable {
     /// Handles a request with a scoped token that may write. Returns nil to let the handler decide.
     package typealias ScopedFastPath = @Sendable (Invocation, TokenScope) -> HTTPResponse?
 
+    /// Which requests with a scoped token reach the handler.
+    ///
+    /// Before you admit them, make sure that the handler writes only through the `ScopedWriter`, and that it returns
+    /// neither plain keys nor check definitions without consulting `ScopedAccess`.
+    package enum ScopedTokens: Sendable {
+        case rejected
+        /// All, except that a read-only token may only use GET.
+        case admitted
+        /// All. The handler rejects the writes of a read-only token.
+        case admittedWithAnyMethod
+    }
+
     /// The name used in metrics and logs, such as `Register` or `ListInstances`.
     package let name: String
     package let access: Access
@@ -61,7 +73,9 @@ package final class Operation: Sendable {
     let handler: @Sendable (Invocation) -> Deferred<Outcome>
     /// Whether the handler is cancelled when the client disconnects.
     var cancelsOnDisconnect: Bool { traits.cancelsOnDisconnect }
-    let admitsScopedTokens: Bool
+    package var scopedTokens: ScopedTokens { traits.scopedTokens }
+    /// Set if the operation registers an instance or a check, so that its errors are logged.
+    var registeredService: RejectionLog.ServiceName? { traits.registeredService }
     var scopedFastPath: ScopedFastPath? { traits.scopedFastPath }
     private let traits: Traits
 
@@ -73,7 +87,9 @@ package final class Operation: Sendable {
         var cancelsOnDisconnect = false
         var isOperational = false
         var reads = Reads.byMethod
+        var scopedTokens = ScopedTokens.rejected
         var scopedFastPath: ScopedFastPath?
+        var registeredService: RejectionLog.ServiceName?
     }
 
     /// - Parameter handler: The handler. It is called on the connection's event loop and must not block.
@@ -90,7 +106,6 @@ package final class Operation: Sendable {
     ) {
         self.name = name
         self.access = access
-        admitsScopedTokens = ScopedOperations.names.contains(name)
         self.traits = traits
         self.dialect = dialect
         self.handler = handler
@@ -121,6 +136,14 @@ package final class Operation: Sendable {
 
     /// Marks an operation that reports on or controls the node, so that it also runs while the initial state loads.
     package var operational: Operation { with { $0.isOperational = true } }
+
+    /// A copy of this operation that scoped tokens may call.
+    package var alsoForScopedTokens: Operation { with(scopedTokens: .admitted) }
+
+    package func with(scopedTokens: ScopedTokens) -> Operation { with { $0.scopedTokens = scopedTokens } }
+
+    /// A copy of this operation whose errors are logged as rejected registrations.
+    func registering(_ service: RejectionLog.ServiceName) -> Operation { with { $0.registeredService = service } }
 
     /// A copy of this operation with a fast path that checks the scope itself, without `ScopedAccess`.
     package func withScopedFastPath(_ path: @escaping ScopedFastPath) -> Operation { with { $0.scopedFastPath = path } }

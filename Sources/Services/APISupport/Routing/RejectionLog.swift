@@ -9,6 +9,13 @@ import Synchronization
 /// Each API operation logs a few different rejections per minute. A repeated one is logged once in that time, so that a
 /// client that retries cannot hide the others.
 package final class RejectionLog: Sendable {
+    /// Where a request has the name of the service that it registers.
+    package enum ServiceName: Sendable {
+        /// The path of a field in the JSON body.
+        case field([String])
+        case lastPathSegment
+    }
+
     private struct Window {
         var start: Int64
         var logged: Set<[String]> = []
@@ -21,10 +28,6 @@ package final class RejectionLog: Sendable {
     private static let maxTextLength = 400
     /// The largest body that is parsed for the name of its service.
     package static let maxBodyBytes: Int = 128 << 10
-    private static let operations: Set<String> = [
-        "Register", "Update", "EurekaRegister", "ConsulAgentRegister", "ConsulAgentRegisterCheck",
-        "ConsulCatalogRegister",
-    ]
 
     private let logger: Logger
     private let clock: RegistryClock
@@ -36,10 +39,10 @@ package final class RejectionLog: Sendable {
     }
 
     /// Logs the error of an HTTP request, if the operation registers an instance or a check.
-    func record(_ error: APIError, of call: HTTPCall, operation: String, in namespace: Namespace?) {
-        guard Self.operations.contains(operation) else { return }
+    func record(_ error: APIError, of call: HTTPCall, operation: Operation, in namespace: Namespace?) {
+        guard let service = operation.registeredService else { return }
         record(
-            operation: operation, subject: ("service", Self.service(in: call, operation: operation)),
+            operation: operation.name, subject: ("service", Self.read(service, in: call)),
             reason: error.detail.isEmpty ? error.message : "\(error.message): \(error.detail)", in: namespace,
             client: call.origin.peer)
     }
@@ -81,17 +84,10 @@ package final class RejectionLog: Sendable {
     }
 
     /// Returns the service that a request names, or an empty string.
-    private static func service(in call: HTTPCall, operation: String) -> String {
-        // The other segments of a Eureka path can hold a token.
-        if operation == "EurekaRegister" { return String(call.path.split(separator: "/").last ?? "") }
+    private static func read(_ service: ServiceName, in call: HTTPCall) -> String {
+        // The other segments of a path can hold a token.
+        guard case .field(let path) = service else { return String(call.path.split(separator: "/").last ?? "") }
         guard call.body.count <= maxBodyBytes, let body = try? JSONValue.parse(call.body) else { return "" }
-        let path: [String] =
-            switch operation {
-            case "ConsulAgentRegister": ["Name"]
-            case "ConsulAgentRegisterCheck": ["ServiceID"]
-            case "ConsulCatalogRegister": ["Service", "Service"]
-            default: ["service_name"]
-            }
         let value = path.reduce(Optional(body)) { value, name in
             guard case .object(let fields)? = value else { return nil }
             return fields.last { JSONText.matches($0.0, field: name) }?.1

@@ -56,9 +56,8 @@ package struct RouteTable<Target: Sendable>: Sendable {
 
     /// Replaces the target of every route.
     mutating func updateTargets(_ transform: (Target) -> Target) {
-        let old = routes
-        self = RouteTable()
-        for route in old { add(route.method, route.pattern, transform(route.target)) }
+        for index in routes.indices { routes[index].target = transform(routes[index].target) }
+        for index in nodes.indices { nodes[index].targets = nodes[index].targets.map { ($0, transform($1)) } }
     }
 
     /// Returns the index of a node's child for a pattern segment, and creates the child if necessary.

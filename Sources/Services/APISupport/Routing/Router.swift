@@ -221,9 +221,8 @@ package final class Router: HTTPResponder {
             return .now(.success(response))
         }
         let denial: RegistryError
-        if operation.admitsScopedTokens, let access = rules.scopedAccess?(scope, invocation.namespace) {
-            guard scope.isReadOnly, invocation.call.method != .get,
-                !ScopedOperations.withOwnWriteCheck.contains(operation.name)
+        if operation.scopedTokens != .rejected, let access = rules.scopedAccess?(scope, invocation.namespace) {
+            guard scope.isReadOnly, invocation.call.method != .get, operation.scopedTokens == .admitted
             else { return access.run { operation.handler(invocation) } }
             denial = .readOnlyToken
         } else {
@@ -263,7 +262,7 @@ package final class Router: HTTPResponder {
             response = try ResponseMeter.decoded(success, for: call)
         } catch {
             response = dialect.response(for: error)
-            rejections.record(error, of: call, operation: operation.name, in: namespace)
+            rejections.record(error, of: call, operation: operation, in: namespace)
         }
         dialect.complete(&response, to: call)
         // Lets a client distinguish this server from an older one that ignores the header.

@@ -1,0 +1,19 @@
+import HTTPServer
+
+/// Sets the properties of operations that are already in the table, by their names.
+extension RouteTable<Operation> {
+    /// Declares what the operations read.
+    package mutating func declare(_ names: String..., reading reads: Operation.Reads) {
+        updateTargets { names.contains($0.name) ? $0.reading(reads) : $0 }
+    }
+
+    /// Declares that scoped tokens may call the operations.
+    package mutating func declare(_ names: [String], scopedTokens: Operation.ScopedTokens) {
+        updateTargets { names.contains($0.name) ? $0.with(scopedTokens: scopedTokens) : $0 }
+    }
+
+    /// Declares that the operations register an instance or a check, so that their errors are logged.
+    package mutating func declare(_ names: String..., registering service: RejectionLog.ServiceName) {
+        updateTargets { names.contains($0.name) ? $0.registering(service) : $0 }
+    }
+}
