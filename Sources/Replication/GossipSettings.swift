@@ -1,3 +1,4 @@
+package import DNSWire
 package import Memberlist
 
 /// The configuration of a `GossipNode`.
@@ -28,7 +29,7 @@ package struct GossipSettings: Sendable {
     package var isInsecure = false
     /// The networks that members and senders must belong to. An empty list allows all, or only private networks if
     /// there are no keys (`Exposure`).
-    package var admitted: [AddressBlock] = []
+    package var admitted: [IPNetwork] = []
     /// The initial incarnation. It should exceed any that this name has used before.
     package var incarnation: UInt32 = 1
     package var coreLimits = CoreLimits()
@@ -40,7 +41,7 @@ package struct GossipSettings: Sendable {
     }
 
     /// The effective list of allowed networks.
-    var networks: [AddressBlock] {
+    var networks: [IPNetwork] {
         guard admitted.isEmpty, keys.isEmpty, !isInsecure else { return admitted }
         return Exposure.privateNetworks
     }

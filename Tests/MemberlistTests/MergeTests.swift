@@ -1,3 +1,4 @@
+import DNSWire
 import Memberlist
 import RegdnsTestKit
 import Testing
@@ -108,18 +109,17 @@ import Testing
 
     @Test("Members outside the allowed networks are ignored")
     func admitted() throws {
-        let block = try #require(AddressBlock(ip: [10, 1, 0, 0], bits: 16))
+        let block = try #require(IPNetwork.parse("10.1.0.0/16"))
         var fixture = CoreFixture { $0.admitted = [block] }
         fixture.hear(.alive(CoreFixture.alive("a", 1)))
         fixture.hear(.alive(CoreFixture.alive("b", 1, at: GossipAddress(10, 2, 0, 1, port: 1))))
         #expect(fixture.core.members.map(\.name) == ["a", "me"])
         #expect(fixture.core.counters.invalidMembers == 1)
-        #expect(
-            try #require(AddressBlock(ip: [10, 1, 128, 0], bits: 17)).contains(GossipAddress(10, 1, 200, 1, port: 1)))
-        #expect(
-            try !#require(AddressBlock(ip: [10, 1, 128, 0], bits: 17)).contains(GossipAddress(10, 1, 100, 1, port: 1)))
-        #expect(try #require(AddressBlock(ip: [0, 0, 0, 0], bits: 0)).contains(GossipAddress(1, 1, 1, 1, port: 1)))
-        #expect(AddressBlock(ip: [10, 1], bits: 8) == nil && AddressBlock(ip: [10, 1, 1, 1], bits: 33) == nil)
+        let half = try #require(IPNetwork.parse("10.1.128.0/17"))
+        #expect(GossipAddress(10, 1, 200, 1, port: 1).isInside([half]))
+        #expect(!GossipAddress(10, 1, 100, 1, port: 1).isInside([half]))
+        #expect(GossipAddress(1, 1, 1, 1, port: 1).isInside([try #require(IPNetwork.parse("0.0.0.0/0"))]))
+        #expect(!GossipAddress(1, 1, 1, 1, port: 1).isInside([try #require(IPNetwork.parse("::/0"))]))
     }
 
     // MARK: About this node

@@ -1,3 +1,4 @@
+import DNSWire
 import Memberlist
 import NIOCore
 import NIOPosix
@@ -177,7 +178,7 @@ struct HostilePeerTests {
 
     @Test("Senders outside the allowed networks are rejected")
     func strangers() async throws {
-        let network = AddressBlock(ip: [10, 0, 0, 0], bits: 8)
+        let network = IPNetwork.parse("10.0.0.0/8")
         let node = try await TestNode.start("target") { $0.admitted = [network].compactMap { $0 } }
         #expect(try await RawPeer.sendRequest(node.node.bound, [try Self.ping(1)]).isEmpty)
         #expect(try await node.node.counters().transport.disallowedStreams == 1)

@@ -1,19 +1,16 @@
+import DNSWire
 package import Memberlist
 import NIOCore
 
 /// Checks whether a node is reachable from public networks, and chooses its advertised address.
 package enum Exposure {
     /// Loopback, link-local and private networks (RFC 1918, RFC 6598, RFC 3927, RFC 4193, RFC 4291).
-    package static let privateNetworks: [AddressBlock] = [
-        ([127, 0, 0, 0], 8), ([10, 0, 0, 0], 8), ([172, 16, 0, 0], 12), ([192, 168, 0, 0], 16),
-        ([100, 64, 0, 0], 10), ([169, 254, 0, 0], 16),
-        ([UInt8](repeating: 0, count: 15) + [1], 128), ([0xfc] + [UInt8](repeating: 0, count: 15), 7),
-        ([0xfe, 0x80] + [UInt8](repeating: 0, count: 14), 10),
-    ].compactMap { AddressBlock(ip: $0.0, bits: $0.1) }
+    static let privateNetworks: [IPNetwork] = [
+        "127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "::1/128",
+        "fc00::/7", "fe80::/10",
+    ].compactMap(IPNetwork.parse)
 
-    package static func isPrivate(_ address: GossipAddress) -> Bool {
-        privateNetworks.contains { $0.contains(address) }
-    }
+    package static func isPrivate(_ address: GossipAddress) -> Bool { address.isInside(privateNetworks) }
 
     /// Returns the addresses of this machine's interfaces, IPv4 first. Throws if they cannot be listed, because the
     /// node's exposure is then unknown.
@@ -66,7 +63,7 @@ package enum Exposure {
     }
 
     package static func isLoopback(_ address: GossipAddress) -> Bool {
-        privateNetworks.first?.contains(address) == true || address.ip == [UInt8](repeating: 0, count: 15) + [1]
+        address.ip.count == 4 && address.ip[0] == 127 || address.ip == [UInt8](repeating: 0, count: 15) + [1]
     }
 
     private static func isLinkLocal(_ address: GossipAddress) -> Bool {

@@ -1,3 +1,4 @@
+import DNSWire
 import Logging
 import Memberlist
 import NIOCore
@@ -11,7 +12,7 @@ final class GossipLoop {
     let application: any GossipApplication
     let clock: @Sendable () -> Milliseconds
     let logger: Logger
-    let networks: [AddressBlock]
+    let networks: [IPNetwork]
 
     private(set) var core: MembershipCore
     private(set) var keys: KeyChain
@@ -73,7 +74,7 @@ final class GossipLoop {
     var security: GossipSecurity { packetCodec.security }
 
     func admits(_ address: GossipAddress) -> Bool {
-        networks.isEmpty || networks.contains { $0.contains(address) }
+        networks.isEmpty || address.isInside(networks)
     }
 
     // MARK: Steps

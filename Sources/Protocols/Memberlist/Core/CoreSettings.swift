@@ -1,3 +1,5 @@
+package import DNSWire
+
 /// The application protocol that the other members run on top of memberlist.
 package enum Dialect: Hashable, Sendable {
     /// Plain memberlist.
@@ -63,7 +65,7 @@ package struct CoreSettings: Hashable, Sendable {
     /// How long a leave waits for its message to be gossiped.
     package var leaveTimeout: Milliseconds = 5_000
     /// The networks that member addresses must belong to. An empty list allows all.
-    package var admitted: [AddressBlock] = []
+    package var admitted: [IPNetwork] = []
     package var limits = CoreLimits()
 
     package init(
@@ -78,28 +80,6 @@ package struct CoreSettings: Hashable, Sendable {
     }
 
     func admits(_ address: GossipAddress) -> Bool {
-        admitted.isEmpty || admitted.contains { $0.contains(address) }
-    }
-}
-
-/// An IP network in CIDR form.
-package struct AddressBlock: Hashable, Sendable {
-    private let ip: [UInt8]
-    private let bits: Int
-
-    /// Returns nil unless `ip` has 4 or 16 bytes and the prefix length `bits` fits in it.
-    package init?(ip: [UInt8], bits: Int) {
-        guard [4, 16].contains(ip.count), (0...ip.count * 8).contains(bits) else { return nil }
-        self.ip = ip
-        self.bits = bits
-    }
-
-    package func contains(_ address: GossipAddress) -> Bool {
-        guard address.ip.count == ip.count else { return false }
-        return ip.indices.allSatisfy { index in
-            let significant = min(max(bits - index * 8, 0), 8)
-            let mask = UInt8(truncatingIfNeeded: 0xff00 >> significant)
-            return ip[index] & mask == address.ip[index] & mask
-        }
+        admitted.isEmpty || address.isInside(admitted)
     }
 }

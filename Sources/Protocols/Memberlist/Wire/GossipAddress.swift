@@ -1,3 +1,5 @@
+package import DNSWire
+
 /// A node's gossip address. UDP and TCP use the same port.
 package struct GossipAddress: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// 4 or 16 bytes. An IPv4-mapped IPv6 address is stored as 4 bytes, so that both forms compare equal.
@@ -20,6 +22,12 @@ package struct GossipAddress: Hashable, Comparable, Sendable, CustomStringConver
     package init(_ first: UInt8, _ second: UInt8, _ third: UInt8, _ fourth: UInt8, port: UInt16) {
         ip = [first, second, third, fourth]
         self.port = port
+    }
+
+    /// Whether one of the networks of its own address family contains the address.
+    package func isInside(_ networks: [IPNetwork]) -> Bool {
+        let address: IPAddress = IPAddress(octets: ip)
+        return networks.contains { $0.isIPv4 == address.isIPv4 && $0.matchesPrefix(of: address.bits) }
     }
 
     package static func < (left: GossipAddress, right: GossipAddress) -> Bool {
