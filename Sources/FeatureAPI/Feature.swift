@@ -15,8 +15,11 @@ package protocol Feature: Sendable {
     static var subcommands: Subcommands { get }
     /// Changes the defaults that depend on other settings.
     static func adjustDefaults(_ values: inout SettingValues)
-    /// Returns the DNS domain of the `NameScheme` that `prepare` will add, if any. It is in `ServerPlan.servedDomains`
-    /// before any feature is created, so that it can be signed and cannot be forwarded.
+    /// The setting with the DNS domain of the `NameScheme` that `prepare` will add, if any. The domain is in
+    /// `ServerPlan.servedDomains` before any feature is created, so that it can be signed and cannot be forwarded. No
+    /// namespace or other feature may have the same one.
+    static var domainSetting: Setting<String>? { get }
+    /// Parses `domainSetting`. By default, the result is nil if the setting is unset or `off`.
     static func domain(_ values: SettingValues) throws(UserError) -> OwnerName?
 
     /// Validates the settings, and records in `plan` what other features need to know. Also runs on every reload.
@@ -38,12 +41,17 @@ extension Feature {
     package static var settings: [SettingHeading: [SettingSpec]] { [:] }
     package static var subcommands: Subcommands { [:] }
     package static func adjustDefaults(_ values: inout SettingValues) {}
-    package static func domain(_ values: SettingValues) throws(UserError) -> OwnerName? { nil }
+    package static var domainSetting: Setting<String>? { nil }
     package func warnings(_ values: SettingValues, plan: ServerPlan) -> [String] { [] }
     package func checkFiles(_ values: SettingValues, plan: ServerPlan) throws(UserError) -> [String] { [] }
     package func prepare(_ server: Server) throws(UserError) {}
     package func connect(_ server: Server, dns: DNSPart) async throws(UserError) {}
     package func start(_ server: Server, _ services: SharedServices) async throws(UserError) {}
+
+    package static func domain(_ values: SettingValues) throws(UserError) -> OwnerName? {
+        guard let domainSetting, let text = values.value(domainSetting), text != "off" else { return nil }
+        return try TenantSettings.domain(text, values.location(of: domainSetting.spec.name))
+    }
 }
 
 /// The headings of `regdns serve --help`, in order.

@@ -1,3 +1,4 @@
+import DNSWire
 import FeatureAPI
 import RegistryService
 import ServerRuntime
@@ -17,11 +18,13 @@ struct ServeSettings: Sendable {
     var unreadSettings: [UInt8]?
 
     /// - Parameter hostName: The default node name.
-    init(_ values: SettingValues, hostName: String) throws(UserError) {
+    init(_ values: SettingValues, hostName: String, types: [any Feature.Type] = Features.all) throws(UserError) {
         var plan = try ServerPlan(values, hostName: hostName)
-        for type in Features.all { if let domain = try type.domain(values) { plan.servedDomains.append(domain) } }
+        for type in types { if let domain = try type.domain(values) { plan.servedDomains.append(domain) } }
         var features: [any Feature] = []
-        for type in Features.all { features.append(try type.init(values, plan: &plan)) }
+        for type in types { features.append(try type.init(values, plan: &plan)) }
+        // This comes last, because a feature's own check has a more specific message.
+        for type in types.reversed() { try Self.checkDomain(of: type, values, among: plan.servedDomains) }
         (self.plan, self.features) = (plan, features)
         warnings = values.notes + plan.store.warnings(values) + features.flatMap { $0.warnings(values, plan: plan) }
         warnings += values.unknownVariableWarnings + [plan.runtime.memoryLimit.warning].compactMap(\.self)
@@ -29,6 +32,18 @@ struct ServeSettings: Sendable {
 
     /// The name of this node.
     var node: String { plan.runtime.node }
+
+    /// Throws if a feature shares its domain, because one owner's names would hide the other's.
+    private static func checkDomain(
+        of type: any Feature.Type, _ values: SettingValues, among served: [OwnerName]
+    ) throws(UserError) {
+        guard let setting = type.domainSetting, let domain = try type.domain(values),
+            served.count(where: { $0 == domain }) > 1
+        else { return }
+        throw UserError(
+            what: values.location(of: setting.spec.name), why: "\(domain) is already the domain of other names",
+            remedy: "use a separate domain")
+    }
 }
 
 extension SettingValues {

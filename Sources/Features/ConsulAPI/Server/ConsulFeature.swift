@@ -16,6 +16,7 @@ package struct ConsulFeature: Feature {
         .dns: ConsulNameSettings.all, .registry: ServiceFileSettings.all, .cluster: MemberSettings.all,
     ]
     package static let subcommands: Subcommands = [.data: [KVCommand.self]]
+    package static let domainSetting: Setting<String>? = ConsulNameSettings.domain
 
     let domain: OwnerName?
     private let datacenter: String

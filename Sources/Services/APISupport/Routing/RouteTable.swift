@@ -50,6 +50,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
         for segment in pattern.split(separator: "/", omittingEmptySubsequences: false).dropFirst() {
             node = child(of: node, segment)
         }
+        assert(!nodes[node].targets.contains { $0.method == method }, "\(pattern) has two routes for one method")
         nodes[node].targets.append((method, target))
         routes.append((method, pattern, target))
     }

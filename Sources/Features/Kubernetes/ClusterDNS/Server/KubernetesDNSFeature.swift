@@ -7,6 +7,7 @@ package import Settings
 /// Serves the cluster DNS names of Kubernetes.
 package struct KubernetesDNSFeature: Feature {
     package static let settings: [SettingHeading: [SettingSpec]] = [.dns: KubernetesDNSSettings.all]
+    package static let domainSetting: Setting<String>? = KubernetesDNSSettings.domain
 
     /// Nil if cluster DNS is off.
     private let configuration: KubernetesDNSConfiguration?
