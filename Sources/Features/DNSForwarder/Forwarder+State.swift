@@ -32,7 +32,7 @@ extension Forwarder {
             }
         }
 
-        var cache: ResponseCache
+        var cache: UpstreamCache
         private(set) var routes: RouteTable
         /// The zone of the query that was dropped last, or the root for the default upstreams.
         private(set) var lastDroppedZone = OwnerName.root
@@ -46,7 +46,7 @@ extension Forwarder {
         private let random: ForwarderRandom
 
         init(_ configuration: ForwarderConfiguration, _ sharedCache: ForwardCache, random: ForwarderRandom) {
-            cache = ResponseCache(configuration, sharedCache)
+            cache = UpstreamCache(configuration, sharedCache)
             routes = RouteTable(configuration.upstreams)
             slots = UpstreamSlots(limit: configuration.maxInFlight, maxWaiters: configuration.maxWaiters)
             staleTimeout = TimeAmount(configuration.staleResponseTimeout)

@@ -4,7 +4,7 @@ import DNSWire
 /// Decides how long responses and failures are cached, when they are prefetched, and when they are served stale.
 ///
 /// Not thread-safe. Times are in milliseconds on the forwarder's clock.
-struct ResponseCache {
+struct UpstreamCache {
     private struct Response {
         let answer: ForwardedAnswer
         let server: UpstreamServer
