@@ -12,7 +12,7 @@ import Testing
         let lists = HostsTable(files: files.flatMap(\.indexes), ttl: 1)
         return try Self.names.filter { name in
             let wire = try DomainName(name).wire
-            return lists.blocks(wire, question: wire)
+            return lists.blocks(wire, queryName: wire)
         }
     }
 

@@ -88,7 +88,7 @@ import Testing
         let base = view.base
         let question = try OwnerName(name).wire
         var lookup = Lookup(
-            question: question, type: .a, client: IPAddress(octets: []),
+            queryName: question, type: .a, client: IPAddress(octets: []),
             tenant: Domains.defaultTenant,
             deadlines: server.registry.deadlines, now: server.time.milliseconds, unixSeconds: 0)
         let resolver = view.resolver(base, &lookup)

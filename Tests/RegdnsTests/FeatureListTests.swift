@@ -21,7 +21,8 @@ struct FeatureListTests {
     }
 
     private func servedDomains(_ flags: [String: [String]]) throws(UserError) -> [String] {
-        let values = try SettingValues(SettingTable(SettingTable.server.sections + [NamesSection.self]), flags: flags, environment: [:])
+        let values = try SettingValues(
+            SettingTable(SettingTable.server.sections + [NamesSection.self]), flags: flags, environment: [:])
         let settings = try ServeSettings(values, hostName: "host", types: Features.all + [NamesFeature.self])
         return settings.plan.servedDomains.map { "\($0)" }
     }
@@ -34,7 +35,9 @@ struct FeatureListTests {
 
     @Test("A feature cannot take the domain of a namespace or another feature", arguments: ["domain", "consul-domain"])
     func sharedDomain(other: String) {
-        let error = #expect(throws: UserError.self) { try servedDomains(["names-domain": ["X.test"], other: ["x.test"]]) }
+        let error = #expect(throws: UserError.self) {
+            try servedDomains(["names-domain": ["X.test"], other: ["x.test"]])
+        }
         #expect(error?.description.lowercased().contains("--names-domain: x.test. is already the domain") == true)
     }
 

@@ -22,9 +22,9 @@ struct ResponseRRset {
 
     var isAlias: Bool { type == .cname || type == .dname }
 
-    /// The size in bytes of the records and signatures, if only an owner that equals `question` is compressed.
-    func maxSize(question: [UInt8] = []) -> Int {
-        let header = (owner == question ? 2 : owner.count) + 10
+    /// The size in bytes of the records and signatures, if only an owner that equals `queryName` is compressed.
+    func maxSize(queryName: [UInt8] = []) -> Int {
+        let header = (owner == queryName ? 2 : owner.count) + 10
         return records.reduce(0) { $0 + header + $1.data.size } + signatures.reduce(0) { $0 + header + $1.count }
     }
 

@@ -63,7 +63,7 @@ extension SignedComposer {
     /// Neither type follows aliases. An RRSIG query gets the signatures of the records that an ANY query gets. For
     /// anything else the result is negative, and `addingProof` turns a compact denial into the answer.
     private func resolveSignatureQuery(_ lookup: inout Lookup) -> ComposedResult? {
-        let (name, type) = (lookup.question, lookup.type)
+        let (name, type) = (lookup.queryName, lookup.type)
         guard onlineZone(authoritativeZone(of: name, type: type)) != nil else { return nil }
         lookup.type = .any
         let found = resolver.findInHosts(&lookup) ?? resolver.findAny(&lookup)
@@ -87,7 +87,7 @@ extension SignedComposer {
     /// Resolves a validator's DS query for the apex of such a stub zone from the parent side (RFC 4035 §3.1.4.1).
     /// Returns nil for any other name.
     func resolveStubDelegation(_ lookup: inout Lookup) -> ComposedResult? {
-        let name = lookup.question
+        let name = lookup.queryName
         guard isStubApex(name, lookup), let parent = resolver.zones.signedParent(of: name, resolver.table) else {
             return nil
         }

@@ -13,7 +13,7 @@ extension SignedComposer {
 
     /// Turns NXDOMAIN or NODATA in a signed zone into a complete response. Other results are returned unchanged.
     func addingProof(to resolution: ComposedResult, _ lookup: inout Lookup) -> ComposedResult {
-        let name = lookup.question
+        let name = lookup.queryName
         var (rcode, location): (RCODE, NameLocation?) = (.noError, nil)
         switch resolution {
         case .nxdomain: if !resolver.isBetweenZones(name, lookup) { rcode = .nxDomain }
@@ -37,18 +37,18 @@ extension SignedComposer {
     func addProof(of end: ChainEnd, to response: inout SignedResponse, _ lookup: inout Lookup) {
         switch end {
         case .denied(let rcode, _?):
-            let name = response.answers.compactMap(\.records.first).lastName(from: lookup.question)
+            let name = response.answers.compactMap(\.records.first).lastName(from: lookup.queryName)
             guard let zone = onlineZone(authoritativeZone(of: name, type: lookup.type)) else { return }
             let ttl: UInt32 = lookup.negativeTTL(in: zone.served.authority)
             addDenial(rcode, of: name, in: zone, ttl: ttl, to: &response, &lookup)
         case .notQueried where response.answers.isEmpty:
             // Validators reject an empty response without a proof. The records may exist, so its TTL is 0.
-            guard let zone = onlineZone(authoritativeZone(of: lookup.question, type: lookup.type)) else { return }
+            guard let zone = onlineZone(authoritativeZone(of: lookup.queryName, type: lookup.type)) else { return }
             let authority = zone.served.authority
             response.authorities = ResponseRRset.group([
                 resolver.soaRecord(of: authority, owner: authority.apex, ttl: 0, &lookup)
             ])
-            addDenial(.noError, of: lookup.question, in: zone, ttl: 0, to: &response, &lookup)
+            addDenial(.noError, of: lookup.queryName, in: zone, ttl: 0, to: &response, &lookup)
         case .delegated(let cut):
             guard let zone = signing.onlineZone(cut.zone), let name = try? OwnerName(wire: cut.node.name) else {
                 return
@@ -99,7 +99,7 @@ extension SignedComposer {
             // A validating resolver clears RD or sets CD (RFC 6840 §5.9). Other clients get the records of SkyDNS,
             // except at the end of an alias chain, whose response is cached for all of them.
             let flags = lookup.flags
-            let isForResolver = !flags.isRecursionDesired || flags.isCheckingDisabled || name.wire != lookup.question
+            let isForResolver = !flags.isRecursionDesired || flags.isCheckingDisabled || name.wire != lookup.queryName
             let types = encloserTypes(of: parent, in: zone, isForResolver: isForResolver, lookup)
             return .noName(name, closestEncloser: parent, encloserTypes: types, cachesEncloser: isForResolver)
         }

@@ -62,7 +62,7 @@ extension SignedComposer {
     /// flood of such names must not delay or evict the signatures of the others.
     func origin(of name: [UInt8], exists: Bool, _ lookup: Lookup) -> RRsetOrigin {
         // The aliases of a stored name have a limited number of targets.
-        if isStored(lookup.question) || isStored(name) { return .stored }
+        if isStored(lookup.queryName) || isStored(name) { return .stored }
         let isInvented =
             !exists || lookup.isOpenEnded || resolver.coveringWildcard(name) != nil
             || TreeName.labels(of: name).dropFirst().contains { WildcardPattern.isWildcard(Array($0)) }

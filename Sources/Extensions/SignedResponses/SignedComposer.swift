@@ -37,7 +37,7 @@ struct SignedComposer {
 
     /// Whether the response involves a signed zone, or has signatures from another server.
     private func hasSignedData(_ sections: Sections, _ lookup: Lookup) -> Bool {
-        if resolver.zone(of: lookup.question).map(resolver.zones.isSigned) == true { return true }
+        if resolver.zone(of: lookup.queryName).map(resolver.zones.isSigned) == true { return true }
         var previous: [UInt8] = []
         return (sections.answers + sections.authorities + sections.additionals).contains { record in
             defer { previous = record.owner }
@@ -60,7 +60,7 @@ struct SignedComposer {
                 response.answers[index].records = []
             }
         }
-        if lookup.type == .any { shortenForAny(&response.answers, question: lookup.question) }
+        if lookup.type == .any { shortenForAny(&response.answers, queryName: lookup.queryName) }
 
         var additionals = ResponseRRset.group(resolver.deduplicated(sections.additionals, lookup))
         additionals.removeAll { set in response.answers.contains { $0.type == set.type && $0.owner == set.owner } }
@@ -93,10 +93,10 @@ struct SignedComposer {
     }
 
     /// Removes the last RRsets while the signatures make an ANY response too large for UDP (RFC 8482 §4.1).
-    private func shortenForAny(_ sets: inout [ResponseRRset], question: [UInt8]) {
-        let fixed = WireFormat.headerSize + question.count + WireFormat.questionFieldsSize + WireFormat.optSize
+    private func shortenForAny(_ sets: inout [ResponseRRset], queryName: [UInt8]) {
+        let fixed = WireFormat.headerSize + queryName.count + WireFormat.questionFieldsSize + WireFormat.optSize
         let room = UDPSizes.maxAnyResponse - fixed - ServerCookies.optionSize
-        while sets.count(where: { !$0.isAlias }) > 1, sets.reduce(0, { $0 + $1.maxSize(question: question) }) > room {
+        while sets.count(where: { !$0.isAlias }) > 1, sets.reduce(0, { $0 + $1.maxSize(queryName: queryName) }) > room {
             sets.removeLast()
         }
     }

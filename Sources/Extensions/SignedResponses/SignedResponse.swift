@@ -16,7 +16,7 @@ struct SignedResponse {
     ///   - rotatesAnswers: Whether the records of each answer set are rotated.
     ///   - rotatesOthers: The same for the other two sections.
     func encoded(for lookup: Lookup, rotatesAnswers: Bool, rotatesOthers: Bool) -> ComposedAnswer? {
-        var encoder = Encoder(question: lookup.question)
+        var encoder = Encoder(queryName: lookup.queryName)
         var answer = ComposedAnswer(type: lookup.type)
         answer.answerCount = encoder.append(answers, rotates: rotatesAnswers)
         answer.authorityCount = encoder.append(authorities, rotates: rotatesOthers)
@@ -39,7 +39,7 @@ struct SignedResponse {
         /// The message offsets of the targets that later owner names may point to.
         private var targets: [[UInt8]: Int] = [:]
 
-        init(question: [UInt8]) { writer = BodyWriter(question: question) }
+        init(queryName: [UInt8]) { writer = BodyWriter(queryName: queryName) }
 
         var fits: Bool { writer.body.count <= BodyWriter.maxBytes }
 

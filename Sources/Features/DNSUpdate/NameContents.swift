@@ -41,7 +41,7 @@ extension DNSView {
     private func readContents(at owner: OwnerName, deadlines: LeaseDeadlines, includesRRsets: Bool) -> NameContents? {
         let (base, name, now) = (base, owner.wire, clock.monotonicMilliseconds())
         var lookup = Lookup(
-            question: name, type: .cname, client: IPAddress.unspecified, tenant: domains.tenant(ofQuestion: name),
+            queryName: name, type: .cname, client: IPAddress.unspecified, tenant: domains.tenant(ofName: name),
             deadlines: deadlines, now: now, unixSeconds: clock.unixMilliseconds() / 1000)
         // An update is authorized by its key, so it sees what its tenant's own clients see.
         lookup.caller = Caller(tenant: domains.owner(of: name) ?? Domains.defaultTenant, client: lookup.client)

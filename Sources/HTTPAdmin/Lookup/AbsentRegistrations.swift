@@ -25,17 +25,18 @@ struct AbsentRegistrations {
     private static let maxUnserved = 50
 
     /// Returns nil if the name is outside all domains or cannot refer to instances.
-    init?(of question: [UInt8], _ view: DNSView, _ registry: Registry, _ namespace: Namespace) {
-        let question = view.nameScheme(containing: question)?.registryName(for: question, in: view.domains) ?? question
-        guard let start = view.domains.domainOffset(question) else { return nil }
-        let domain = Array(question[start...])
+    init?(of queryName: [UInt8], _ view: DNSView, _ registry: Registry, _ namespace: Namespace) {
+        let queryName =
+            view.nameScheme(containing: queryName)?.registryName(for: queryName, in: view.domains) ?? queryName
+        guard let start = view.domains.domainOffset(queryName) else { return nil }
+        let domain = Array(queryName[start...])
         var labels: [[UInt8]]?
-        switch VirtualName(question, domain: domain) {
+        switch VirtualName(queryName, domain: domain) {
         case .service(let label, _, let under): labels = [label] + TreeName.labels(of: under).map(Array.init)
         case .instance(let label, let service, _, let under):
             labels = [label, service] + TreeName.labels(of: under).map(Array.init)
         case .branch, .browsing: return nil
-        case nil: labels = TreeName.labels(of: question).map(Array.init)
+        case nil: labels = TreeName.labels(of: queryName).map(Array.init)
         }
         guard let labels else { return nil }
         self.view = view

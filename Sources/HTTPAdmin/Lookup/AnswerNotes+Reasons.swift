@@ -109,7 +109,7 @@ extension AnswerNotes {
 
     /// Describes what each wildcard in the query matched, or returns nil if the names don't line up.
     private func wildcardMeanings(_ member: NameMember) -> String? {
-        let queried = TreeName.labels(of: question).reversed().map(Array.init)
+        let queried = TreeName.labels(of: queryName).reversed().map(Array.init)
         let found = Array(TreeName.labels(of: member.name).reversed())
         guard found.count >= queried.count else { return nil }
         let meanings = zip(queried, found).filter { WildcardPattern.isWildcard($0.0) }.map { wildcard, label in

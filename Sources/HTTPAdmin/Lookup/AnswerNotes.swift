@@ -61,7 +61,7 @@ final class AnswerNotes: LookupObserver {
 
     let domains: Domains
     let derivedNames: DerivedNames
-    let question: [UInt8]
+    let queryName: [UInt8]
     let caller: Caller
     /// Whether the tenant may see details, which is true unless the name is in another tenant's domain.
     let isOwn: Bool
@@ -69,16 +69,16 @@ final class AnswerNotes: LookupObserver {
     /// The notes that `begin` starts from.
     private let initial = Mutex(Contents())
 
-    /// - Parameter question: The lowercased query name.
+    /// - Parameter queryName: The lowercased query name.
     init(
-        _ question: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?,
+        _ queryName: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?,
         client: IPAddress = IPAddress.unspecified
     ) {
         caller = Caller(tenant: tenant, client: client)
-        self.question = question
+        self.queryName = queryName
         self.domains = domains
         self.derivedNames = derivedNames
-        isOwn = domains.owner(of: question).map { $0 == tenant } ?? true
+        isOwn = domains.owner(of: queryName).map { $0 == tenant } ?? true
     }
 
     var contents: Contents { state.withLock { $0 } }
@@ -195,7 +195,7 @@ final class AnswerNotes: LookupObserver {
     /// Records the zone that contains the query name.
     func note(_ zone: ServedZone) {
         let authority = zone.authority
-        let name = text(question)
+        let name = text(queryName)
         let apex = text(authority.apex)
         if authority.apex == Localhost.name {
             setSource(.local)
@@ -215,7 +215,7 @@ final class AnswerNotes: LookupObserver {
     /// Records that the query is for the reverse name of a loopback address.
     func noteLocalAddress() {
         setSource(.local)
-        note(.domain, "\(text(question)) is the reverse name of a loopback address.")
+        note(.domain, "\(text(queryName)) is the reverse name of a loopback address.")
     }
 
     /// Records the use of an RRset from a zone file. `isSource` is false if the response comes from another server.
@@ -257,18 +257,19 @@ final class AnswerNotes: LookupObserver {
 
     func note(_ name: VirtualName) {
         switch name {
-        case .branch(let under): note(.name, "\(text(question)) is a parent of the SRV names in \(text(under)).")
+        case .branch(let under): note(.name, "\(text(queryName)) is a parent of the SRV names in \(text(under)).")
         case .service(let label, let isUDP, let under):
             state.withLock { $0.isForUDP = isUDP }
             note(
                 .name,
-                "\(text(question)) selects the instances at \(text(TreeName.join([label], under: under))) "
+                "\(text(queryName)) selects the instances at \(text(TreeName.join([label], under: under))) "
                     + "whose endpoint type is \(isUDP ? "udp" : "tcp, http or https").")
         case .instance(let label, let service, let isUDP, let under):
             state.withLock { $0.isForUDP = isUDP }
             note(
-                .name, "\(text(question)) selects the instance \(text(TreeName.join([label, service], under: under))).")
-        case .browsing(let domain): note(.name, "\(text(question)) lists the services of \(text(domain)) (DNS-SD).")
+                .name, "\(text(queryName)) selects the instance \(text(TreeName.join([label, service], under: under)))."
+            )
+        case .browsing(let domain): note(.name, "\(text(queryName)) lists the services of \(text(domain)) (DNS-SD).")
         }
     }
 

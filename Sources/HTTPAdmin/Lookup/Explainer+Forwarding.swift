@@ -14,11 +14,11 @@ extension Explainer {
         }
         let (snapshot, forwarder) = (deferred.snapshot, deferred.forwarder)
         request.rotatesAddresses = snapshot.rotatesAddresses
-        if let zone = deferred.stubs?.zone(for: notes.question, caller: notes.caller) {
+        if let zone = deferred.stubs?.zone(for: notes.queryName, caller: notes.caller) {
             let servers = zone.servers.map { HostPort.text($0.ipAddress ?? "?", $0.port ?? 0) }.joined(separator: ", ")
             notes.note(
                 .forward,
-                "\(notes.text(notes.question)) is in the stub zone \(zone.name.textWithoutFinalDot), which is "
+                "\(notes.text(notes.queryName)) is in the stub zone \(zone.name.textWithoutFinalDot), which is "
                     + "forwarded to \(servers).")
             notes.setSource(.forward)
             return await forwarder.forward(request, to: zone)
@@ -43,9 +43,9 @@ extension Explainer {
 
     /// Records which rule selects the servers for the query name.
     private func noteRoute(_ route: ForwardRoute, _ snapshot: DeferredAnswers.Snapshot, _ notes: AnswerNotes) {
-        let name = notes.text(notes.question)
+        let name = notes.text(notes.queryName)
         let router = snapshot.router
-        if router.zones.number(of: notes.question, router.table) != nil {
+        if router.zones.number(of: notes.queryName, router.table) != nil {
             notes.note(.forward, "\(name) is resolved for clients that are allowed recursion; others get a referral.")
         } else if route.zone == nil {
             notes.note(.domain, "\(name) is outside this server's domains and zones.")
@@ -71,7 +71,7 @@ extension Explainer {
 
     /// Records the origin of a result that needed no upstream query.
     private func noteOrigin(_ origin: ForwardOrigin, _ notes: AnswerNotes) {
-        let name = notes.text(notes.question)
+        let name = notes.text(notes.queryName)
         switch origin {
         case .name(let isShort):
             notes.setSource(.local)

@@ -67,7 +67,7 @@ final class Explainer: Sendable {
                     return deferred.response(outcome, to: query)
                 }
                 notes.retain()
-                known[ExternalQuestion(name: notes.question, type: question.type)] = ExternalAnswer(outcome)
+                known[ExternalQuestion(name: notes.queryName, type: question.type)] = ExternalAnswer(outcome)
             // This engine has no step budget, the query has no DO bit, and explanations do not use handlers.
             case .deferred(.slow), .deferred(.sign), .deferred(.handler): return deferred.failure(.servFail, nil, query)
             }
@@ -87,15 +87,15 @@ final class Explainer: Sendable {
         default: return .none
         }
         if let source = notes.contents.source { return source }
-        if let provided = view.nameScheme(containing: notes.question) as? ProvidedDomain { return provided.source }
-        let isInRegistryDomain = view.domains.owner(of: notes.question) != nil
+        if let provided = view.nameScheme(containing: notes.queryName) as? ProvidedDomain { return provided.source }
+        let isInRegistryDomain = view.domains.owner(of: notes.queryName) != nil
         return isInRegistryDomain ? .registry : .zone
     }
 
     private func reasons(
         _ message: Message, _ question: Question, _ notes: AnswerNotes, _ namespace: Namespace
     ) -> [AnswerReason] {
-        let name = notes.text(notes.question)
+        let name = notes.text(notes.queryName)
         guard notes.isOwn else {
             let why =
                 message.rcode == .refused ? "is restricted to certain clients" : "is in another namespace's domain"
@@ -104,12 +104,12 @@ final class Explainer: Sendable {
         let context = AnswerNotes.Context(
             type: question.type, configuration: view.configuration, deadlines: registry.deadlines,
             now: deferred.clock.monotonicMilliseconds(), answers: message.answers)
-        let absent = AbsentRegistrations(of: notes.question, view, registry, namespace)
+        let absent = AbsentRegistrations(of: notes.queryName, view, registry, namespace)
         let unserved = (absent?.unserved() ?? []).map { entry, why in
             AnswerReason(.leftOut, "\(notes.label(entry)) is omitted: \(why).", entry: entry)
         }
         var reasons = HealthReasons(view: view, notes: notes).adding(to: notes.reasons(context) + unserved)
-        if let owner = view.domains.owner(of: notes.question), !view.domains.isOpen(owner) {
+        if let owner = view.domains.owner(of: notes.queryName), !view.domains.isOpen(owner) {
             let clients = Self.text(view.domains.tenants[owner].clients)
             reasons.append(AnswerReason(.access, "Only clients in \(clients) may query this name."))
         }
@@ -134,7 +134,7 @@ final class Explainer: Sendable {
         let zones = view.base.zones
         guard [.registry, .zone, .hosts, .kubernetes].contains(source(of: message, notes)),
             message.flags.contains(.authoritative),
-            let number = zones.number(of: notes.question, view.table), zones.isSigned(number),
+            let number = zones.number(of: notes.queryName, view.table), zones.isSigned(number),
             let zone = zones.zones[number]
         else { return nil }
         let apex = notes.text(zone.authority.apex)
@@ -156,7 +156,7 @@ final class Explainer: Sendable {
 
     /// Describes why the response has no answers.
     private func emptyAnswerReason(_ message: Message, _ question: Question, _ notes: AnswerNotes) -> String {
-        let (name, type) = (notes.text(notes.question), question.type)
+        let (name, type) = (notes.text(notes.queryName), question.type)
         let isFromOtherServer = notes.contents.source == .forward || notes.contents.source == .cache
         switch message.rcode {
         case .noError where message.authorities.contains { $0.type == .ns }:
@@ -164,7 +164,7 @@ final class Explainer: Sendable {
         case .noError: return "\(name) exists but has no \(type) records."
         case .nxDomain: return "\(name) does not exist."
         case .refused where isFromOtherServer: return "The server that the query was forwarded to refused it."
-        case .refused where deferred.snapshot.router.forwardRoute(of: notes.question) == .unavailable:
+        case .refused where deferred.snapshot.router.forwardRoute(of: notes.queryName) == .unavailable:
             return "This server is not authoritative for \(name), and forwarding is disabled (--forward off)."
         case .refused: return "This server is not authoritative for \(name) and did not forward the query."
         default: break
@@ -173,7 +173,7 @@ final class Explainer: Sendable {
             ExtendedErrorCode(rawValue: UInt16($0.data[0]) << 8 | UInt16($0.data[1]))
         }
         switch code {
-        case .notReady? where view.nameScheme(containing: notes.question) is ProvidedDomain:
+        case .notReady? where view.nameScheme(containing: notes.queryName) is ProvidedDomain:
             return "\(name) cannot be resolved until the data of its domain has been loaded."
         case .notReady?: return "The registry has not finished loading or may be out of date."
         case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."

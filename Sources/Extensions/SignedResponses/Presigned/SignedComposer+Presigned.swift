@@ -18,7 +18,7 @@ extension SignedComposer {
         switch sections.end {
         case .denied(_, let number?):
             guard let zone = resolver.zones.zones[number] else { break }
-            let name = sections.answers.lastName(from: lookup.question)
+            let name = sections.answers.lastName(from: lookup.queryName)
             proofs += proof(in: zone, &lookup) { $0.denial(of: name) }
         case .delegated(let cut): proofs += proof(in: cut.zone, &lookup) { $0.delegation(cut) }
         case .records, .denied, .notQueried, .unanswered, .loopOrTooLong: break

@@ -24,7 +24,7 @@ extension ConsulResolver {
         guard !selection.members.isEmpty || !servers.isEmpty else {
             return selection.hasLongerTag ? .sections(Sections(), nil) : nil
         }
-        let owner = lookup.question
+        let owner = lookup.queryName
         var sections = Sections(unifiesTTL: false)
         if lookup.type == .srv {
             sections = resolver.policySections(of: selection.members, &lookup) { serviceRecords($0, &$1) }
@@ -114,7 +114,7 @@ extension ConsulResolver {
             if current != nil { lookup.validUntil = min(lookup.validUntil, lookup.now + Resolver.sampleMilliseconds) }
             let weight = UInt16(clamping: current ?? max(1, registration.weight))
             let data = PlainRecord.Data.srv(1, weight, UInt16(truncatingIfNeeded: registration.port), target)
-            let record = PlainRecord(owner: lookup.question, type: .srv, ttl: 0, data: data)
+            let record = PlainRecord(owner: lookup.queryName, type: .srv, ttl: 0, data: data)
             sections.answers.append(record.weighted(like: member))
             lookup.notes?.use(member, records: sections.answers.suffix(1))
             guard targets.insert(TreeName.folded(target)).inserted else { continue }
@@ -129,11 +129,11 @@ extension ConsulResolver {
         _ lookup: inout Lookup
     ) {
         guard let node = domain.directory.node(named: server.node) else { return }
-        sections.answers += node.addressRecords(owner: lookup.question).filter { $0.type == lookup.type }
+        sections.answers += node.addressRecords(owner: lookup.queryName).filter { $0.type == lookup.type }
         guard lookup.type == .srv, let (target, addresses) = target(of: node.host, on: (server.node, node))
         else { return }
         let data = PlainRecord.Data.srv(1, 1, UInt16(truncatingIfNeeded: server.port), target)
-        sections.answers.append(PlainRecord(owner: lookup.question, type: .srv, ttl: 0, data: data))
+        sections.answers.append(PlainRecord(owner: lookup.queryName, type: .srv, ttl: 0, data: data))
         sections.additionals += addresses ?? []
     }
 
@@ -160,6 +160,6 @@ extension ConsulResolver {
         guard resolver.isSynthesized(TreeName.folded(target), &lookup) else {
             return resolver.localAddresses(of: target, &lookup) ?? resolver.externalAddresses(of: target, &lookup)
         }
-        return resolver.follow(target, types: Resolver.addressTypes, chain: [lookup.question], &lookup).answers
+        return resolver.follow(target, types: Resolver.addressTypes, chain: [lookup.queryName], &lookup).answers
     }
 }

@@ -13,12 +13,12 @@ struct ConsulResolver {
 
     func find(zone: Int, _ lookup: inout Lookup) -> LookupResult {
         lookup.dependsOnOthers = true
-        let name = ConsulName(lookup.question, in: domain)
+        let name = ConsulName(lookup.queryName, in: domain)
         if let name { lookup.notes?.note(name) }
         switch name {
         case .address(let host)?:
             lookup.isOpenEnded = true
-            let records = [host].addressRecords(owner: lookup.question).filter { $0.type == lookup.type }
+            let records = [host].addressRecords(owner: lookup.queryName).filter { $0.type == lookup.type }
             return .sections(Sections(answers: records, unifiesTTL: false), nil)
         case .node(let name)?:
             if let node = domain.directory.node(named: name) { return .sections(nodeSections(node, &lookup), nil) }
@@ -27,13 +27,13 @@ struct ConsulResolver {
             if let result = findService(label, tag: tag, &lookup) { return result }
         case nil: break
         }
-        guard ConsulName.isProtocolName(lookup.question, in: domain) else { return .nxdomain(zone: zone) }
+        guard ConsulName.isProtocolName(lookup.queryName, in: domain) else { return .nxdomain(zone: zone) }
         lookup.isOpenEnded = true
         return .sections(Sections(), nil)
     }
 
     private func nodeSections(_ node: ConsulDomain.Node, _ lookup: inout Lookup) -> Sections {
-        let owner = lookup.question
+        let owner = lookup.queryName
         var records = node.addressRecords(owner: owner).filter { $0.type == lookup.type }
         if lookup.type == .txt {
             records = node.texts.map {
@@ -49,12 +49,12 @@ struct ConsulResolver {
 
     /// Returns the PTR record of the Consul node that has the queried address, if there is one.
     func nodePointers(_ lookup: Lookup) -> [PlainRecord] {
-        guard !Localhost.reverseNames.contains(lookup.question), let address = ReverseName.address(lookup.question),
+        guard !Localhost.reverseNames.contains(lookup.queryName), let address = ReverseName.address(lookup.queryName),
             resolver.domains.isOpenToAll || resolver.mayQuery(Domains.defaultTenant, lookup),
             let node = domain.directory.nodeName(at: address), let target = domain.name(node, kind: .node)
         else { return [] }
         lookup.notes?.note(.name, "The Consul node \(node) has this address.")
-        return [PlainRecord(owner: lookup.question, type: .ptr, ttl: 0, data: .name(target))]
+        return [PlainRecord(owner: lookup.queryName, type: .ptr, ttl: 0, data: .name(target))]
     }
 }
 

@@ -14,7 +14,7 @@ extension HostsTable {
             notes.note(
                 .record, "\(notes.text(name)) is listed in \(answer.location), which overrides \(what) (--hosts).")
         }
-        defer { if name == lookup.question { lookup.notes?.setSource(.hosts) } }
+        defer { if name == lookup.queryName { lookup.notes?.setSource(.hosts) } }
         var sections = Sections(answers: answer.records, unifiesTTL: false)
         if !answer.isOverride, let type = types.first {
             sections = otherSections(of: owner, type: type, &lookup, using: resolver)
@@ -52,7 +52,7 @@ extension HostsTable {
         using resolver: Resolver
     ) -> Sections {
         let name = TreeName.folded(owner)
-        guard resolver.mayUse(route, &lookup), name != lookup.question || lookup.flags.isRecursionDesired,
+        guard resolver.mayUse(route, &lookup), name != lookup.queryName || lookup.flags.isRecursionDesired,
             route != .upstreams || TreeName.labelCount(name) >= resolver.configuration.ndots
         else { return Sections() }
         let question = ExternalQuestion(name: owner, type: type, stubZone: route.stubZone)
@@ -61,7 +61,7 @@ extension HostsTable {
             return Sections(end: .notQueried)
         }
         lookup.notes?.note(target: name, route: route, answer: answer)
-        if name == lookup.question { lookup.notes?.setSource(.forward) }
+        if name == lookup.queryName { lookup.notes?.setSource(.forward) }
         guard answer.rcode != .servFail else { return Sections(end: .unanswered) }
         var sections = Sections(unifiesTTL: false, isAuthoritative: false)
         guard answer.rcode == .noError else { return sections }
@@ -77,11 +77,11 @@ extension HostsTable {
     }
 
     func blockedResponse(_ lookup: inout Lookup, using resolver: Resolver) -> Sections? {
-        guard let rule = blocklists.match(lookup.question.span),
-            resolver.mayUse(resolver.router.forwardRoute(of: lookup.question), &lookup)
+        guard let rule = blocklists.match(lookup.queryName.span),
+            resolver.mayUse(resolver.router.forwardRoute(of: lookup.queryName), &lookup)
         else { return nil }
-        if !rule.action.blocks { note(rule, at: lookup.question, lookup) }
-        var sections = blockedSections(of: lookup.question, types: [lookup.type], &lookup, using: resolver)
+        if !rule.action.blocks { note(rule, at: lookup.queryName, lookup) }
+        var sections = blockedSections(of: lookup.queryName, types: [lookup.type], &lookup, using: resolver)
         // There is no SOA for a negative response outside our zones.
         sections?.end = .notQueried
         return sections
@@ -91,7 +91,7 @@ extension HostsTable {
         -> Sections?
     {
         let name = TreeName.folded(owner)
-        guard resolver.router.blocks(name, question: lookup.question), let rule = blocklists.match(name.span) else {
+        guard resolver.router.blocks(name, queryName: lookup.queryName), let rule = blocklists.match(name.span) else {
             return nil
         }
         note(rule, at: name, lookup)
@@ -107,7 +107,7 @@ extension HostsTable {
     /// Records the rule that blocks or allows a name.
     private func note(_ rule: Blocklists.Match, at name: [UInt8], _ lookup: Lookup) {
         guard let notes = lookup.notes else { return }
-        if name == notes.question, rule.action.blocks { notes.setSource(.blocklist) }
+        if name == notes.queryName, rule.action.blocks { notes.setSource(.blocklist) }
         let (verb, flag) = (
             rule.action.blocks ? "blocked" : "allowed", rule.action == .allow ? "allow" : "block"
         )

@@ -73,8 +73,8 @@ final class HostsTable: HostsLookup {
     func blocks(_ name: Span<UInt8>) -> Bool { blocklists.match(name)?.action.blocks == true }
 
     /// Allowing a name also allows the targets of its CNAMEs, because it would not resolve otherwise.
-    func blocks(_ name: [UInt8], question: [UInt8]) -> Bool {
-        blocks(name.span) && blocklists.match(question.span)?.action.blocks != false
+    func blocks(_ name: [UInt8], queryName: [UInt8]) -> Bool {
+        blocks(name.span) && blocklists.match(queryName.span)?.action.blocks != false
     }
 
     func forEachName(_ body: ([UInt8]) -> Void) {

@@ -65,7 +65,7 @@ extension RecordSource {
         at location: NameLocation, to result: inout Result, _ lookup: inout Lookup
     ) {
         guard let dynamic = location.dynamic, !dynamic.isEmpty else { return }
-        let name = lookup.question
+        let name = lookup.queryName
         if let alias = resolver.dynamicAlias(at: location, &lookup) {
             return add([PlainRecord(owner: name, type: .cname, ttl: alias.ttl, data: .name(alias.rdata))], to: &result)
         }
@@ -79,7 +79,7 @@ extension RecordSource {
     private func addPointers(at location: NameLocation?, to result: inout Result, _ lookup: inout Lookup) {
         lookup.type = .ptr
         addUnified(resolver.reverseNames.sections(inZoneAt: location, &lookup)?.answers ?? [], to: &result)
-        guard resolver.configuration.ptrNames == .service, let address = ReverseName.address(lookup.question) else {
+        guard resolver.configuration.ptrNames == .service, let address = ReverseName.address(lookup.queryName) else {
             return
         }
         var services: Set<[UInt8]> = []

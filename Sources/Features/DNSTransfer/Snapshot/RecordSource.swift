@@ -50,7 +50,7 @@ struct RecordSource {
     /// The client has no address, so that it sees only the unrestricted tenants in a reverse zone.
     private static func lookup(_ name: [UInt8], tenant: Int?, _ deadlines: LeaseDeadlines) -> Lookup {
         Lookup(
-            question: name, type: .a, client: IPAddress.unspecified, tenant: tenant, deadlines: deadlines, now: 0,
+            queryName: name, type: .a, client: IPAddress.unspecified, tenant: tenant, deadlines: deadlines, now: 0,
             unixSeconds: 0)
     }
 
@@ -70,7 +70,7 @@ struct RecordSource {
             return result
         }
         guard isAnswered(name, from: zone) else { return Result() }
-        var lookup = Self.lookup(name, tenant: resolver.domains.tenant(ofQuestion: name), deadlines)
+        var lookup = Self.lookup(name, tenant: resolver.domains.tenant(ofName: name), deadlines)
         lookup.aliasFollower = context.aliases.follow
         if let listed = resolver.zones.hosts?.answer(for: name, types: [.a, .aaaa, .ptr]),
             resolver.isListedForClient(name, &lookup)
@@ -135,7 +135,7 @@ struct RecordSource {
             }
             let source = isHidden == true ? parent.authority.apex : apex
             guard let location = resolver.exactLocation(of: source) else { continue }
-            var lookup = Self.lookup(source, tenant: domains.tenant(ofQuestion: source), deadlines)
+            var lookup = Self.lookup(source, tenant: domains.tenant(ofName: source), deadlines)
             lookup.type = .ns
             let servers = resolver.sections(at: location, owner: source, types: [.ns], chain: [source], &lookup)
             var cut = Result(

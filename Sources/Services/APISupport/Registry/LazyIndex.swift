@@ -62,7 +62,8 @@ package final class LazyIndex<Index: InstanceIndex>: RegistryObserver {
     private let registry: Registry
     private let memory: IndexMemory
     private let slots = Mutex<[Namespace: Slot]>([:])
-    /// Spares writers the lock of `slots` until the first index is built. The store's lock orders the two.
+    /// While this is false, writers need not lock `slots`. A reader sets it before it takes the store's lock to build
+    /// an index, so every later writer sees it.
     private let hasBeenRead: Atomic<Bool> = Atomic(false)
 
     /// - Parameter empty: The index of a namespace without instances.

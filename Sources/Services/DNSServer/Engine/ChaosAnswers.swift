@@ -16,7 +16,7 @@ enum ChaosAnswers {
             texts = authors.shuffled().map { Array($0.utf8) }
         }
         var answer = ComposedAnswer(type: .txt)
-        var writer = BodyWriter(question: name)
+        var writer = BodyWriter(queryName: name)
         for text in texts {
             let start = writer.begin(owner: name, type: .txt, rrclass: .ch, ttl: 0)
             writer.put(Resolver.characterStrings(text))

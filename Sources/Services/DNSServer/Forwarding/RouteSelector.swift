@@ -71,11 +71,11 @@ package struct RouteSelector: Sendable {
         return hasUpstreams ? .upstreams : .unavailable
     }
 
-    /// Whether a lowercased name is blocked if a query for `question` leads to it. A list never applies to our own
+    /// Whether a lowercased name is blocked if a query for `queryName` leads to it. A list never applies to our own
     /// zones, including their delegations and the targets of their aliases, or to a stub zone.
-    package func blocks(_ name: [UInt8], question: [UInt8]) -> Bool {
-        zones.hosts?.blocks(name, question: question) == true && zones.number(of: name, table) == nil
-            && zones.number(of: question, table) == nil && stubs?.zone(for: name, includingDefault: true) == nil
+    package func blocks(_ name: [UInt8], queryName: [UInt8]) -> Bool {
+        zones.hosts?.blocks(name, queryName: queryName) == true && zones.number(of: name, table) == nil
+            && zones.number(of: queryName, table) == nil && stubs?.zone(for: name, includingDefault: true) == nil
     }
 
     /// Whether the servers that responded for `name` may not be responsible for one of the CNAME targets in their
@@ -88,7 +88,7 @@ package struct RouteSelector: Sendable {
             // Only the resolver knows whether an address is registered.
             if type == .ptr, ReverseName.address(target) != nil { return true }
             let route = route(of: target, types: [type])
-            return route != .unavailable && (route != origin || blocks(target, question: name))
+            return route != .unavailable && (route != origin || blocks(target, queryName: name))
         }
     }
 }

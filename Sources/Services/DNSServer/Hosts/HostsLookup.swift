@@ -25,8 +25,8 @@ package protocol HostsLookup: AnyObject, Sendable {
     func answer(for owner: [UInt8], types: Set<RRType>) -> HostsAnswer?
     /// Returns the records of a name, or nil if it is not listed or the client may not see it.
     func sections(of owner: [UInt8], types: Set<RRType>, _ lookup: inout Lookup, using resolver: Resolver) -> Sections?
-    /// Whether a name is blocked if a query for `question` leads to it.
-    func blocks(_ name: [UInt8], question: [UInt8]) -> Bool
+    /// Whether a name is blocked if a query for `queryName` leads to it.
+    func blocks(_ name: [UInt8], queryName: [UInt8]) -> Bool
     /// Returns 0.0.0.0, `::` or NODATA for a name that the client may have forwarded, or nil if it is not blocked.
     func blockedSections(of owner: [UInt8], types: Set<RRType>, _ lookup: inout Lookup, using resolver: Resolver)
         -> Sections?

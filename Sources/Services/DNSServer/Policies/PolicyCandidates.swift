@@ -40,10 +40,10 @@ struct CandidateBody {
     private(set) var additionals: [Range<Int>] = []
 
     init(
-        question: [UInt8], aliases: [PlainRecord], candidates: [PlainRecord],
+        queryName: [UInt8], aliases: [PlainRecord], candidates: [PlainRecord],
         additionals recordsOfTarget: ([UInt8]) -> [PlainRecord]
     ) {
-        writer = BodyWriter(question: question, expecting: aliases.count + candidates.count)
+        writer = BodyWriter(queryName: queryName, expecting: aliases.count + candidates.count)
         weights = candidates.map { Double($0.weight) }
         var positions: [[UInt8]: Int] = [:]
         for alias in aliases {

@@ -6,7 +6,7 @@ import RegistryStore
 extension ProvidedDomain {
     /// Resolves a name below the domain.
     package func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult {
-        let owner = lookup.question
+        let owner = lookup.queryName
         let labels = TreeName.labels(of: owner).dropLast(name.labelCount).map {
             String(decoding: $0, as: UTF8.self)
         }
@@ -43,7 +43,7 @@ extension ProvidedDomain {
 
     /// Returns the provider's records for a PTR query, or nil if it has none.
     func findPointers(_ lookup: inout Lookup, using resolver: Resolver) -> LookupResult? {
-        let owner = lookup.question
+        let owner = lookup.queryName
         guard let address = ReverseName.address(owner) else { return nil }
         let changes = changeCount
         guard let (targets, scope) = provider.pointers(to: address), resolver.exactLocation(of: owner) == nil,

@@ -7,7 +7,7 @@ import RegistryStore
 /// earlier. RDATA names are compressed only where RFC 3597 section 4 allows (`compressible`).
 package struct BodyWriter {
     /// The query name in wire format, in the view's letter case. Pointers assume that it is at offset 12.
-    private let question: [UInt8]
+    private let queryName: [UInt8]
     /// The message offset of the body: after the 12-byte header, the query name, QTYPE and QCLASS.
     private let base: Int
     package private(set) var body: [UInt8] = []
@@ -16,11 +16,11 @@ package struct BodyWriter {
     package private(set) var lastTarget: (name: [UInt8], offset: Int)?
 
     /// - Parameter count: The estimated number of records.
-    package init(question: [UInt8], expecting count: Int = 1) {
-        self.question = question
+    package init(queryName: [UInt8], expecting count: Int = 1) {
+        self.queryName = queryName
         records.reserveCapacity(count)
         body.reserveCapacity(count * 64)
-        base = 12 + question.count + 4
+        base = 12 + queryName.count + 4
     }
 
     /// The size of the message so far, excluding OPT.
@@ -89,10 +89,10 @@ package struct BodyWriter {
     /// Whether a label of the question starts `length` bytes before its end. A pointer may only target such a position.
     private func questionHasSuffix(_ length: Int) -> Bool {
         var position = 0
-        while position < question.count, question[position] != 0, question.count - position > length {
-            position += 1 + Int(question[position])
+        while position < queryName.count, queryName[position] != 0, queryName.count - position > length {
+            position += 1 + Int(queryName[position])
         }
-        return position < question.count && question[position] != 0 && question.count - position == length
+        return position < queryName.count && queryName[position] != 0 && queryName.count - position == length
     }
 
     /// Writes a name. If `compress` is true, a suffix shared with the question becomes a pointer.
@@ -101,8 +101,8 @@ package struct BodyWriter {
         var position = 0
         while position < name.count, name[position] != 0 {
             let left = name.count - position
-            if questionHasSuffix(left), name[position...].elementsEqual(question[(question.count - left)...]) {
-                put16(0xC000 | UInt16(12 + question.count - left))
+            if questionHasSuffix(left), name[position...].elementsEqual(queryName[(queryName.count - left)...]) {
+                put16(0xC000 | UInt16(12 + queryName.count - left))
                 return
             }
             let next = position + 1 + Int(name[position])

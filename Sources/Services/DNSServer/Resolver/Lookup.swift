@@ -18,7 +18,7 @@ package struct Lookup {
     }
 
     /// The lowercased query name in wire format. It is replaced while an alias target is resolved like a query.
-    package var question: [UInt8]
+    package var queryName: [UInt8]
     /// The query type. For an ANY query, this is set to each candidate type in turn.
     package var type: RRType
     /// The variant of the response to compose.
@@ -37,7 +37,7 @@ package struct Lookup {
     package let externals: [ExternalQuestion: ExternalAnswer]
     /// Another server's response to the query itself, if its CNAME chain may continue on another route.
     package let forwardedAnswer: ExternalAnswer?
-    /// The names that were followed before `question`, while it is an alias target.
+    /// The names that were followed before `queryName`, while it is an alias target.
     package var outerChain: [[UInt8]] = []
     /// False if the response may differ between clients, or must not be cached for another reason.
     package var isCacheable = true
@@ -99,10 +99,10 @@ package struct Lookup {
     package var caller: Caller?
 
     package init(
-        question: [UInt8], type: RRType, client: IPAddress, tenant: Int?, deadlines: LeaseDeadlines, now: Int64,
+        queryName: [UInt8], type: RRType, client: IPAddress, tenant: Int?, deadlines: LeaseDeadlines, now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:]
     ) {
-        self.question = question
+        self.queryName = queryName
         self.type = type
         self.client = client
         self.tenant = tenant
@@ -110,7 +110,7 @@ package struct Lookup {
         self.now = now
         self.unixSeconds = unixSeconds
         self.externals = externals
-        forwardedAnswer = externals.isEmpty ? nil : externals[ExternalQuestion(name: question, type: type)]
+        forwardedAnswer = externals.isEmpty ? nil : externals[ExternalQuestion(name: queryName, type: type)]
     }
 
     /// Returns `record` with its TTL and lease limited to those of `other`.

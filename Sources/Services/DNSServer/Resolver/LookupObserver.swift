@@ -5,7 +5,7 @@ package import RegistryStore
 /// nothing for it. Names are in wire format.
 package protocol LookupObserver: AnyObject, Sendable {
     /// The lowercased query name.
-    var question: [UInt8] { get }
+    var queryName: [UInt8] { get }
     var caller: Caller { get }
 
     /// Called before each attempt to compose the response.

@@ -42,7 +42,7 @@ extension Resolver {
         if listed == nil, lookup.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
         switch listed ?? (lookup.type == .any ? findAny(&lookup) : find(&lookup)) {
         case .sections(let sections, let location): return finish(sections, location: location, &lookup)
-        case .nxdomain where isAboveOtherRoute(lookup.question): return finish(Sections(), location: nil, &lookup)
+        case .nxdomain where isAboveOtherRoute(lookup.queryName): return finish(Sections(), location: nil, &lookup)
         case .nxdomain(let zone): return .nxdomain(zone: zone)
         case .forward:
             // Blocklists apply only to names that would be forwarded.
@@ -53,11 +53,11 @@ extension Resolver {
 
     /// Finds the records for a lowercased query name, or for an alias target that is resolved like one.
     package func find(_ lookup: inout Lookup) -> LookupResult {
-        guard let number = zone(of: lookup.question), let zone = zones.zones[number] else {
-            return ReverseName.isReverse(lookup.question) ? reverseNames.findOutsideZones(&lookup) : .forward
+        guard let number = zone(of: lookup.queryName), let zone = zones.zones[number] else {
+            return ReverseName.isReverse(lookup.queryName) ? reverseNames.findOutsideZones(&lookup) : .forward
         }
         lookup.notes?.note(zone)
-        let found = exactLocation(of: lookup.question)
+        let found = exactLocation(of: lookup.queryName)
         for provider in NameProvider.ordered {
             if let result = find(in: provider, zone, number: number, found: found, &lookup) { return result }
         }
@@ -70,7 +70,7 @@ extension Resolver {
     private func find(
         in provider: NameProvider, _ zone: ServedZone, number: Int, found: NameLocation?, _ lookup: inout Lookup
     ) -> LookupResult? {
-        let name = lookup.question
+        let name = lookup.queryName
         // With client restrictions, another client may get PTR records that this one does not.
         var isCacheable: Bool { domains.isOpenToAll || !ReverseName.isReverse(name) }
         switch provider {
@@ -124,7 +124,7 @@ extension Resolver {
 
     /// Resolves the query name from the hosts files. Returns nil if it is not listed.
     package func findInHosts(_ lookup: inout Lookup) -> LookupResult? {
-        let name = lookup.question
+        let name = lookup.queryName
         guard var sections = zones.hosts?.sections(of: name, types: [lookup.type], &lookup, using: self) else {
             return nil
         }
@@ -135,7 +135,7 @@ extension Resolver {
 
     /// Finds the records for a query name that is in the pre-signed zone `number` and not beyond a cut.
     private func findPresigned(_ exact: NameLocation?, zone number: Int, _ lookup: inout Lookup) -> LookupResult {
-        let (name, type) = (lookup.question, lookup.type)
+        let (name, type) = (lookup.queryName, lookup.type)
         if exact == nil { lookup.isOpenEnded = true }
         guard let location = exact ?? coveringWildcard(name) else { return .nxdomain(zone: number) }
         // These types exist beside a CNAME, so the alias is not followed (RFC 4035 §2.5).
@@ -148,7 +148,7 @@ extension Resolver {
 
     /// Returns the records of `location` under the query name.
     private func find(at location: NameLocation, isCacheable: Bool, _ lookup: inout Lookup) -> LookupResult {
-        let name = lookup.question
+        let name = lookup.queryName
         let sections = sections(at: location, owner: name, types: [lookup.type], chain: [name], &lookup)
         // A domain's SOA serial changes with time, so SOA responses are not cached.
         return .sections(sections, isCacheable && lookup.type != .soa ? location : nil)
@@ -186,7 +186,7 @@ extension Resolver {
     package func findAny(_ lookup: inout Lookup) -> LookupResult {
         defer { lookup.type = .any }
         // Only reverse names are answered outside our zones.
-        let types = zone(of: lookup.question) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.question)
+        let types = zone(of: lookup.queryName) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.queryName)
         var combined = Sections()
         var cacheLocation: NameLocation?
         for type in types {
@@ -210,7 +210,7 @@ extension Resolver {
             // Add only whole RRsets, because a cache would treat a partial one as complete. The first may be truncated,
             // with TC set.
             let answers = combined.answers + more.answers
-            let messageSize = Self.messageSize(of: answers, question: lookup.question)
+            let messageSize = Self.messageSize(of: answers, queryName: lookup.queryName)
             guard combined.answers.isEmpty || messageSize <= Self.maxAnyResponseBytes else { continue }
             combined = Sections(
                 answers: answers, unifiesTTL: combined.unifiesTTL && more.unifiesTTL,
@@ -229,8 +229,8 @@ extension Resolver {
     }
 
     /// Returns the size in bytes of a message with `answers` and an OPT record.
-    private static func messageSize(of answers: [PlainRecord], question: [UInt8]) -> Int {
-        var writer = BodyWriter(question: question)
+    private static func messageSize(of answers: [PlainRecord], queryName: [UInt8]) -> Int {
+        var writer = BodyWriter(queryName: queryName)
         for record in Set(answers) { writer.append(record) }
         // An OPT record without options takes 11 bytes.
         return writer.messageBytes + 11

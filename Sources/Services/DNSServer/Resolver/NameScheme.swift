@@ -17,7 +17,7 @@ package protocol NameScheme: Sendable {
     /// The domain's SOA, unless a zone file provides one.
     var authority: ServedZone.Authority { get }
 
-    /// Finds the records for `lookup.question`, which is below the domain.
+    /// Finds the records for `lookup.queryName`, which is below the domain.
     ///
     /// - Parameter zone: The number of the domain's zone, for negative results.
     func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult

@@ -45,7 +45,7 @@ package struct WildcardPattern {
     }
 
     /// Returns the pseudo-type for the query of `lookup`.
-    static func cacheType(_ lookup: Lookup) -> RRType? { cacheType(lookup.type, length: Int(lookup.question[0])) }
+    static func cacheType(_ lookup: Lookup) -> RRType? { cacheType(lookup.type, length: Int(lookup.queryName[0])) }
 }
 
 /// Resolves the names that have a `WildcardPattern`.
@@ -59,11 +59,11 @@ struct QueryWildcards {
     func find(
         _ pattern: WildcardPattern, found: NameLocation?, zone: Int, _ lookup: inout Lookup
     ) -> LookupResult? {
-        let (hasRecords, hasAsterisk) = (found?.dynamic?.isEmpty == false, TreeName.hasWildcardLabel(lookup.question))
+        let (hasRecords, hasAsterisk) = (found?.dynamic?.isEmpty == false, TreeName.hasWildcardLabel(lookup.queryName))
         // The names in an update are literal (RFC 2136 section 1.1.3).
         if hasAsterisk ? resolver.isForUpdate && lookup.outerChain.isEmpty : hasRecords { return nil }
         guard let base = resolver.node(of: pattern.base) else {
-            if hasRecords || found == nil && resolver.coveringWildcard(lookup.question)?.dynamic != nil {
+            if hasRecords || found == nil && resolver.coveringWildcard(lookup.queryName)?.dynamic != nil {
                 lookup.dependsOnOthers = true
                 if !resolver.belongsToService(pattern.base) { return nil }
             }
@@ -87,7 +87,8 @@ struct QueryWildcards {
         if members.isEmpty, hasRecords, !pattern.matchesAll { return nil }
         let isAtBase = pattern.matchesAll && WildcardPattern.cacheType(lookup) != nil
         let location = isAtBase ? NameLocation(node: base, isWildcard: true) : .synthesized
-        return .sections(resolver.sections(of: members, owner: lookup.question, &lookup), found == nil ? location : nil)
+        return .sections(
+            resolver.sections(of: members, owner: lookup.queryName, &lookup), found == nil ? location : nil)
     }
 
     /// Walks down from `node` along `descent`, and adds the registrations at or below each match to `members`.

@@ -269,16 +269,16 @@ extension Resolver {
     func sections(
         asQueryFor name: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections? {
-        let outer = (question: lookup.question, type: lookup.type, chain: lookup.outerChain)
+        let outer = (queryName: lookup.queryName, type: lookup.type, chain: lookup.outerChain)
         // The notes describe how registrations match the query name, not this one.
         let notes = lookup.suspendNotes()
         defer {
-            (lookup.question, lookup.type, lookup.outerChain) = outer
+            (lookup.queryName, lookup.type, lookup.outerChain) = outer
             lookup.notes = notes
         }
         // With client restrictions, another client may get PTR records that this one does not.
         if !domains.isOpenToAll, ReverseName.isReverse(name) { lookup.isCacheable = false }
-        lookup.question = name
+        lookup.queryName = name
         lookup.outerChain += chain
         var combined: Sections?
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {

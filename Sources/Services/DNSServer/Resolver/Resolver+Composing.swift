@@ -65,7 +65,7 @@ extension Resolver {
             return chosen
         }
         var answer = ComposedAnswer(type: lookup.type)
-        var writer = BodyWriter(question: lookup.question)
+        var writer = BodyWriter(queryName: lookup.queryName)
         let answers = deduplicated(sections.answers, lookup)
         // The offset of each target written so far, for compressing the owner names of later records.
         var positions: [[UInt8]: Int] = [:]
@@ -199,7 +199,8 @@ extension Resolver {
         while true {
             let ordered = policy.weighted ? candidates.sorted { $0.weight > $1.weight } : candidates
             body = CandidateBody(
-                question: lookup.question, aliases: aliases, candidates: ordered, additionals: chosen.records(ofTarget:)
+                queryName: lookup.queryName, aliases: aliases, candidates: ordered,
+                additionals: chosen.records(ofTarget:)
             )
             let size = body.writer.body.count
             guard size > BodyWriter.maxBytes else { break }

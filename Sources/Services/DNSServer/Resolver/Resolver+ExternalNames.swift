@@ -59,7 +59,7 @@ extension Resolver {
     /// child cannot answer it, so it is forwarded if the client is allowed recursion (RFC 4035 §3.1.4.1).
     func forwardsDSQuery(zone number: Int, _ lookup: inout Lookup) -> Bool {
         guard lookup.type == .ds, lookup.variant == .dnssec, zones.isSigned(number),
-            let parent = TreeName.parent(of: lookup.question), zone(of: parent) == nil
+            let parent = TreeName.parent(of: lookup.queryName), zone(of: parent) == nil
         else { return false }
         return resolvesDelegation(through: router.forwardRoute(of: parent), &lookup)
     }
@@ -109,7 +109,7 @@ extension Resolver {
     /// Returns the response to a forwarded query whose CNAME chain must be checked, or nil for any other query.
     func forwardedSections(_ lookup: inout Lookup) -> Sections? {
         guard let answer = lookup.forwardedAnswer else { return nil }
-        let (name, type) = (lookup.question, lookup.type)
+        let (name, type) = (lookup.queryName, lookup.type)
         let route = route(of: name, types: [type], &lookup)
         // The chain may enter the first tenant's domain that it reaches, if the client could query that name itself.
         if let owner = answer.chain(from: name).dropFirst().lazy.compactMap(domains.owner(of:)).first,
@@ -155,7 +155,7 @@ extension Resolver {
         switch route {
         case .zone, .hosts: return true
         case .stubZone, .forwardZone, .upstreams:
-            return (route != origin || router.blocks(name, question: lookup.question))
+            return (route != origin || router.blocks(name, queryName: lookup.queryName))
                 && mayUse(route, &lookup)
         case .unavailable: return false
         }

@@ -19,8 +19,8 @@ extension Resolver {
                 .init(address: $0.address, ttl: defaults.ttl($0.ttl, $0.deadlineSlot), deadlineSlot: $0.deadlineSlot)
             }
         } else {
-            var writer = BodyWriter(question: lookup.question, expecting: 2 * members.count)
-            guard write(services: members, targets, owner: lookup.question, to: &writer) else { return nil }
+            var writer = BodyWriter(queryName: lookup.queryName, expecting: 2 * members.count)
+            guard write(services: members, targets, owner: lookup.queryName, to: &writer) else { return nil }
             answer.additionalCount = writer.records.count - members.count
             answer.records = writer.records
             answer.body = writer.body
@@ -50,7 +50,7 @@ extension Resolver {
 
     /// Returns the location of the registrations if they alone determine the response, and nil otherwise.
     private func plainLocation(_ lookup: Lookup) -> NameLocation? {
-        let name = lookup.question
+        let name = lookup.queryName
         guard let zone = servedZone(of: name), zone.authority.isDomain,
             zone.authority.scheme == nil, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name),
             lookup.node?.isPlaceholder != true, dynamicRRsets(at: name)?.isEmpty != false

@@ -244,7 +244,7 @@ extension Resolver {
 
     /// Returns the dynamic records of the query type at a reverse name outside all zones. Nil if there are none.
     func dynamicReverseSections(_ lookup: inout Lookup) -> (sections: Sections, location: NameLocation)? {
-        let name = lookup.question
+        let name = lookup.queryName
         guard let dynamic = dynamicRRsets(at: name) else { return nil }
         let location = NameLocation(node: names.node(of: name), dynamic: dynamic)
         var sections = Sections(unifiesTTL: false)

@@ -61,7 +61,7 @@ package struct Resolver {
     /// Whether a negative result may be wrong because the registry has a gap. The apex, and names with registrations,
     /// still get NODATA for missing types: some stub resolvers fail a whole lookup if its AAAA query fails.
     func mayDenyUnknownEntry(_ resolution: ComposedResult, _ lookup: inout Lookup) -> Bool {
-        let name = lookup.question
+        let name = lookup.queryName
         guard resolution.isNegative, mayBeUnknownEntry(name, lookup) else { return false }
         if case .nxdomain = resolution { return true }
         guard lookup.lacksEntries, [.a, .srv].contains(lookup.type) || lookup.node != nil, !domains.isDomain(name),
@@ -73,12 +73,12 @@ package struct Resolver {
     /// Whether a negative result may be wrong because the zone file failed to load and no registration has the name.
     /// Registered names still get NODATA for missing types.
     func isUnreliableNegative(_ resolution: ComposedResult, _ lookup: inout Lookup) -> Bool {
-        guard resolution.isNegative, let zone = servedZone(of: lookup.question),
+        guard resolution.isNegative, let zone = servedZone(of: lookup.queryName),
             !zone.authority.isKnown
         else { return false }
         if case .nxdomain = resolution { return true }
-        guard zone.find(lookup.question, table) != nil else { return false }
-        return lookup.type == .soa || !hasMembers(lookup.question, &lookup)
+        guard zone.find(lookup.queryName, table) != nil else { return false }
+        return lookup.type == .soa || !hasMembers(lookup.queryName, &lookup)
     }
 
     /// Whether a name is an alias for the one configured with `--local`.
@@ -87,7 +87,7 @@ package struct Resolver {
     /// Returns the tree node for a name. Names outside all domains are hidden if the default namespace has client
     /// restrictions.
     package func node(of name: [UInt8]) -> NameNode? {
-        domains.tenant(ofQuestion: name) == nil ? nil : names.node(of: name)
+        domains.tenant(ofName: name) == nil ? nil : names.node(of: name)
     }
 
     /// Whether there are registrations at a name or below.
@@ -222,7 +222,7 @@ package struct Resolver {
         }
         if let scheme = zone.authority.scheme { return scheme.registryName(for: name, in: domains).map { [$0] } ?? [] }
         if let local = configuration.local, isLocalAlias(name) {
-            return domains.mayShow(local.wire, domains.tenant(ofQuestion: name)) ? [local.wire] : []
+            return domains.mayShow(local.wire, domains.tenant(ofName: name)) ? [local.wire] : []
         }
         if let pattern: WildcardPattern = WildcardPattern(name, in: zone) { return [pattern.base] }
         let apex: [UInt8] = zone.authority.apex

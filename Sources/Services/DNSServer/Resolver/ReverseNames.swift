@@ -23,11 +23,11 @@ package struct ReverseNames {
         guard lookup.type == .ptr else { return .forward }
         let ofSchemes = resolver.configuration.nameSchemes.flatMap { $0.pointers(lookup, using: resolver) }
         if !ofSchemes.isEmpty { (records, authoritative) = (ofSchemes + records, true) }
-        if records.isEmpty, Localhost.reverseNames.contains(lookup.question) {
+        if records.isEmpty, Localhost.reverseNames.contains(lookup.queryName) {
             lookup.notes?.noteLocalAddress()
             authoritative = true
             records = [
-                .init(owner: lookup.question, type: .ptr, ttl: Localhost.ttl, data: .name(Localhost.name))
+                .init(owner: lookup.queryName, type: .ptr, ttl: Localhost.ttl, data: .name(Localhost.name))
             ]
         }
         guard !records.isEmpty else { return .forward }
@@ -52,7 +52,7 @@ package struct ReverseNames {
     /// Resolves a reverse name inside a zone, where registrations are served beside the records of the file. Nil if
     /// they add nothing to what `found` has.
     package func sections(inZoneAt found: NameLocation?, _ lookup: inout Lookup) -> Sections? {
-        let name = lookup.question
+        let name = lookup.queryName
         // A CNAME excludes other data (RFC 2317 delegations).
         guard found?.file?[.cname] == nil else { return nil }
         if lookup.type == .ptr {
@@ -84,7 +84,7 @@ package struct ReverseNames {
 
     /// The PTR records of the instances that have the queried address.
     private func instancePointers(_ lookup: inout Lookup) -> [PlainRecord] {
-        guard let address = ReverseName.address(lookup.question) else { return [] }
+        guard let address = ReverseName.address(lookup.queryName) else { return [] }
         let (entries, isWhole) = resolver.view.entries(at: address)
         guard lookup.canAfford(steps: entries.count, priority: .low) else { return [] }
         if !isWhole { lookup.markSampled() }
@@ -100,7 +100,7 @@ package struct ReverseNames {
                 lookup.notes?.notePointer(toService: service, isUsed: target != nil)
             }
             return (target ?? resolver.names.hostName(of: resolver.view.entryNames.podName(of: entry) ?? own)).flatMap {
-                pointer(of: entry, at: lookup.question, to: $0, lookup)
+                pointer(of: entry, at: lookup.queryName, to: $0, lookup)
             }
         }
     }
@@ -123,7 +123,7 @@ package struct ReverseNames {
             return listed.records.contains { $0.data == wanted.data } ? target : nil
         }
         var forward = Lookup(
-            question: name, type: wanted.type, client: lookup.client, tenant: resolver.domains.tenant(ofQuestion: name),
+            queryName: name, type: wanted.type, client: lookup.client, tenant: resolver.domains.tenant(ofName: name),
             deadlines: lookup.deadlines, now: lookup.now, unixSeconds: lookup.unixSeconds)
         (forward.node, forward.steps, forward.stepBudget) = (node, lookup.steps, lookup.stepBudget)
         let result = resolver.find(&forward)
@@ -137,8 +137,8 @@ package struct ReverseNames {
     }
 
     private func keyPointers(_ lookup: inout Lookup) -> [PlainRecord] {
-        guard let node = resolver.names.node(of: lookup.question) else { return [] }
-        return keyPointers(at: node, owner: lookup.question, &lookup)
+        guard let node = resolver.names.node(of: lookup.queryName) else { return [] }
+        return keyPointers(at: node, owner: lookup.queryName, &lookup)
     }
 
     /// The PTR records of the reverse keys at a node.

@@ -70,7 +70,7 @@ struct ServiceNames {
             members = serviceMembers(label, isUDP: isUDP, under: under, &lookup)
             pointers = members.compactMap { member in
                 resolver.names.plainLabel(of: member.name).flatMap {
-                    TreeName.make(labels: [$0], under: lookup.question)
+                    TreeName.make(labels: [$0], under: lookup.queryName)
                 }
             }
         case .instance(let label, let service, let isUDP, let under):
@@ -78,14 +78,14 @@ struct ServiceNames {
             members = serviceMembers(service, isUDP: isUDP, under: under, &lookup) {
                 resolver.names.plainLabel(of: $0.name) == label
             }
-            owner = lookup.question
+            owner = lookup.queryName
         case .browsing(let domain): pointers = browsedServices(domain: domain, &lookup)
         }
         exists = exists || !members.isEmpty || !pointers.isEmpty
         guard exists else { return .nxdomain(zone: zone) }
         if let node = found?.node { members = Resolver.collapse(members + resolver.members(below: node, &lookup)) }
         var exact = resolver.exactSections(
-            at: found ?? NameLocation(), owner: lookup.question, types: [lookup.type], chain: [lookup.question],
+            at: found ?? NameLocation(), owner: lookup.queryName, types: [lookup.type], chain: [lookup.queryName],
             mayAlias: members.isEmpty && pointers.isEmpty, &lookup)
         let location = found == nil ? NameLocation.synthesized : found?.node == nil ? found : nil
         if exact.answers.first?.isAlias == true { return .sections(exact, location) }
@@ -96,14 +96,14 @@ struct ServiceNames {
         if lookup.type == .ptr {
             for member in members { lookup.notes?.use(member) }
             sections.answers = Set(pointers).sorted { $0.lexicographicallyPrecedes($1) }.map {
-                .init(owner: lookup.question, type: .ptr, ttl: resolver.configuration.minTTL, data: .name($0))
+                .init(owner: lookup.queryName, type: .ptr, ttl: resolver.configuration.minTTL, data: .name($0))
             }
         } else {
-            sections = resolver.sections(of: members, owner: lookup.question, &lookup)
+            sections = resolver.sections(of: members, owner: lookup.queryName, &lookup)
             if lookup.type == .txt, sections.answers.isEmpty, exact.answers.isEmpty, owner != nil, !members.isEmpty {
                 // A DNS-SD instance always has a TXT record, even if it is empty (RFC 6763 section 6.1).
                 sections.answers = [
-                    .init(owner: lookup.question, type: .txt, ttl: resolver.configuration.minTTL, data: .bytes([0]))
+                    .init(owner: lookup.queryName, type: .txt, ttl: resolver.configuration.minTTL, data: .bytes([0]))
                 ]
             }
         }

@@ -29,7 +29,7 @@ extension DNSView {
     /// Call this inside an epoch, after checking that `client` may query the domain. `zones` is set to the table that
     /// the reply's zone numbers refer to.
     func resolve(
-        _ question: [UInt8], _ type: RRType, variant: ResponseVariant, client: IPAddress, deadlines: LeaseDeadlines,
+        _ queryName: [UInt8], _ type: RRType, variant: ResponseVariant, client: IPAddress, deadlines: LeaseDeadlines,
         now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
         flags: QueryFlags = QueryFlags(), maySign: Bool = false, stubs: StubMatcher? = nil, zones: inout ZoneReader,
@@ -40,7 +40,7 @@ extension DNSView {
             let base = self.base
             zones = base.zones.reader
             var lookup = Lookup(
-                question: question, type: type, client: client, tenant: domains.tenant(ofQuestion: question),
+                queryName: queryName, type: type, client: client, tenant: domains.tenant(ofName: queryName),
                 deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
             lookup.variant = variant
             lookup.stepBudget = stepBudget
@@ -54,8 +54,8 @@ extension DNSView {
             lookup.knowsRegistry = base.hasContent && isRegistryCurrent(now: now)
             (lookup.awaitsSource, lookup.lacksEntries) = (awaitsSource, lacksEntries)
             let resolver = self.resolver(base, stubs: stubs, &lookup)
-            if !lookup.knowsRegistry, resolver.isInRegistryDomain(question), lookup.forwardedAnswer == nil,
-                base.zones.hosts?.contains(question) != true
+            if !lookup.knowsRegistry, resolver.isInRegistryDomain(queryName), lookup.forwardedAnswer == nil,
+                base.zones.hosts?.contains(queryName) != true
             {
                 return .failure(.notReady)
             }
@@ -72,7 +72,7 @@ extension DNSView {
             if lookup.awaitsProvider, case .answer(let answer, _) = resolution, answer.rcode == .servFail {
                 return .failure(.notReady)
             }
-            if resolution.isNegative { resolver.limitNegativeTTL(of: question, types: [type], &lookup) }
+            if resolution.isNegative { resolver.limitNegativeTTL(of: queryName, types: [type], &lookup) }
             if let signer {
                 resolution = signer.addingProof(to: resolution, &lookup, using: resolver)
                 if let priority = lookup.slowPriority { return .slow(priority) }
@@ -88,15 +88,15 @@ extension DNSView {
             case .forward: return .forward
             case .external(let missing): return .external(missing)
             case .answer(let answer, let location):
-                let parent = type == .ds ? resolver.parentZone(ofApex: question) : nil
-                return reply(answer, location, zone: parent ?? resolver.zone(of: question), lookup, base)
+                let parent = type == .ds ? resolver.parentZone(ofApex: queryName) : nil
+                return reply(answer, location, zone: parent ?? resolver.zone(of: queryName), lookup, base)
             }
         }
     }
 
     /// Creates a resolver for the snapshot `base`, and sets `lookup.node`.
     package func resolver(_ base: Base, stubs: StubMatcher? = nil, _ lookup: inout Lookup) -> Resolver {
-        lookup.node = table.find(lookup.question)
+        lookup.node = table.find(lookup.queryName)
         let configuration = configuration
         return Resolver(
             view: self, zones: base.zones, configuration: configuration, domains: domains, names: names,

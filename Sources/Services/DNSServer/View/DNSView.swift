@@ -460,7 +460,7 @@ package final class DNSView: RegistryObserver, Sendable {
     ///
     /// A name in a hosts file never has a cached response, so the hot path need not search the hosts files on a hit.
     func publish(_ answer: AnswerBlock, _ lookup: Lookup, at location: NameLocation, _ base: Base) -> Bool {
-        guard base.zones.hosts?.contains(lookup.question) != true else { return false }
+        guard base.zones.hosts?.contains(lookup.queryName) != true else { return false }
         return state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
     }
 

@@ -84,7 +84,7 @@ package final class Domains: Sendable {
 
     /// Returns the tenant whose names a response for `name` may show. Nil if the name is outside all domains and the
     /// default namespace is restricted.
-    package func tenant(ofQuestion name: [UInt8]) -> Int? {
+    package func tenant(ofName name: [UInt8]) -> Int? {
         if isShared { return Self.defaultTenant }
         return owner(of: name) ?? (isOpen(Self.defaultTenant) ? Self.defaultTenant : nil)
     }
@@ -107,7 +107,7 @@ package final class Domains: Sendable {
 
     /// Whether two names belong to the same tenant.
     func haveSameTenant(_ a: [UInt8], _ b: [UInt8]) -> Bool {
-        isShared || tenant(ofQuestion: a) == tenant(ofQuestion: b)
+        isShared || tenant(ofName: a) == tenant(ofName: b)
     }
 
     // MARK: Tree structure
@@ -121,7 +121,7 @@ package final class Domains: Sendable {
     /// above.
     var cuts: [[UInt8]] {
         all.filter { domain in
-            TreeName.parent(of: domain.name).map { tenant(ofQuestion: $0) != domain.tenant } ?? false
+            TreeName.parent(of: domain.name).map { tenant(ofName: $0) != domain.tenant } ?? false
         }.map(\.name)
     }
 

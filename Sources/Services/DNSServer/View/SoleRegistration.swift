@@ -24,7 +24,7 @@ struct SoleRegistration: Sendable {
             answer.addresses = [.init(address: address, ttl: ttl, deadlineSlot: deadlineSlot)]
             return answer
         }
-        var writer = BodyWriter(question: name, expecting: 2)
+        var writer = BodyWriter(queryName: name, expecting: 2)
         // The owner is the query name, which follows the 12-byte header.
         let service = writer.begin(owner: name, at: 12, type: .srv, ttl: ttl, deadlineSlot: deadlineSlot)
         writer.put16(priority)

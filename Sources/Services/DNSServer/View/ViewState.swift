@@ -236,19 +236,21 @@ package struct ViewState {
         _ answer: AnswerBlock, _ lookup: Lookup, at location: NameLocation, _ base: DNSView.Base,
         _ synthesizedNames: SynthesizedNames
     ) -> Bool {
-        guard zones === base.zones, tree.table.find(lookup.question) == lookup.node else { return false }
+        guard zones === base.zones, tree.table.find(lookup.queryName) == lookup.node else { return false }
         if lookup.dependsOnOthers || location.isSynthesized, changes != base.changes { return false }
         if lookup.readsUnavailableNames, unavailable?.lastChange ?? 0 > base.changes { return false }
         if location.isSynthesized {
             return lookup.node == nil && tree.makeRoom(for: answer, zones)
                 && synthesizedNames.publish(
-                    answer, at: lookup.question, &synthesizedUse, changes, &tree.retired, tree.epochs)
+                    answer, at: lookup.queryName, &synthesizedUse, changes, &tree.retired, tree.epochs)
         }
         let node = location.isWildcard ? location.node : lookup.node
         guard let name = node ?? location.file?.node else { return false }
         // This also checks that the node is still in the tree.
         if let node, !node.isPlaceholder, !tree.isUnchanged(node, since: base.changes) { return false }
-        if tree.mayHaveChangedRecords(at: lookup.question, read: location.dynamic, since: base.changes) { return false }
+        if tree.mayHaveChangedRecords(at: lookup.queryName, read: location.dynamic, since: base.changes) {
+            return false
+        }
         guard tree.makeRoom(for: answer, zones) else { return false }
         name.publish(answer, &tree.retired, tree.epochs)
         return true
