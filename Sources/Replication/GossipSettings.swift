@@ -43,7 +43,7 @@ package struct GossipSettings: Sendable {
     /// The effective list of allowed networks.
     var networks: [IPNetwork] {
         guard admitted.isEmpty, keys.isEmpty, !isInsecure else { return admitted }
-        return Exposure.privateNetworks
+        return IPNetwork.privateUse
     }
 
     func security() throws(GossipNodeError) -> GossipSecurity {

@@ -8,6 +8,12 @@ public struct IPNetwork: Hashable, Sendable, BitwiseCopyable {
     /// Whether this is an IPv4 network. A network written as `::ffff:10.0.0.0/104` is an IPv6 network.
     public let isIPv4: Bool
 
+    /// Loopback, private (RFC 1918, RFC 6598, RFC 4193) and link-local networks.
+    package static let privateUse: [IPNetwork] = [
+        "127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "::1",
+        "fc00::/7", "fe80::/10",
+    ].compactMap(parse)
+
     /// Creates a network from a 4- or 16-byte address and a prefix length in bits. Returns nil if either is invalid.
     public init?(octets: [UInt8], prefixLength: Int) {
         guard octets.count == 4 || octets.count == 16, (0...octets.count * 8).contains(prefixLength) else { return nil }

@@ -4,13 +4,7 @@ import NIOCore
 
 /// Checks whether a node is reachable from public networks, and chooses its advertised address.
 package enum Exposure {
-    /// Loopback, link-local and private networks (RFC 1918, RFC 6598, RFC 3927, RFC 4193, RFC 4291).
-    static let privateNetworks: [IPNetwork] = [
-        "127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "::1/128",
-        "fc00::/7", "fe80::/10",
-    ].compactMap(IPNetwork.parse)
-
-    package static func isPrivate(_ address: GossipAddress) -> Bool { address.isInside(privateNetworks) }
+    package static func isPrivate(_ address: GossipAddress) -> Bool { address.isInside(IPNetwork.privateUse) }
 
     /// Returns the addresses of this machine's interfaces, IPv4 first. Throws if they cannot be listed, because the
     /// node's exposure is then unknown.

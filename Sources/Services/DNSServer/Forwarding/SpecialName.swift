@@ -1,4 +1,4 @@
-package import DNSWire
+import DNSWire
 package import NIOCore
 
 /// A special-use name or reverse name that must not be forwarded to arbitrary servers.
@@ -51,26 +51,9 @@ package enum SpecialName: Sendable {
 }
 
 extension IPNetwork {
-    /// Loopback, private (RFC 1918, RFC 6598, RFC 4193) and link-local networks.
-    package static let privateUse = [
-        ipv4([127], 8), ipv4([10], 8), ipv4([172, 16], 12), ipv4([192, 168], 16), ipv4([100, 64], 10),
-        ipv4([169, 254], 16), ipv6(loopback, 128), ipv6([0xfc], 7), ipv6([0xfe, 0x80], 10),
-    ].compactMap { $0 }
-
     /// Networks whose reverse names are meaningful only on this host (RFC 6303 §4).
-    fileprivate static let hostLocal = [
-        ipv4([127], 8), ipv4([0], 8), ipv4([255, 255, 255, 255], 32), ipv6(loopback, 127),
-    ].compactMap { $0 }
-
-    private static let loopback = [UInt8](repeating: 0, count: 15) + [1]
-
-    private static func ipv4(_ first: [UInt8], _ prefixLength: Int) -> IPNetwork? {
-        IPNetwork(octets: first + [UInt8](repeating: 0, count: 4 - first.count), prefixLength: prefixLength)
-    }
-
-    private static func ipv6(_ first: [UInt8], _ prefixLength: Int) -> IPNetwork? {
-        IPNetwork(octets: first + [UInt8](repeating: 0, count: 16 - first.count), prefixLength: prefixLength)
-    }
+    fileprivate static let hostLocal: [IPNetwork] = ["127.0.0.0/8", "0.0.0.0/8", "255.255.255.255", "::1/127"]
+        .compactMap(parse)
 }
 
 extension SocketAddress {
