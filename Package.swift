@@ -162,9 +162,9 @@ let features: [Target] = [
     module(
         "Features/ClusterNode",
         [
-            "Basics", "CommandSupport", "Cryptography", "DNSServer", "FeatureAPI", "Files", "HTTPClient", "HTTPServer",
-            "HealthChecks", "JSON", "Memberlist", "Metrics", "RegistryService", "RegistryStore", "Replication",
-            "ServerRuntime", "Settings", "ArgumentParser", "Logging", "NIOHTTP1", "ServiceLifecycle",
+            "APISupport", "Basics", "CommandSupport", "Cryptography", "DNSServer", "FeatureAPI", "Files", "HTTPClient",
+            "HTTPServer", "HealthChecks", "JSON", "Memberlist", "Metrics", "RegistryService", "RegistryStore",
+            "Replication", "ServerRuntime", "Settings", "ArgumentParser", "Logging", "NIOHTTP1", "ServiceLifecycle",
         ]),
     module(
         "Features/ConsulAPI",

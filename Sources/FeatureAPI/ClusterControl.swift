@@ -1,3 +1,5 @@
+package import RegistryStore
+
 /// The cluster operations behind the cluster API. `ClusterNode` implements them on top of gossip.
 package protocol ClusterControl: Sendable {
     /// Returns all known members, including this node, sorted by name.
@@ -65,6 +67,8 @@ package struct ClusterMember: Sendable {
     package var version = ""
     /// Whether the member is ready to serve, or nil if it does not advertise that.
     package var isReady: Bool?
+    /// The kinds of record whose API the member's build lacks.
+    package var unmanagedKinds: [Namespace.Kind] = []
     /// The round-trip time of the last UDP ping, if any.
     package var roundTripMilliseconds: Double?
     /// When the state last changed.

@@ -76,6 +76,11 @@ package struct ServerPlan: Sendable {
         storageLocation = store.isExternal ? "in \(store.noun)" : "in memory only (lost on restart)"
     }
 
+    /// The APIs that this build lacks, and whose records other nodes must therefore manage.
+    package var absentAPIs: [StoredAPI] {
+        StoredAPI.all.filter { api in api.recordKind != nil && !apiProfiles.contains { $0.origin == api.origin } }
+    }
+
     /// The division of the memory limit among the features that are on.
     package var memory: MemoryPlan {
         MemoryPlan(limit: runtime.memoryLimit.bytes, unused: unusedMemory, copies: registryCopies)

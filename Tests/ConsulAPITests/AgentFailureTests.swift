@@ -103,6 +103,26 @@ struct AgentFailureTests {
         }
     }
 
+    @Test("A node without the Consul API is never the successor, and its former services are critical")
+    mutating func nodesWithoutAPI() async throws {
+        try await register(Self.checked)
+        let small = (3...20).map { "n\($0)" }
+        for (state, lacking, isAnswered) in [
+            (MemberList.State.failed, small, false), (.alive, small, true), (.alive, small + ["n1"], false),
+        ] {
+            var list = MemberList(nodes: ["n1": state], successors: lacking + ["n2"])
+            for node in small { list.nodes[node] = .alive }
+            list.nodesWithoutAPI[.consul] = Set(lacking)
+            for _ in 0..<2 {
+                clock.advance(milliseconds: AgentFailures.returnMilliseconds)
+                peer.api.membership.update(list, now: clock.registryClock.now)
+                peer.api.inventory.refresh()
+                try await failures.step()
+            }
+            #expect(peer.entry()?.isAnswered == isAnswered, "\(state), \(lacking.count) nodes without the API")
+        }
+    }
+
     @Test("An agent that this node has never seen counts as failed")
     mutating func absent() async throws {
         try await register(Self.checked)

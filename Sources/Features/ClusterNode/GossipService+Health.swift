@@ -36,6 +36,7 @@ extension GossipService {
             list.nodes[name] = .alive
             let tags = PeerTags(member)
             list.origins[name] = UInt64(tags.origin, radix: 16)
+            for kind in tags.unmanagedKinds { list.nodesWithoutAPI[kind, default: []].insert(name) }
             if !tags.runsHealthChecks {
                 list.legacyNodes.insert(name)
             } else if tags.isReady == true {

@@ -1,3 +1,4 @@
+import APISupport
 import DNSServer
 import FeatureAPI
 import RegistryStore
@@ -37,8 +38,8 @@ extension GossipService {
             GossipService.Dependencies(
                 configuration: configuration, sockets: context.sockets, registry: registry, replication: replication,
                 view: view, protection: dns.protection, dataDirectory: dataDirectory,
-                lookup: .system(servers: plan.resolvers()), readiness: context.parts.readiness,
-                clock: clock,
+                unmanagedKinds: plan.absentAPIs.compactMap(\.recordKind),
+                lookup: .system(servers: plan.resolvers()), readiness: context.parts.readiness, clock: clock,
                 logger: logs.logger("gossip")))
         gossip.recordInitialCompleteness()
         await context.connectionLimiter.manage(for: gossip.node.listener, "--gossip", usesReserve: true)

@@ -26,6 +26,8 @@ package final class GossipService: Service {
         package let protection: ResponseProtection
         /// Nil if nothing is persisted across restarts.
         package let dataDirectory: String?
+        /// See `GossipTags.unmanagedKinds`.
+        package let unmanagedKinds: [Namespace.Kind]
         package let lookup: NameLookup
         package let readiness: Readiness
         package let clock: RegistryClock
@@ -76,6 +78,7 @@ package final class GossipService: Service {
             unixMilliseconds: dependencies.clock.unixMilliseconds())
         if chain.hasPassphrase, let epoch = try files?.epoch() { chain.advance(to: epoch) }
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
+        tags.unmanagedKinds = dependencies.unmanagedKinds
         tags.take(chain)
         dependencies.protection.use(clusterSecrets: chain.cookieSecrets)
         var environment = GossipEnvironment()

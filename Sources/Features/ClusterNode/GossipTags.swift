@@ -1,5 +1,6 @@
 import Basics
 package import Memberlist
+import RegistryStore
 import Replication
 import Synchronization
 
@@ -33,6 +34,8 @@ struct GossipTags: Hashable, Sendable {
     var loadedSources: [String: Bool] = [:]
     /// The encoded SOA serials of the zones that this node offers for transfer, at most 108 bytes.
     var zoneSerials: String?
+    /// The kinds of record whose API this build lacks.
+    var unmanagedKinds: [Namespace.Kind] = []
 
     /// Sets `keys` and `epoch` from a key chain.
     mutating func take(_ chain: KeyChain) {
@@ -56,6 +59,8 @@ struct GossipTags: Hashable, Sendable {
     /// The tag that marks a node that runs the checks in `InstanceHealth`, with the value 2 if it also confirms other
     /// nodes' failures. The first release does not send it.
     fileprivate static let healthChecksTag = "h"
+    /// The tag with one letter for each of `unmanagedKinds`. A build with every API does not send it.
+    fileprivate static let unmanagedTag: String = "u"
 
     /// The encoded metadata: about 90 bytes, plus 9 per key, 10 per source and 14 per transferable zone.
     var meta: [UInt8] {
@@ -70,6 +75,9 @@ struct GossipTags: Hashable, Sendable {
         if let epoch { tags["e"] = "\(epoch)" }
         if revisionMarker != 0 { tags["m"] = "\(revisionMarker)" }
         tags["z"] = zoneSerials
+        if !unmanagedKinds.isEmpty {
+            tags[Self.unmanagedTag] = String(decoding: unmanagedKinds.map(\.rawValue), as: UTF8.self)
+        }
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
         for (tag, flags) in [("s", sources), ("sl", loadedSources)] where !flags.isEmpty {
             let names = flags.sorted { $0.key < $1.key }.prefix(Self.maxSources)
@@ -123,6 +131,9 @@ package struct PeerTags: Sendable {
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     package var revisionMarker: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     var zoneSerials: String? { tags?["z"] }
+    var unmanagedKinds: [Namespace.Kind] {
+        tags?[GossipTags.unmanagedTag]?.utf8.compactMap(Namespace.Kind.init(rawValue:)) ?? []
+    }
     /// The origin ID of the peer's process, in hexadecimal.
     var origin: String { tags?["o"] ?? "" }
     /// Whether the peer is an older release that mistakes other nodes' revisions for its own.

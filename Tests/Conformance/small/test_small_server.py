@@ -85,6 +85,36 @@ class AbsentSettings(ServerTest):
         self.assertEqual(run("check-config", "--store", "memory", "--dns-tls", "off").returncode, 0)
 
 
+class MixedCluster(ServerTest):
+    def test_a_full_node_acts_for_every_failed_consul_agent(self):
+        with full_build():
+            full, *agents = self.cluster(7)
+        for agent in agents:
+            agent.call("PUT", "/v1/agent/service/register", {"Name": "web", "Address": f"10.0.0.{agents.index(agent)}"})
+        small = self.server("--gossip", "127.0.0.1:0", "--gossip-profile", "local", "--join", full.gossip, node="small")
+        wait_for(lambda: len(small.addresses("web")) == 6, "the small node has the services")
+        for agent in agents:
+            agent.stop()
+        wait_for(lambda: full.addresses("web") == small.addresses("web") == [], "the services are gone")
+        self.assertNotIn("small", [member["Name"] for member in full.call("GET", "/v1/agent/members")])
+
+    def test_the_services_of_an_agent_that_becomes_small_are_critical(self):
+        with full_build():
+            full, agent = self.cluster(2, persistent=True)
+        service = {"Name": "web", "Address": "10.0.0.1", "Check": {"TTL": "1h", "Status": "passing"}}
+        agent.call("PUT", "/v1/agent/service/register", service)
+        wait_for(lambda: full.addresses("web") == ["10.0.0.1"], "the service has replicated")
+        agent.kill()
+        agent.start("--node", "n2")
+        self.assertIn("this build lacks the Consul API", agent.log())
+        wait_for(lambda: agent.request("GET", "/readyz")[0] == 200, "the small node has joined", 60)
+        wait_for(lambda: full.addresses("web") == agent.addresses("web") == [], "the service is critical")
+        agent.kill()
+        with full_build():
+            agent.start("--node", "n2")
+        wait_for(lambda: full.addresses("web") == ["10.0.0.1"], "the agent has restored the service", 60)
+
+
 class StoredData(ServerTest):
     def test_the_data_of_absent_features_survives(self):
         with full_build():

@@ -52,7 +52,7 @@ struct AgentFailures {
             nodes = nodes.filter { existing.contains($0.key) }
             (generation, dueAt) = (current, nil)
         }
-        let view = membership.view
+        let view = membership.view.ofAPI(managing: .consul)
         var failure: APIError?
         // The order makes a simulation repeatable.
         for name in names.sorted() {
@@ -110,7 +110,8 @@ struct AgentFailures {
             if node.mayBeReturning { return now + Self.returnMilliseconds }
             try await mark(key, failedSince: nil)
             return nil
-        // A node that has never been a member was registered through the catalog API, or imported.
+        // A node that has never been a member was registered through the catalog API, or imported. One whose build
+        // lacks this API is absent too.
         case .absent, .formerSelf: guard isOfAgent || failedSince != nil else { return nil }
         case .failed, .left: break
         }

@@ -1,5 +1,6 @@
 import FeatureAPI
 import HTTPServer
+import RegistryStore
 import Settings
 
 /// Connects the Consul API's member endpoints to the gossip cluster.
@@ -12,7 +13,9 @@ struct GossipConsulCluster: ConsulCluster {
             try await gossip.control.members()
         }
         return members.compactMap { member in
-            guard member.role == "regdns", let endpoint = SocketEndpoint.parse(member.address) else { return nil }
+            guard member.role == "regdns", !member.unmanagedKinds.contains(.consul),
+                let endpoint = SocketEndpoint.parse(member.address)
+            else { return nil }
             let status: ConsulMember.Status =
                 switch member.state {
                 case .alive, .suspect: .alive

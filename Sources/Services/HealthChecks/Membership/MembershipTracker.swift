@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// The nodes that gossip or the presence records currently list.
 package struct MemberList: Hashable, Sendable {
@@ -9,6 +9,8 @@ package struct MemberList: Hashable, Sendable {
     package var successors: [String] = []
     /// See `MembershipView.legacyNodes`.
     package var legacyNodes: Set<String> = []
+    /// The live nodes whose build lacks the API that manages a kind of record.
+    package var nodesWithoutAPI: [Namespace.Kind: Set<String>] = [:]
     /// The live nodes that can confirm a failure.
     package var witnesses: [String] = []
     /// The nodes that have announced a shutdown and are still listed as alive.
@@ -77,7 +79,7 @@ struct MembershipTracker {
         trackReturns(list, now: now.monotonic)
         view.isSettled = true
         view.successors = list.successors.sorted()
-        view.legacyNodes = list.legacyNodes
+        (view.legacyNodes, view.nodesWithoutAPI) = (list.legacyNodes, list.nodesWithoutAPI)
         for (node, status) in view.nodes where status == .alive && list.nodes[node] == nil {
             view.nodes[node] = .failed(since: now.unix)
         }

@@ -37,6 +37,8 @@ package struct MembershipView: Hashable, Sendable {
     package var successors: [String]
     /// The live nodes of releases that cannot run the checks in `InstanceHealth`.
     package var legacyNodes: Set<String> = []
+    /// See `MemberList.nodesWithoutAPI`.
+    var nodesWithoutAPI: [Namespace.Kind: Set<String>] = [:]
     /// The other live nodes that can confirm a failure. They can be known before this node has settled.
     package var witnesses: [String] = []
     /// The Unix time in milliseconds at which the grace period ends, for each node that recently shut down cleanly.
@@ -58,6 +60,15 @@ package struct MembershipView: Hashable, Sendable {
     package func state(of node: String) -> NodeStatus {
         if node == localNode { return .alive }
         return isSettled ? nodes[node] ?? unlisted : .unknown
+    }
+
+    /// Returns the membership of the API that manages a kind of record. A node that lacks the API is absent from it.
+    package func ofAPI(managing kind: Namespace.Kind) -> MembershipView {
+        guard let lacking = nodesWithoutAPI[kind] else { return self }
+        var view: MembershipView = self
+        view.successors.removeAll(where: lacking.contains)
+        for node in lacking { view.nodes[node] = .absent }
+        return view
     }
 
     /// How much of the cluster this node misses, or nil if it sees every node that has not left.
