@@ -136,6 +136,12 @@ class StoredData(ServerTest):
         self.assertEqual(server.call("GET", "/v1/kv/app/color")[0]["Flags"], 7)
         self.assertEqual(server.addresses("web"), ["10.0.0.1"])
 
+    def test_a_refused_backup_names_the_key(self):
+        server = self.server()
+        server.call("PUT", "/v2/keys/consul/kv/x", "value=1", {"Content-Type": "application/x-www-form-urlencoded"})
+        backup = run("backup", self.directory() / "backup", "--server", server.http)
+        self.assertRegex(backup.stderr, "namespace default, such as ./consul/kv/x.")
+
     def test_its_own_backup_restores(self):
         server, other, file = self.server(), self.server(), self.directory() / "backup"
         server.register("web", "10.0.0.1:80", lease="never")

@@ -180,9 +180,10 @@ struct BackupAPI: Sendable {
 }
 
 extension APIError {
-    static func notInThisBuild(_ api: StoredAPI) -> APIError {
+    static func notInThisBuild(_ api: StoredAPI, location: String = "") -> APIError {
         APIError(
             .notImplemented, "Cannot save or load \(api.name) data",
-            detail: "\(api.name) data needs the trait \(api.name), which this build of regdns lacks; use a full build")
+            detail: "\(api.name) data\(location) needs the trait \(api.name), which this build of regdns lacks; "
+                + "use a full build")
     }
 }

@@ -1,4 +1,5 @@
 import APISupport
+import Basics
 import FeatureAPI
 import HTTPServer
 import JSON
@@ -43,16 +44,22 @@ struct RegistryReader: Sendable {
             tenants = [.default] + others.subtracting([.default]).sorted()
         }
         for absent in StoredAPI.all where api.sections[absent] == nil {
-            if tenants.contains(where: { needsSection(of: absent, in: $0) }) { throw .notInThisBuild(absent) }
+            for tenant in tenants {
+                guard let entry = entryThatNeedsSection(of: absent, in: tenant) else { continue }
+                let key: String = PlainText.quoted(String(decoding: entry.key.prefix(128), as: UTF8.self))
+                // A scoped token may not learn the keys of other services.
+                let example: String = ScopedAccess.current == nil ? ", such as \(key)," : ""
+                throw .notInThisBuild(absent, location: " in the namespace \(tenant.tenant)\(example)")
+            }
         }
     }
 
-    private func needsSection(of owner: StoredAPI, in tenant: Namespace) -> Bool {
-        guard let kind = owner.recordKind else { return false }
+    private func entryThatNeedsSection(of owner: StoredAPI, in tenant: Namespace) -> Entry? {
+        guard let kind = owner.recordKind else { return nil }
         let owned: [Entry] = snapshot.entries(in: tenant).filter {
             owner == ($0.storedValue == nil ? .owner(ofOrigin: $0.instance?.origin) : StoredAPI.owner(ofKey: $0.key))
         }
-        return (owned + snapshot.entries(in: tenant.with(kind))).contains { !isBackup || $0.lease == nil }
+        return (owned + snapshot.entries(in: tenant.with(kind))).first { !isBackup || $0.lease == nil }
     }
 
     /// Produces the entries in the order in which they must be written: definitions, the records of APIs, drains,
