@@ -109,7 +109,8 @@ let featureAPI: [Target] = [
         "FeatureAPI",
         [
             "APISupport", "CommandSupport", "DNSServer", "DNSWire", "GRPC", "HTTPServer", "HealthChecks", "JSON",
-            "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore", "ServiceLifecycle",
+            "Metrics", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Logging", "NIOCore",
+            "ServiceLifecycle",
         ])
 ]
 

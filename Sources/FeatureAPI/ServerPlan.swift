@@ -15,6 +15,7 @@ package struct ServerPlan: Sendable {
     package let hostName: String
     package let http: HTTPConfiguration
     package let dns: DNSConfiguration
+    package let dnsClientLimit: DNSClientLimit.Rules
     package let registry: RegistryConfiguration
     package let health: HealthConfiguration
     package let store: StoreKind
@@ -66,6 +67,7 @@ package struct ServerPlan: Sendable {
         self.hostName = hostName
         http = try HTTPConfiguration(values)
         dns = try DNSConfiguration(values)
+        dnsClientLimit = DNSClientLimit.Rules(values)
         registryDomains = dns.tenants.all.flatMap(\.domains)
         servedDomains = registryDomains
         registry = try RegistryConfiguration(values)

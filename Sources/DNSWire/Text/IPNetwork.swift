@@ -8,6 +8,8 @@ public struct IPNetwork: Hashable, Sendable, BitwiseCopyable {
     /// Whether this is an IPv4 network. A network written as `::ffff:10.0.0.0/104` is an IPv6 network.
     public let isIPv4: Bool
 
+    package static let loopback: [IPNetwork] = ["127.0.0.0/8", "::1"].compactMap(parse)
+
     /// Loopback, private (RFC 1918, RFC 6598, RFC 4193) and link-local networks.
     package static let privateUse: [IPNetwork] = [
         "127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "::1",

@@ -56,9 +56,7 @@ package enum Exposure {
         }
     }
 
-    package static func isLoopback(_ address: GossipAddress) -> Bool {
-        address.ip.count == 4 && address.ip[0] == 127 || address.ip == [UInt8](repeating: 0, count: 15) + [1]
-    }
+    package static func isLoopback(_ address: GossipAddress) -> Bool { address.isInside(IPNetwork.loopback) }
 
     private static func isLinkLocal(_ address: GossipAddress) -> Bool {
         address.ip.starts(with: [169, 254]) || address.ip.count == 16 && address.ip.starts(with: [0xfe, 0x80])

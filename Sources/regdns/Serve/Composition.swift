@@ -89,6 +89,7 @@ struct Composition: Sendable {
         let services: SharedServices = makeServices(server, dns.server)
         server.add(dns.server.protection, .dns)
         server.add(dns, .dns)
+        server.add(dns.server.streams.map { DNSClientLimit(plan.dnsClientLimit, connections: $0.clientLimit) }, .dns)
         for index in features.indices { try await features[index].start(server, services) }
 
         let registry: Registry = server.registry

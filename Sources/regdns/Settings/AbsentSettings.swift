@@ -23,7 +23,6 @@ enum AbsentSettings {
         ],
         "EncryptedDNS": [
             "dns-tls", "dns-https", "dns-https-plain", "dns-tls-cert", "dns-tls-key", "http-dns-query",
-            "dns-client-connections",
         ],
         "Eureka": [
             "catalog-eureka", "catalog-eureka-ca", "catalog-eureka-cert", "catalog-eureka-key",

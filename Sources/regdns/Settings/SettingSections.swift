@@ -27,7 +27,7 @@ extension HeadingSection {
 /// The settings of the shared services, followed by those of the features.
 private let settingsByHeading: [SettingHeading: [SettingSpec]] = {
     var settings: [SettingHeading: [SettingSpec]] = [
-        .listeners: DNSSettings.listeners + HTTPSettings.all,
+        .listeners: DNSSettings.listeners + HTTPSettings.all + [DNSClientLimit.setting.spec],
         .dns: [DNSSettings.domain.spec] + DNSSettings.responses + ProtectionSettings.all,
         .registry: RegistrySettings.all + DNSSettings.namespaces,
         .health: HealthSettings.all,

@@ -1,6 +1,7 @@
 """The server without any package trait. $REGDNS is that build, and $REGDNS_FULL the default one."""
 
 import os
+import socket
 import subprocess
 from unittest import mock
 
@@ -41,6 +42,13 @@ class Features(ServerTest):
         instance = server.register("web", "10.0.0.1:80", {"type": "ttl", "ttl": "1s"}, lease="never")
         wait_for(lambda: server.health(instance).get("state") == "critical", "the check has failed")
         self.assertEqual(server.addresses("web"), [])
+
+    def test_connection_limit(self):
+        server = self.server("--dns-client-connections", "1")
+        host, port = server.dns.rsplit(":", 1)
+        for _ in range(2):
+            self.enterContext(socket.create_connection((host, int(port)), timeout=10))
+        wait_for(lambda: server.metric("regdns_dns_client_connections_refused_total") == 1, "one is refused")
 
     def test_absent_routes(self):
         server = self.server()

@@ -5,8 +5,8 @@ package import ServerRuntime
 import ServiceLifecycle
 package import Settings
 
-/// The server part for DNS over TLS, DNS over HTTPS and the per-client connection limit. It exists even if both
-/// listeners are off, because it also serves `/dns-query` on the HTTP port.
+/// The server part for DNS over TLS and DNS over HTTPS. It exists even if both listeners are off, because it also
+/// serves `/dns-query` on the HTTP port.
 package struct EncryptedDNSPart: Service, ServerPart {
     private let streams: TCPServer
     private let clients: DNSClientPolicy
@@ -29,7 +29,7 @@ package struct EncryptedDNSPart: Service, ServerPart {
             throw UserError(what: "encrypted DNS", why: "the DNS server is not bound", remedy: "report this as a bug")
         }
         self.streams = streams
-        clients = DNSClientPolicy(configuration.clients, limit: streams.clientLimit)
+        clients = DNSClientPolicy(configuration.clients)
         certificates = configuration.certificates.map { DNSCertificates($0, logger: context.logs.logger("dns")) }
         tls = try await DoTListener(
             configuration.tlsEndpoints, certificates: certificates, streams: streams, context: context)
@@ -84,7 +84,7 @@ package struct EncryptedDNSPart: Service, ServerPart {
             "regdns_dns_stream_queries_total", .counter,
             help: "DNS queries received over connections, by transport: tcp, tls or https.",
             samples: streams.queryCounts.map { MetricSample($0.count, labels: [("transport", $0.transport)]) })
-        var families = [queries, counters.errorMetric] + clients.metrics()
+        var families = [queries, counters.errorMetric]
         families += [certificates?.expiryMetric, tls?.handshakeMetric].compactMap(\.self)
         return families + (https?.metrics() ?? [])
     }

@@ -1,6 +1,6 @@
 package import Settings
 
-/// The settings of DNS over TLS, DNS over HTTPS and the per-client connection limit.
+/// The settings of DNS over TLS and DNS over HTTPS.
 package enum EncryptedDNSSettings {
     static let tls = Setting(
         "dns-tls", "IP:PORT", .listen, default: "off", list: true,
@@ -21,16 +21,10 @@ package enum EncryptedDNSSettings {
         "http-dns-query", "BOOL", .boolean, default: "true", reloadable: true,
         help: "Also serve /dns-query on the --http port, where it needs no token. With --dns off, the default is false."
     )
-    static let clientConnections = Setting(
-        "dns-client-connections", "N", .integer(0...1_000_000),
-        note: "\(DNSClientPolicy.defaultConnectionLimit), and no limit for loopback", reloadable: true,
-        help: "Maximum TCP, TLS and HTTPS connections per DNS client (IPv4 address or IPv6 /64); 0 means no limit. "
-            + "A value that you set applies to loopback too. Networks listed in --trusted-proxies are exempt.")
 
     /// All settings, in help order.
     package static let all = [
         tls.spec, https.spec, plainHTTPS.spec, certificate.spec, key.spec, queriesOnHTTPPort.spec,
-        clientConnections.spec,
     ]
 
     /// Sets the defaults that depend on other settings. With `--dns off`, names resolve only where that is requested.
