@@ -75,7 +75,7 @@ struct AgentFailureTests {
     }
 
     @Test(
-        "The successor does not mark a service again while the news of its agent's return may be on its way",
+        "The successor does not mark a service again while gossip about its agent's return may be in flight",
         arguments: [MemberList.State.failed, .left])
     mutating func unmarked(state: MemberList.State) async throws {
         try await register(Self.checked)
@@ -147,7 +147,7 @@ struct AgentFailureTests {
     }
 
     @Test(
-        "A service that a client deregistered while its agent was away stays gone",
+        "A service that a client deregistered while its agent was unreachable stays deregistered",
         arguments: [#"{"Node":"n1","ServiceID":"web"}"#, #"{"Node":"n1"}"#], [true, false])
     mutating func deregistered(body: String, isAfterRemoval: Bool) async throws {
         try await register(Self.checked)

@@ -82,7 +82,7 @@ struct BlockingQueryTests {
             // A query that woke has been evaluated and blocks again.
             try await fixture.until { fixture.api.counts.waiting == 1 || isAnswered.load(ordering: .relaxed) }
             let wokeEarly = isAnswered.load(ordering: .relaxed)
-            #expect(!wokeEarly, "it woke for something else")
+            #expect(!wokeEarly, "an unrelated change woke the blocking query")
             let response = await fixture.send(`case`.change.method, `case`.change.target, `case`.change.body)
             #expect(response.status == .ok, "\(response.text)")
             let news = await waiting

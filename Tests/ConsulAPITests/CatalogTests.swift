@@ -68,7 +68,7 @@ struct CatalogTests {
         let none = await fixture.send(.get, "/v1/catalog/node-services/none")
         #expect(none.text == #"{"Node":null,"Services":null}"#)
         let exact = await fixture.send(.get, "/api/v1/services/wEB")
-        #expect(exact.status == .notFound, "other doors tell names apart")
+        #expect(exact.status == .notFound, "service names are case-sensitive in the HTTP API")
     }
 
     @Test("Every node has a distinct ID")

@@ -76,7 +76,7 @@ struct CheckTests {
             "/v1/agent/service/register?replace-existing-checks=true", #"{"ID":"w1","Name":"web","Port":81}"#)
         #expect(try await fixture.json("/v1/health/checks/web").count == 0)
         let left = fixture.registry.range(namespace: Namespace("default", .consul), lower: [], upper: nil)
-        #expect(left.entries.isEmpty, "heartbeats go with their checks")
+        #expect(left.entries.isEmpty, "heartbeats are deleted with their checks")
     }
 
     @Test(

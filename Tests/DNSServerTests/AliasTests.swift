@@ -55,7 +55,7 @@ import Testing
         try server.put("/skydns/local/skydns/web", #"{"host":"lb.example.test"}"#)
         let apex = try server.sendQuery("skydns.local", .a)
         #expect(apex.rcode == .noError && apex.answers.isEmpty)
-        #expect(apex.authorities.isEmpty, "nobody may keep that there is no address")
+        #expect(apex.authorities.isEmpty, "without an SOA, resolvers cannot cache the negative answer")
         let zone = try ZoneFileParser.parse(
             Array("@ 60 IN SOA ns1 h 1 1 1 1 30\nweb 60 IN TXT \"x\"\n".utf8), file: "skydns.local.zone")
         server.view.setZones([server.view.prepare(zone)])

@@ -114,7 +114,7 @@ import Testing
                 #expect(server.view.answerMemory.octets <= most)
             }
             #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
-            #expect(server.view.answerMemory.octets > most / 2, "room is used")
+            #expect(server.view.answerMemory.octets > most / 2, "more than half of the memory limit is used")
             #expect(server.view.answerMemory.dropped > names * round)
         }
         // A response larger than the whole limit is served but not cached.

@@ -98,7 +98,7 @@ import Testing
             #expect(answer.flags.contains(.truncated) == (count == 3))
             seen.formUnion(answer.texts)
         }
-        #expect(seen.count == (count == 3 ? 9 : count), "others come next time")
+        #expect(seen.count == (count == 3 ? 9 : count), "later responses rotate through the other instances")
     }
 
     @Test("An instance without an address uses its node's current address and is not merged with others")

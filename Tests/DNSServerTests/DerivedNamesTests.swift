@@ -140,7 +140,7 @@ import Testing
         try server.register("web-api", "y", host: .ipv4(2), tags: ["t"])
         #expect(try addresses("web-api") == ["2"])
         #expect(try addresses("web-api.t") == ["2"])
-        #expect(try addresses("t") == ["1", "2"], "a tag is borne by both")
+        #expect(try addresses("t") == ["1", "2"], "both instances have the tag")
         try Self.checkTargets(server, "t.skydns.local", .srv)
         try delete("web-api", "y")
         #expect(try addresses("web-api") == [], "the name stays reserved")

@@ -219,7 +219,7 @@ import Testing
         guard !forwards else { return }
         for type in [RRType.a, .any] {
             let others = try server.sendQuery("nobodys.test", type, edns: 1232, client: Self.stranger)
-            #expect(shapes[type == .any] == [Self.shape(others)], "as for names that are nobody's here")
+            #expect(shapes[type == .any] == [Self.shape(others)], "the same response as for an external name")
         }
     }
 

@@ -93,7 +93,7 @@ struct ExplanationTests {
         #expect(try text(.leftOut, 3).contains("its priority 20 is a fallback for priority 10"))
     }
 
-    @Test("A namespace sees details of its own registrations and only public responses of others")
+    @Test("A namespace sees details of its own registrations and only the public responses for other namespaces")
     func tenants() async throws {
         let (open, guarded) = (Namespace("open"), Namespace("guarded"))
         let server = try ViewHarness { configuration in

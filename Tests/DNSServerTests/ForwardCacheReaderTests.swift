@@ -97,22 +97,24 @@ import Testing
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.ndots = 1 }
             let thread = try DNSThread(forwarder, clock)
-            #expect(try thread.answer(Self.plain) == nil, "nobody has asked yet")
+            #expect(try thread.answer(Self.plain) == nil, "the response is not cached yet")
             let many = Self.modern.with { $0.name = "many.example.org" }
             let short = Self.modern.with { $0.name = "host" }
             for question in [Self.plain, many, short] { try await forwarder.expectFirstAddress(question) }
             for question in [Self.plain, many, short] { #expect(try thread.answer(question) != nil) }
             #expect(try thread.answer(many.with { $0.edns = nil }) == nil, "it does not fit")
             forwarder.sharedCache.ndots.store(2, ordering: .relaxed)
-            #expect(try thread.answer(short) == nil, "other servers are not asked for hosts of one label")
+            #expect(try thread.answer(short) == nil, "single-label host names are not forwarded")
             forwarder.sharedCache.clients = []
-            #expect(try thread.answer(Self.plain) == nil, "the client may not have others asked")
+            #expect(try thread.answer(Self.plain) == nil, "the client is not allowed to use recursion")
             forwarder.sharedCache.clients = IPNetwork.privateUse
-            #expect(try DNSThread(forwarder, clock) { $0.forwards = false }.answer(Self.plain) != nil, "it is refused")
+            #expect(
+                try DNSThread(forwarder, clock) { $0.forwards = false }.answer(Self.plain) != nil,
+                "the query is refused")
             clock.advance(milliseconds: 99_999)
             #expect(try thread.answer(Self.plain) != nil)
             clock.advance(milliseconds: 1)
-            #expect(try thread.answer(Self.plain) == nil, "it has expired")
+            #expect(try thread.answer(Self.plain) == nil, "the cached response has expired")
         }
     }
 

@@ -276,7 +276,7 @@ import Testing
             let plain = try await forwarder.sendQuery(ClientQuery("www.example.org"))
             #expect(plain.answers.map(\.ttl) == [30])
             #expect(plain.edns == nil)
-            #expect(upstream.count == 3, "nobody is asked for 30 seconds")
+            #expect(upstream.count == 3, "no upstream is queried for 30 seconds")
 
             clock.advance(milliseconds: 100)
             #expect(Self.reason(try await forwarder.sendQuery(Self.client)) == .staleAnswer)
@@ -358,7 +358,7 @@ import Testing
             clock.advance(milliseconds: 10_000)
             upstream.hold()
             async let other = forwarder.sendQuery(ClientQuery("other.example.org"))
-            await eventually("another question is under way") { upstream.count == 2 }
+            await eventually("another query is in flight") { upstream.count == 2 }
             let stale = try await forwarder.sendQuery(Self.client)
             #expect(Self.reason(stale) == .staleAnswer)
             #expect(forwarder.counters.dropped == 1)

@@ -57,7 +57,7 @@ import Testing
             let answer = try await forwarder.sendQuery(query)
             #expect(answer.edns == EDNS(payloadSize: 1232, dnssecOK: true))
             let sent = try #require(upstream.seen.first?.message.edns)
-            #expect(sent == EDNS(payloadSize: 1232, dnssecOK: true), "nothing of the client's options is handed on")
+            #expect(sent == EDNS(payloadSize: 1232, dnssecOK: true), "none of the client's options is forwarded")
         }
     }
 
@@ -121,7 +121,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
             async let answer = forwarder.sendQuery(ClientQuery("www.example.org"))
-            await eventually("the query came") { upstream.count == 1 }
+            await eventually("the query has arrived") { upstream.count == 1 }
             let saw = try #require(upstream.seen.first)
             let victim = try SocketAddress(ipAddress: "127.0.0.1", port: saw.port)
             let evil = saw.message.address("6.6.6.6")

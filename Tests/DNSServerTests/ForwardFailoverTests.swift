@@ -163,13 +163,15 @@ import Testing
                 #expect(silent.count == 1)
                 #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)])
                 _ = try await forwarder.sendQuery(ClientQuery("b.example.org"))
-                #expect(silent.count == 1, "not asked again")
+                #expect(silent.count == 1, "the silent upstream is not queried again")
                 clock.advance(milliseconds: 60_000)
                 for name in ["c", "d"] { try await forwarder.expectAddress(ClientQuery("\(name).example.org")) }
                 await eventually("the probe has timed out") { forwarder.counters.inFlight == 0 }
                 #expect(Set(silent.seen.map(\.message.name)) == ["a.example.org.", "c.example.org."])
                 #expect(forwarder.counters.probes == 1 && forwarder.upstreamStatistics.map(\.queries) == [1, 4])
-                #expect(forwarder.unresponsiveUpstreams == [.plain(silent.address)], "until it responds")
+                #expect(
+                    forwarder.unresponsiveUpstreams == [.plain(silent.address)],
+                    "the upstream stays marked until it responds")
             }
         }
     }

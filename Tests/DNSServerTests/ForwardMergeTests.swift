@@ -23,7 +23,9 @@ import Testing
                         #expect(answer.addresses == ["192.0.2.1"])
                     }
                 }
-                await eventually("49 wait for one") { forwarder.counters.coalesced == 49 && upstream.count == 1 }
+                await eventually("49 queries wait for one upstream query") {
+                    forwarder.counters.coalesced == 49 && upstream.count == 1
+                }
                 #expect(forwarder.counters.inFlight == 1)
                 upstream.open()
                 try await group.waitForAll()
@@ -41,7 +43,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address])
             async let first = forwarder.forward(try ClientQuery("www.example.org").request)
             async let second = forwarder.forward(try ClientQuery("www.example.org").request)
-            await eventually("one waits") { forwarder.counters.coalesced == 1 }
+            await eventually("one query is coalesced") { forwarder.counters.coalesced == 1 }
             upstream.open()
             #expect(try await first == .failure(.servFail, nil))
             #expect(try await second == .failure(.servFail, nil))
@@ -76,7 +78,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address]) { $0.maxInFlight = 2 }
             async let first = forwarder.sendQuery(ClientQuery("a.example.org"))
             async let second = forwarder.sendQuery(ClientQuery("b.example.org"))
-            await eventually("two are under way") { upstream.count == 2 }
+            await eventually("two queries are in flight") { upstream.count == 2 }
             let third = await forwarder.forward(try ClientQuery("c.example.org").request)
             #expect(third == .failure(.servFail, .other))
             #expect(forwarder.counters.dropped == 1)
@@ -94,9 +96,9 @@ import Testing
             let forwarder = forwarder(to: [upstream.address])
             let request = try ClientQuery("www.example.org").request
             let first = Task { await forwarder.forward(request) }
-            await eventually("it is under way") { upstream.count == 1 }
+            await eventually("the query is in flight") { upstream.count == 1 }
             let second = Task { await forwarder.forward(request) }
-            await eventually("the second waits") { forwarder.counters.coalesced == 1 }
+            await eventually("the second query is coalesced") { forwarder.counters.coalesced == 1 }
             first.cancel()
             upstream.open()
             #expect(try await second.value.message().addresses == ["192.0.2.1"])

@@ -80,7 +80,9 @@ struct ForwardOutageTests {
                 let forwarder = forwarder(to: [dead.address, good.address]) { $0.upstreams.policy = .fastest }
                 for number in 0..<200 { try await forwarder.expectAddress(ClientQuery("n\(number).example.org")) }
                 #expect(forwarder.counters.timeouts == 0)
-                await eventually("a probe has found it") { forwarder.unresponsiveUpstreams == [.plain(dead.address)] }
+                await eventually("a probe has detected the dead upstream") {
+                    forwarder.unresponsiveUpstreams == [.plain(dead.address)]
+                }
             }
         }
     }

@@ -116,7 +116,7 @@ import Testing
         let route = try Self.route(count: 3, policy)
         let (start, later) = (NIODeadline.uptimeNanoseconds(1000), NIODeadline.uptimeNanoseconds(2000))
         route.servers[0].recordNoResponse(.timeout, since: start, now: 1000)
-        #expect(Self.ports(route, now: 3_600_000).last == 1, "until it responds")
+        #expect(Self.ports(route, now: 3_600_000).last == 1, "the upstream is tried last until it responds")
         route.servers[1].recordNoResponse(.timeout, since: start, now: 2000)
         route.servers[1].recordResponse(sentAt: start, receivedAt: later, failure: nil, now: 2000)
         // The server has responded since this attempt started.

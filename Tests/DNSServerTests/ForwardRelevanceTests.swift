@@ -90,7 +90,7 @@ import Testing
         }
         let relevant = try Self.relevant(chain + [record("n1000.example.org", .a, "192.0.2.1")])
         #expect(relevant.answers == Array(chain.prefix(33)))
-        #expect(relevant.kind == .uncacheable, "not kept")
+        #expect(relevant.kind == .uncacheable, "the response is not cached")
     }
 
     @Test func cnameQueriesDoNotFollowAliases() throws {
@@ -109,7 +109,7 @@ import Testing
         ]
         #expect(try Self.relevant(records + [record("other.org", .dname, "evil.test.")]).answers == records)
         let atTheName = record("www.example.org", .dname, "evil.test.")
-        #expect(try Self.relevant([atTheName]).answers == [], "it redirects only what is below")
+        #expect(try Self.relevant([atTheName]).answers == [], "a DNAME redirects only names below its owner")
     }
 
     @Test func emptyResponseWithoutSOAIsPassedOn() throws {

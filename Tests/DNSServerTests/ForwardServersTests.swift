@@ -33,7 +33,7 @@ import Testing
             } _: { new in
                 let forwarder = forwarder(to: [old.address])
                 async let first = forwarder.sendQuery(Self.client)
-                await eventually("the old one is asked") { old.count == 1 }
+                await eventually("the old upstream is queried") { old.count == 1 }
                 forwarder.use(Upstreams(servers: [.plain(new.address)], policy: .sequential))
                 try await forwarder.expectAddress(Self.client)
                 #expect(new.count == 1)
@@ -71,10 +71,10 @@ import Testing
             clock.advance(milliseconds: 100_000)
             upstream.hold()
             for _ in 0..<3 { try await forwarder.expectTTLs(Self.client, [30]) }
-            await eventually("the question is under way") { upstream.count == 2 }
+            await eventually("the query is in flight") { upstream.count == 2 }
             #expect(forwarder.counters.inFlight == 1)
             upstream.open()
-            await eventually("the answer is there") { forwarder.counters.inFlight == 0 }
+            await eventually("the response has arrived") { forwarder.counters.inFlight == 0 }
             try await forwarder.expectTTLs(Self.client, [100])
             #expect(upstream.count == 2)
         }

@@ -55,7 +55,7 @@ import Testing
                 #expect(answer.answers.allSatisfy { $0.ttl == 86400 })
                 #expect(answer.edns == nil)
             }
-            #expect(upstream.count == 2, "nothing is kept")
+            #expect(upstream.count == 2, "nothing is cached")
             let mark = EDNS.Option(code: .stubLoop, data: [1])
             #expect(upstream.seen.allSatisfy { $0.message.edns == EDNS(options: [mark]) })
             #expect(forwarder.counters.cacheMisses == 0)
@@ -117,7 +117,7 @@ import Testing
             let outcome = await forwarder.forward(try ClientQuery("a.corp.example").request, to: zone)
             #expect(outcome == .failure(.servFail, .networkError))
         }
-        #expect(forwarder.counters.upstreamQueries == 4, "failures are not kept either")
+        #expect(forwarder.counters.upstreamQueries == 4, "failures are not cached either")
     }
 
     @Test func queriesToDifferentZonesAreNotCoalesced() async throws {
@@ -130,7 +130,7 @@ import Testing
             async let plain = forwarder.forward(request)
             async let stub = forwarder.forward(request, to: zone)
             async let again = forwarder.forward(request, to: zone)
-            await eventually("two are asked, one waits") {
+            await eventually("two queries are sent and one is coalesced") {
                 upstream.count == 2 && forwarder.counters.coalesced == 1
             }
             upstream.open()

@@ -186,7 +186,7 @@ import Testing
                         let unshare = unsafe unsafeBitCast(
                             try #require(dlsym(nil, "unshare")), to: (@convention(c) (Int32) -> Int32).self)
                         let newNetwork: Int32 = 0x4000_0000
-                        try #require(unshare(newNetwork) == 0, "no network of its own: \(errno)")
+                        try #require(unshare(newNetwork) == 0, "cannot create a network namespace: \(errno)")
                         try #require(unsafe system("ip link set lo mtu \(mtu) up") == 0)
                         return try make()
                     })

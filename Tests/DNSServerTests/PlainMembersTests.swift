@@ -117,7 +117,7 @@ import Testing
         var run = try Run(size: size, random: SeededRandom(test: "PlainMembersTests.following"))
         let (seed, rounds) = (run.random.seed, max(50, Self.steps * 3 / (size + 100)))
         try #require(try run.fault() == nil, "seed \(seed)")
-        #expect(run.server.view.counts.known >= size, "the short way is taken")
+        #expect(run.server.view.counts.known >= size, "the fast path is used")
         for round in 0..<rounds {
             // Vary the number of changes, because too many trigger a full scan.
             for _ in 0..<run.random.below(run.random.oneIn(10) ? 100 : 8) { try run.change() }

@@ -38,7 +38,7 @@ struct PreservedAnswerTests {
         #expect(server.engine.value.counters.preserved == 6)
         let plain = try server.sendQuery("web.skydns.local", .a)
         #expect(plain.answers.map(\.ttl) == [5, 5, 5])
-        #expect(!plain.hasOPT, "who does not know EDNS gets the TTL alone")
+        #expect(!plain.hasOPT, "a client without EDNS gets only the short TTL")
         let reverse = try server.sendQuery("1.0.0.10.in-addr.arpa", .ptr, edns: 1232, tcp: tcp)
         #expect(reverse.answers.map(\.ttl) == [5])
         #expect(reverse.options == Self.staleAnswer)
@@ -49,7 +49,7 @@ struct PreservedAnswerTests {
         let answer = try server.sendQuery("web.skydns.local", .a, edns: 1232)
         #expect(answer.answers.count == 3)
         #expect(answer.options.isEmpty)
-        #expect(answer.answers.allSatisfy { $0.ttl == 5 }, "one TTL for all, and none beyond a record's own bound")
+        #expect(answer.answers.allSatisfy { $0.ttl == 5 }, "all records share the lowest TTL")
         let own = try server.sendQuery("c.web.skydns.local", .a, edns: 1232)
         #expect(own.options.isEmpty)
         #expect(try #require(own.answers.first).ttl > 5)
@@ -97,6 +97,6 @@ struct PreservedAnswerTests {
             #expect(answer.answers.allSatisfy { $0.ttl == 5 })
             if !answer.options.isEmpty { marked += 1 }
         }
-        #expect((1..<189).contains(marked), "with room for it and without")
+        #expect((1..<189).contains(marked), "the option fits in some responses but not in all")
     }
 }

@@ -172,7 +172,7 @@ import Testing
             group.addTask { try await service.run() }
             let client = forwarder(to: [address]) { $0.cacheSize = 0 }
             try await client.expectAddress(ClientQuery("web.skydns.local"))
-            await eventually("it is measured", { service.latency.local.answers.reduce(0, +) > 0 })
+            await eventually("the latency is recorded", { service.latency.local.answers.reduce(0, +) > 0 })
             group.cancelAll()
         }
         let entry = try #require(Self.take(tap).first)

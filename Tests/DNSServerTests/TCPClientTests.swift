@@ -124,8 +124,9 @@ import Testing
                 .connect(to: server.address).get()
             // The server may close before it has read everything.
             client.writeAndFlush(try Self.frames("large.skydns.local", .srv, 1000), promise: nil)
-            await eventually("it is cut", { server.count("tcp_connections_unread_total") == 1 })
-            await eventually("it is gone", { server.count("tcp_connections_open") == 0 })
+            await eventually(
+                "the server drops the client that does not read", { server.count("tcp_connections_unread_total") == 1 })
+            await eventually("the connection is closed", { server.count("tcp_connections_open") == 0 })
             // The channel may already be closed.
             client.close(promise: nil)
         }

@@ -59,14 +59,14 @@ import Testing
         try await client.expectAddress(ClientQuery("web.skydns.local"))
 
         try sockets.breakLast()
-        await eventually("the loss shows", { worker.lostSocket != nil })
+        await eventually("the lost socket is reported", { worker.lostSocket != nil })
         await eventually("another socket works", { worker.lostSocket == nil })
         #expect(sockets.count == 2)
         try await client.expectAddress(ClientQuery("web.skydns.local"))
 
         let before = worker.livenessCount
-        await eventually("it shows life without a question", { worker.livenessCount != before })
+        await eventually("the liveness count advances without queries", { worker.livenessCount != before })
         worker.stop()
-        await eventually("it ends", { worker.livenessCount == nil })
+        await eventually("the worker stops", { worker.livenessCount == nil })
     }
 }

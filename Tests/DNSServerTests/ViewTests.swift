@@ -115,13 +115,13 @@ import Testing
         server.registry.mirror([.put(value)], revision: 2, restarts: true)
         func ttl() throws -> UInt32? { try server.sendQuery("web.skydns.local", .a).answers.first?.ttl }
         let known = try ttl()
-        #expect(known == server.view.configuration.ttl, "nothing is known of the lease, so the value's TTL counts")
+        #expect(known == server.view.configuration.ttl, "the lease is unknown, so the configured TTL applies")
         server.registry.setMirroredLease(lease, lengthMilliseconds: 200_000, remainingMilliseconds: 150_000)
         #expect(try ttl() == 150)
         server.advance(seconds: 151)
-        #expect(try ttl() == 100, "renewed elsewhere: half of its length")
+        #expect(try ttl() == 100, "a lease renewed remotely counts as half its duration")
         server.registry.deadlines.maxAnswerSeconds = 30
-        #expect(try ttl() == 30, "the store cannot be followed")
+        #expect(try ttl() == 30, "the TTL is capped during a store outage")
         server.registry.deadlines.maxAnswerSeconds = .max
         #expect(try ttl() == 100)
     }
@@ -182,7 +182,7 @@ import Testing
         var seen = Set<[UInt8]>()
         for _ in 0..<12 {
             let answer = try server.sendQuery("huge.skydns.local", .a, tcp: true)
-            #expect(answer.flags.contains(.truncated), "the answer says that it is not the whole set")
+            #expect(answer.flags.contains(.truncated), "an incomplete answer has the TC flag")
             #expect(answer.octets <= 65_535)
             seen.formUnion(answer.answers.map(\.rdata))
             server.time.advance(60)

@@ -43,7 +43,7 @@ import Testing
         let server = try server()
         let answer = try server.sendQuery("www.example.test", .a)
         #expect(answer.texts == ["www.example.test. A 192.0.2.2", "www.example.test. A 192.0.2.3"])
-        #expect(answer.answers.allSatisfy { $0.ttl == 7200 }, "the cap of SkyDNS is for registrations")
+        #expect(answer.answers.allSatisfy { $0.ttl == 7200 }, "the SkyDNS TTL cap applies only to registrations")
         #expect(try server.sendQuery("alias.example.test", .a).texts.count == 3)
         let mail = try server.sendQuery("mail.example.test", .mx)
         #expect(mail.additionals.count == 2)

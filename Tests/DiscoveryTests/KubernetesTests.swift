@@ -97,7 +97,7 @@ struct KubernetesTests {
         let gone = try #require(try RecordedCluster.lines("watch-revision-gone").first)
         guard case .expired = try KubernetesWatchEvent(parsing: gone, decode: KubernetesRules().decoder(.endpoints))
         else {
-            Issue.record("an old version is not seen as such")
+            Issue.record("an expired resource version was not recognized")
             return
         }
     }

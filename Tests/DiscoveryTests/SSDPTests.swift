@@ -210,7 +210,7 @@ struct SSDPTests {
     func refusal(text: String, reason: String) {
         do throws(SSDPNames.ParseError) {
             _ = try SSDPNames(parsing: Array(text.utf8))
-            Issue.record("It is taken")
+            Issue.record("the invalid text was accepted")
         } catch {
             #expect(error.reason.hasPrefix(reason), "\(error.reason)")
         }

@@ -194,7 +194,7 @@ struct AccessTests {
         #expect(throws: GRPCStatus.permissionDenied) {
             _ = try answer(ByteBuffer(), GRPCCall(path: "", metadata: [("token", "other")]))
         }
-        #expect(tenants.counts.open == 1, "its door was asked")
+        #expect(tenants.counts.open == 1, "the tenant's handler was opened")
     }
 
     @Test("With a proxied cluster, only operators can access other tenants' keys")

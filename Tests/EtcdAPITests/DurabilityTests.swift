@@ -96,7 +96,7 @@ struct DurabilityTests {
         #expect(await wait().status.code == 201)
         #expect(await equal().status.code == 200)
         #expect(status(begin(.put, "/v2/keys/a?value=1")).now == 200)
-        #expect(status(begin(.delete, "/v2/keys/a")).now == 200, "kept by now")
+        #expect(status(begin(.delete, "/v2/keys/a")).now == 200, "the write has been persisted")
     }
 
     @Test("v2: a write that cannot be persisted returns 503 with Retry-After")
@@ -163,7 +163,7 @@ struct DurabilityTests {
         var answers: [GRPCResponse] = []
         for (method, request) in writes {
             answers.append(try call(method, request))
-            #expect(answers.last.map(isNow) == false, "\(method) was answered before it was kept")
+            #expect(answers.last.map(isNow) == false, "\(method) got a response before it was persisted")
         }
         #expect(isNow(try call("KV/Range", try range.serializedBytes())))
         #expect(isNow(try call("KV/Txn", try EtcdTxnRequest().serializedBytes())))

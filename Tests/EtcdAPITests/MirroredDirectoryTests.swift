@@ -43,7 +43,7 @@ struct MirroredDirectoryTests {
         #expect(names("/a") == ["/a/b"])
         #expect(keyspace.directoryNode(Array("/a/b".utf8)).createdIndex == 5)
         mirror([put("/a/b/k", [], at: 6)], [.delete(key: Array("dir/a/b".utf8))], at: 6)
-        #expect(names("/a") == ["/a/b"], "it lives with its key")
+        #expect(names("/a") == ["/a/b"], "the directory exists as long as it has a key")
         registry.mirror([.delete(key: Array("/a/b/k".utf8))], revision: 7)
         #expect(names("/a").isEmpty)
     }

@@ -238,7 +238,7 @@ struct ClusterTests {
     func revokedWhileAway(on release: EtcdRelease) async throws {
         let fixture = try await unreachable(on: release) { probe, lease in try await probe.revoke(lease) }
         #expect(fixture.entry("leased/a") == nil)
-        #expect(fixture.count("lists") == 1, "the watch goes on where it was")
+        #expect(fixture.count("lists") == 1, "the watch resumes at its last revision")
     }
 
     @Test("The mirror follows a restored backup to a lower revision", arguments: EtcdRelease.allCases)

@@ -87,7 +87,7 @@ struct CoreDNSCoexistenceTests {
             #expect(try await names(probe) == wanted)
             for id in ["i1", "i2", "i3", "n", "o", "Inst.One"] {
                 let entry = try #require(fixture.registry.entry(namespace: .default, id: id))
-                #expect(entry.storedValue == nil, "\(id) is a dialect's")
+                #expect(entry.storedValue == nil, "\(id) is a registration, not a raw value")
                 #expect(entry.lease != nil)
                 try await fixture.store.renew(namespace: .default, id: id)
             }
@@ -122,7 +122,7 @@ struct CoreDNSCoexistenceTests {
                 try await fixture.store.renew(namespace: .default, id: "i1")
                 #expect(try await Set(names(probe).keys) == (status == "UP" ? up : []), "\(status)")
                 let keys = try await probe.range("/skydns/").kvs.count
-                #expect(keys == (status == "UP" ? 2 : 1), "nothing is left of what it was before")
+                #expect(keys == (status == "UP" ? 2 : 1), "no key of the previous status remains")
                 #expect(fixture.registry.instances(namespace: .default, service: "web").count == 1)
                 previous = entry
             }

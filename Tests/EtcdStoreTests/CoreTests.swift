@@ -138,7 +138,7 @@ struct CoreTests {
             script.feed(.page(Script.page(44, [Script.kv("/p/b", 6)]), isAudit: false, epoch: 1))
                 == ["replace by 2 at 40 restarting", "watch from 41"])
         #expect(!script.core.isLive)
-        #expect(script.core.isCurrent, "what was just listed is no older than what is watched")
+        #expect(script.core.isCurrent, "a fresh list is at least as recent as the watch")
         #expect(script.feed(.watched(Script.created(44), epoch: 1)) == ["live"])
         #expect(script.core.isLive)
         #expect(script.core.isCurrent)

@@ -155,7 +155,7 @@ struct FullKeyspaceTests {
                 return
             }
             try await Task.sleep(for: .milliseconds(2500))
-            #expect(proxy.handler.counters.fullKeyspace?.isFollowed == true, "somebody waits")
+            #expect(proxy.handler.counters.fullKeyspace?.isFollowed == true, "a watcher is still waiting")
             events.cancel()
             try await proxy.fixture.until("an idle copy's end") {
                 proxy.handler.counters.fullKeyspace?.isFollowed == false

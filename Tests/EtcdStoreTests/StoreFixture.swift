@@ -82,7 +82,7 @@ final class StoreFixture: Sendable {
         let deadline = ContinuousClock.now + timeout
         while try await !condition() {
             guard ContinuousClock.now < deadline else {
-                Issue.record("\(what) did not come: \(store.status)", sourceLocation: sourceLocation)
+                Issue.record("timed out waiting for \(what): \(store.status)", sourceLocation: sourceLocation)
                 throw CancellationError()
             }
             try await Task.sleep(for: .milliseconds(10))

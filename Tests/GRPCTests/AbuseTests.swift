@@ -125,7 +125,7 @@ struct AbuseTests {
         #expect(wire.counters.callsOpen == 20)
         wire.write(.rstStream(.cancel), on: ids[0])
         try wire.pump()
-        #expect(wire.counters.callsOpen == 20, "one ended, one that waited began")
+        #expect(wire.counters.callsOpen == 20, "a queued call replaces the cancelled one")
         #expect(wire.isOpen)
     }
 
@@ -169,7 +169,7 @@ struct AbuseTests {
         try wire.pass(3600)
         #expect(wire.isOpen)
         #expect(wire.counters.callsOpen == 1)
-        #expect(wire.log.pings > 20, "the client is asked whether it is there")
+        #expect(wire.log.pings > 20, "the server pings the client")
     }
 
     @Test func silentClientsAreDisconnected() throws {
@@ -205,7 +205,7 @@ struct AbuseTests {
         #expect(wire.held.count < 65_536 + 4 * 16_384)
         let before = handlers.all
         try wire.pass(5)
-        #expect(handlers.all == before, "nobody is asked for more while nothing goes")
+        #expect(handlers.all == before, "handlers are not polled while the stream is blocked")
         wire.write(.windowUpdate(windowSizeIncrement: 100_000), on: .rootStream)
         wire.write(.windowUpdate(windowSizeIncrement: 100_000), on: id)
         try wire.pump()

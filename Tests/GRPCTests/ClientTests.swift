@@ -235,7 +235,7 @@ struct ClientTests {
         var configuration = GRPCClientConfiguration()
         configuration.connectTimeout = .milliseconds(200)
         configuration.scheme = scheme
-        configuration.onClose = { Issue.record("told of the end of what never was: \($0)") }
+        configuration.onClose = { Issue.record("onClose was called for a connection that never opened: \($0)") }
         await #expect(throws: GRPCStatus(.unavailable, "connection to 127.0.0.1:\(port): \(expected)")) {
             _ = try await GRPCClient.connect(host: "127.0.0.1", port: port, configuration: configuration)
         }

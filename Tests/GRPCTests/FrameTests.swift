@@ -195,7 +195,7 @@ struct FrameTests {
                     + Wire.frame(0, flags: 1, on: stream, Self.message))
         }
         let first = try raw.receive().map(\.kind)
-        #expect(first == [1, 1], "heads need no window")
+        #expect(first == [1, 1], "headers are not flow-controlled")
         try raw.send(Wire.frame(8, on: 3, [0, 0, 0, 3]))
         var frames = try raw.receive()
         #expect(frames == [.init(kind: 0, flags: 0, stream: 3, payload: Array(Self.message.prefix(3)))])
@@ -203,7 +203,7 @@ struct FrameTests {
         try raw.send(Wire.frame(4, [0, 4, 0, 0, 0, 5]))
         frames = try raw.receive().filter { $0.kind < 2 }
         #expect(frames.filter { $0.stream == 3 }.map(\.payload).first == Array(Self.message.dropFirst(3)))
-        #expect(frames.filter { $0.stream == 3 }.map(\.kind) == [0, 1], "the end needs no window either")
+        #expect(frames.filter { $0.stream == 3 }.map(\.kind) == [0, 1], "trailers are not flow-controlled either")
         #expect(frames.filter { $0.stream == 1 }.map(\.payload) == [Array(Self.message.prefix(5))])
         try raw.send(Wire.frame(8, on: 1, [0, 0, 0, 100]))
         let last = try raw.receive().map(\.kind)

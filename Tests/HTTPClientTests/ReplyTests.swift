@@ -91,7 +91,7 @@ struct ReplyTests {
             why: "does not speak HTTP"),
         Bad(name: "another protocol", text: "SSH-2.0-OpenSSH_9.2\r\n", why: "does not speak HTTP"),
         Bad(
-            name: "a change of protocol nobody asked for",
+            name: "an unrequested protocol upgrade",
             text: "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n",
             why: "does not speak HTTP"),
         Bad(

@@ -12,7 +12,7 @@ struct CheckMoveTests {
         return check
     }()
 
-    @Test("Registering again elsewhere makes that node the home of a failing check")
+    @Test("Registering again on another node makes that node the home of a failing check")
     func registeredAgain() async throws {
         let cluster = try await ClusterFixture()
         try await cluster.probe([1: .serverError], times: 2)

@@ -187,7 +187,7 @@ import Testing
         network.cut(from: [0], to: [1])
         network.run(for: 90_000)
         #expect(network.records.allSatisfy { Cluster.victim($0) == nil })
-        #expect(network.core(0).counters.failedProbes == 0, "helpers reach it")
+        #expect(network.core(0).counters.failedProbes == 0, "indirect probes reach the node")
     }
 
     @Test(
@@ -247,7 +247,7 @@ import Testing
         #expect((0..<8).allSatisfy { $0 == 3 || Cluster.sees(network, $0, 3) == .left })
         network.run(for: 60_000)
         #expect(network.records.allSatisfy { Cluster.victim($0) == nil })
-        #expect(network.core(0).member("n3") == nil, "and is forgotten")
+        #expect(network.core(0).member("n3") == nil, "the node that left is removed")
     }
 
     @Test(
@@ -288,7 +288,9 @@ import Testing
             network.run(for: time)
             let half = count / 2
             if time > 40_000 {
-                #expect((0..<count).allSatisfy { network.core($0).peerCount == half - 1 }, "both sides know their own")
+                #expect(
+                    (0..<count).allSatisfy { network.core($0).peerCount == half - 1 },
+                    "each node sees only its side of the partition")
             }
             network.heal()
             let healed = network.run(atMost: 60_000) { Cluster.isFull($0, 0..<count) }

@@ -26,7 +26,7 @@ import Testing
         PacketCase("wrong checksum", [0x0c, 1, 2, 3, 4, 0x00], .badChecksum),
         PacketCase("label with nothing behind", [0xf4], .truncated(needed: 2)),
         PacketCase("empty label", [0xf4, 0, 0x00], .wrongLabel),
-        PacketCase("label of others", [0xf4, 1, 0x61, 0x00], .wrongLabel),
+        PacketCase("label of another cluster", [0xf4, 1, 0x61, 0x00], .wrongLabel),
     ]
 
     @Test("A packet with an invalid label or checksum is rejected", arguments: broken)

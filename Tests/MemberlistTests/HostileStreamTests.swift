@@ -47,7 +47,7 @@ import Testing
         Case("compression in compression", Compression.encode(Compression.encode([0, 0x80])), .unknownType(9)),
         Case("compression of nothing", Compression.encode([]), .empty),
         Case("compression of half a message", Compression.encode([6, 0x81]), .truncatedContent),
-        Case("label nobody expects", [0xf4, 1, 0x61], .wrongLabel),
+        Case("unexpected label", [0xf4, 1, 0x61], .wrongLabel),
         Case("broken LZW", [9, 0x81, 0xa3] + Array("Buf".utf8) + [0xa1, 0], .badLZW(offset: 1)),
         Case("thousand arrays", [0, 0x81, 0xa1, 0x78] + [UInt8](repeating: 0x91, count: 1_000), .tooDeep(limit: 32)),
         Case(

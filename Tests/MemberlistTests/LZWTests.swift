@@ -15,7 +15,7 @@ import Testing
         var length: Int?
         var crc: UInt32?
 
-        var testDescription: String { input.map { "octets \($0.prefix(40))" } ?? "rule \(seed ?? 0), \(count ?? 0)" }
+        var testDescription: String { input.map { "bytes \($0.prefix(40))" } ?? "rule \(seed ?? 0), \(count ?? 0)" }
 
         var plain: [UInt8] {
             if let input { return octets(input) }

@@ -15,7 +15,7 @@ import Testing
         fixture.run(for: 300)
         #expect(fixture.give(.leave).notices.isEmpty)
         let effects = fixture.run(for: 5_000)
-        #expect(effects.messages.count { $0 == Self.ownDeath } == 4, "as often as every message among up to nine")
+        #expect(effects.messages.count { $0 == Self.ownDeath } == 4, "the usual retransmit count for up to nine nodes")
         #expect(effects.notices == [.leaveDone])
         #expect(fixture.state("me") == .left)
         #expect(fixture.give(.leave).isEmpty)
@@ -57,14 +57,14 @@ import Testing
     func resumeMembership() throws {
         var fixture = CoreFixture()
         fixture.know("a", "b")
-        #expect(fixture.give(.resumeMembership(meta: [8])).isEmpty, "it has not left")
+        #expect(fixture.give(.resumeMembership(meta: [8])).isEmpty, "the node has not left")
         fixture.give(.leave)
         fixture.run(for: 10_000)
         let notices = fixture.give(.resumeMembership(meta: [8])).notices
         let own = try #require(fixture.core.member("me"))
         #expect(own.state == .alive && own.incarnation == 2 && own.meta == [8])
         #expect(notices == [.joined(own)])
-        #expect(fixture.core.members == [own], "what it knew is as old as its leave")
+        #expect(fixture.core.members == [own], "members known before the leave are dropped as stale")
         #expect(fixture.give(.resumeMembership(meta: [9])).isEmpty)
         // A delayed copy of its own leave message.
         #expect(fixture.hear(Self.ownDeath).notices.isEmpty)
@@ -257,7 +257,7 @@ import Testing
     func forceLeave(dialect: Dialect) throws {
         var fixture = dialect == .serf ? Self.serfFixture() : CoreFixture()
         if dialect == .plain { fixture.know("a", "b") }
-        #expect(fixture.give(.forceLeave("a")).notices.isEmpty, "it is alive")
+        #expect(fixture.give(.forceLeave("a")).notices.isEmpty, "a live member cannot be forced to leave")
         fixture.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
         let effects = fixture.give(.forceLeave("a"))
         #expect(effects.notices == [.left(try #require(fixture.core.member("a")))] && fixture.state("a") == .left)
@@ -271,7 +271,7 @@ import Testing
     func agentForcesLeave() {
         var fixture = Self.serfFixture()
         fixture.hear(.user(Self.intent(0, time: 5, node: "a")))
-        #expect(fixture.state("a") != .left, "it is there")
+        #expect(fixture.state("a") != .left, "the member is still alive")
         fixture.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
         fixture.hear(.user(Self.intent(0, time: 6, node: "a")))
         #expect(fixture.state("a") == .left)
@@ -288,7 +288,7 @@ import Testing
         #expect(fixture.state("a") == (joinTime == 6 ? .dead : .left))
         fixture.hear(
             .alive(CoreFixture.alive("a", 2, versions: .serf)), .dead(Accusation(incarnation: 2, node: "a", from: "x")))
-        #expect(fixture.state("a") == .dead, "what it said counted for its life before")
+        #expect(fixture.state("a") == .dead, "the leave intent applied only to the previous incarnation")
     }
 
     @Test(

@@ -99,7 +99,7 @@ import Testing
         #expect(fixture.core.health == 1)
     }
 
-    @Test("Old-protocol helpers are not asked for nacks, and old-protocol targets get no stream ping")
+    @Test("Nacks are not requested from old-protocol helpers, and old-protocol targets get no stream ping")
     func oldProtocol() throws {
         var (fixture, ping) = try Self.probing("a", versions: ProtocolVersions(protocolMax: 2))
         fixture.hear(.alive(CoreFixture.alive("b", 1, versions: ProtocolVersions(protocolMax: 3))))
@@ -279,7 +279,8 @@ import Testing
             let ping = try #require(fixture.run(atMost: 3_000) { [$0].pings.first })
             let other = try Self.digest(["a", "b", "c"]) + [9]
             let effects = fixture.hear(.ack(Ack(sequence: ping.sequence, payload: other)))
-            #expect(effects.notices == [.ackPayload([9], from: ping.node)], "the application's part is handed over")
+            #expect(
+                effects.notices == [.ackPayload([9], from: ping.node)], "the payload is delivered to the application")
             guard let pull = effects.pushPulls.first else { continue }
             #expect(pull.address == CoreFixture.address(ping.node) && !pull.state.join)
             pulls.append(fixture.now)
@@ -368,7 +369,7 @@ import Testing
         fixture.stall(for: 60_000)
         fixture.give(.timer)
         #expect(fixture.core.counters.pauses == 1 && fixture.core.health == 1)
-        #expect(fixture.state("a") == .suspect, "its time goes on from where it stood")
+        #expect(fixture.state("a") == .suspect, "the suspicion timer resumes after the pause")
         fixture.hear(.alive(CoreFixture.alive("a", 2)))
         #expect(fixture.state("a") == .alive)
         // A short delay is not a stall.

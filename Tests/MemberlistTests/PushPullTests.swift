@@ -243,7 +243,7 @@ import Testing
         #expect((3...5).contains(slow))
         // After a day the peer is no longer dialled.
         _ = calls(24 * 3_600_000)
-        #expect((19...21).contains(calls(600_000)), "only repair")
+        #expect((19...21).contains(calls(600_000)), "only the periodic repair exchanges remain")
     }
 
     @Test("A peer that left is not redialled unless it is a seed")

@@ -259,7 +259,7 @@ struct DamageTests {
         try first.relock(nil)
         try FileManager.default.removeItem(atPath: path)
         #expect(throws: DataDirectoryError.self) { try first.relock(nil) }
-        #expect(FileStatus(path) == nil, "its place may be that of a disk which is away")
+        #expect(FileStatus(path) == nil, "the path is not recreated, as its disk may be unmounted")
         var second: DataDirectory? = try DataDirectory(path: path)
         #expect(throws: DataDirectoryError.self) { try first.relock(nil) }
         withExtendedLifetime(second) {}

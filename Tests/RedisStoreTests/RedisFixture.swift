@@ -78,7 +78,7 @@ final class RedisFixture: Sendable {
         let deadline = ContinuousClock.now + timeLimit
         while try await !condition() {
             guard ContinuousClock.now < deadline else {
-                Issue.record("\(what) did not come: \(store.status)", sourceLocation: sourceLocation)
+                Issue.record("timed out waiting for \(what): \(store.status)", sourceLocation: sourceLocation)
                 throw CancellationError()
             }
             try await Task.sleep(for: .milliseconds(10))

@@ -111,7 +111,7 @@ struct CatalogFilesTests {
         #expect(try await first.complaints() == [omission])
         _ = try folder.write("default.json", "{\"instances\": [\n{]}")
         let fault = "\(file):2:2: expected a field name; keeping its previous instances until it is fixed"
-        _ = try await eventually("the complaint") { () -> Bool? in
+        _ = try await eventually("the syntax error is reported") { () -> Bool? in
             try await first.complaints().contains(fault) ? true : nil
         }
         #expect(try await first.services() == ["one", "two"])
@@ -137,11 +137,11 @@ struct CatalogFilesTests {
         _ = try directory.write("catalog/default.json", Self.file("one"))
         let server = try await RunningServer(["--catalog-files", folder])
         try FileManager.default.moveItem(atPath: folder, toPath: folder + ".old")
-        _ = try await eventually("the loss") { () -> Bool? in
+        _ = try await eventually("the source is reported as lost") { () -> Bool? in
             try await server.source().member("state")?.stringValue == "lost" ? true : nil
         }
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-        _ = try await eventually("the empty folder is told of") { () -> Bool? in
+        _ = try await eventually("the empty directory is reported") { () -> Bool? in
             let problem = try await server.source().member("problem")?.stringValue
             return problem?.contains("was replaced by an empty directory") == true ? true : nil
         }
@@ -152,7 +152,7 @@ struct CatalogFilesTests {
         }
         try FileManager.default.removeItem(atPath: folder)
         try FileManager.default.moveItem(atPath: folder + ".old", toPath: folder)
-        _ = try await eventually("the return", within: .seconds(60)) { () -> Bool? in
+        _ = try await eventually("the service is restored", within: .seconds(60)) { () -> Bool? in
             try await server.services() == ["one"] ? true : nil
         }
     }

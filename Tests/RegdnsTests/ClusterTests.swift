@@ -143,7 +143,7 @@ struct ClusterTests {
         #expect(try await last.sendRequest(.POST, "leave").status == 409)
         #expect(try await last.server.get("/readyz") == 200)
         // Degradations are refreshed once per second.
-        _ = try await eventually("the status says so") {
+        _ = try await eventually("the status reports standalone mode") {
             try await last.status().contains("standalone until it rejoins or restarts") ? true : nil
         }
 
@@ -159,7 +159,7 @@ struct ClusterTests {
             _ = try await node.waitUntilResolves("alone", "10.0.0.8")
             #expect(try #require(try await node.incarnation(of: "n3")) > incarnation)
         }
-        _ = try await eventually("told as ready") { () -> Bool? in
+        _ = try await eventually("n3 is advertised as ready") { () -> Bool? in
             try await first.isReady("n3") ? true : nil
         }
         _ = try await eventually("nothing is degraded") { () -> Bool? in
@@ -185,14 +185,14 @@ struct ClusterTests {
         }
         for node in others {
             try await node.waitForMembers(others.map { ($0.name, "alive") })
-            let marks = try await eventually("\(node.name) knows all marks") { () -> [String]? in
+            let marks = try await eventually("\(node.name) knows all revision markers") { () -> [String]? in
                 let marks = try await node.members().compactMap {
                     $0.member("metadata")?.member("m")?.stringValue
                 }
                 return marks.count == others.count ? marks : nil
             }
             #expect(Set(marks).count == others.count, "\(marks)")
-            _ = try await eventually("\(node.name) tells of no clash") {
+            _ = try await eventually("\(node.name) reports no revision marker conflict") {
                 try await node.status().contains("same etcd revision marker") ? nil : true
             }
         }
@@ -225,7 +225,7 @@ struct ClusterTests {
         #expect(again.gossip != nodes[1].gossip)
         #expect(try await again.server.get("/readyz") == 200)
         _ = try await again.waitUntilResolves("web", "10.0.0.7")
-        let status = try await eventually("it says that it is known elsewhere") { () -> String? in
+        let status = try await eventually("the status reports the unresponsive previous address") { () -> String? in
             let status = try await again.status()
             return status.contains("which is not responding") ? status : nil
         }
@@ -245,7 +245,7 @@ struct ClusterTests {
             return status.contains("is also named") ? status : nil
         }
         #expect(status.contains("\(twin.gossip) is also named n2;"), "\(status)")
-        _ = try await eventually("n2 has told all that it has to tell") { () -> Bool? in
+        _ = try await eventually("n2 is advertised as ready") { () -> Bool? in
             try await first.isReady("n2") ? true : nil
         }
         let incarnation = try #require(try await first.incarnation(of: "n2"))
@@ -257,7 +257,7 @@ struct ClusterTests {
         #expect(try await second.server.get("/readyz") == 200)
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
         #expect(try await first.address(of: "n2") == twin.gossip)
-        #expect(try await first.incarnation(of: "n2") == incarnation, "nobody had to object")
+        #expect(try await first.incarnation(of: "n2") == incarnation, "n2 did not have to refute anything")
         second.server.process.signal(SIGTERM)
         #expect(try await second.server.process.end().status == 0)
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
@@ -305,7 +305,7 @@ struct ClusterTests {
         let first = try await ClusterNode("n1")
         let second = try await ClusterNode("n2", join: [first], ["--data-dir", folder.path])
         try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
-        _ = try await eventually("known peers are kept") { () -> Bool? in
+        _ = try await eventually("known peers are persisted") { () -> Bool? in
             let file = FileManager.default.contents(atPath: folder.path + "/gossip-peers.json") ?? Data()
             return String(decoding: file, as: UTF8.self).contains(first.gossip) ? true : nil
         }
@@ -388,7 +388,7 @@ struct ClusterTests {
 extension ClusterNode {
     /// Waits until `service` resolves to `address`.
     fileprivate func waitUntilResolves(_ service: String, _ address: String) async throws -> Bool {
-        try await eventually("\(name) answers \(service)") { () -> Bool? in
+        try await eventually("\(name) resolves \(service)") { () -> Bool? in
             try await server.run("lookup", "\(service).skydns.local").output == "\(address)\n" ? true : nil
         }
     }

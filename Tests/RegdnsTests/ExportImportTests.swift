@@ -173,7 +173,7 @@ struct ExportImportTests {
         let folder = try TemporaryFolder()
         let file = try folder.write("many", ([Self.header] + lines).joined(separator: "\n"))
         let first = try await RegdnsProcess(["import", file, "--server", server.http])
-        _ = try await eventually("some are there") { () -> Bool? in
+        _ = try await eventually("some instances are imported") { () -> Bool? in
             try await server.run("get", "s5").status == 0 ? true : nil
         }
         first.signal(SIGTERM)

@@ -116,7 +116,7 @@ struct FileVariantTests {
         }
     }
 
-    @Test("A space after the passphrase is kept, with a warning")
+    @Test("A space after the passphrase is preserved, with a warning")
     func passphrase() throws {
         let folder = try TemporaryFolder()
         let settings = try settings("gossip: 127.0.0.1:0\npassphrase-file: \(try folder.write("p", "horse \n"))")

@@ -43,7 +43,7 @@ struct ForwardingTests {
         let (source, forwarder) = try Self.source(["forward": [path], "dns": ["127.0.0.2:53"]])
         var servers: [String] { forwarder.upstreams.servers.map(\.description) }
         try source.load()
-        #expect(servers == ["127.0.0.1:53"], "as for every resolver")
+        #expect(servers == ["127.0.0.1:53"], "a missing resolv.conf means localhost")
         try scratch.write("nameserver 192.0.2.1\nnameserver 127.0.0.2\nnameserver 192.0.2.2\noptions rotate\n")
         source.reload(acceptsEmptyFile: false)
         #expect(servers == ["192.0.2.1:53", "192.0.2.2:53"])
@@ -51,7 +51,7 @@ struct ForwardingTests {
 
         try scratch.write("")
         source.reload(acceptsEmptyFile: false)
-        #expect(servers == ["192.0.2.1:53", "192.0.2.2:53"], "it may be about to be written")
+        #expect(servers == ["192.0.2.1:53", "192.0.2.2:53"], "an empty file may be in the middle of a rewrite")
         source.reload(acceptsEmptyFile: false)
         #expect(servers == ["127.0.0.1:53"])
         try scratch.write("nameserver 192.0.2.3\n")
@@ -65,7 +65,7 @@ struct ForwardingTests {
         try FileManager.default.removeItem(at: scratch.file)
         try FileManager.default.createDirectory(at: scratch.file, withIntermediateDirectories: false)
         source.reload(acceptsEmptyFile: true)
-        #expect(servers == ["192.0.2.4:53"], "what cannot be read changes nothing")
+        #expect(servers == ["192.0.2.4:53"], "an unreadable file changes nothing")
         #expect(throws: UserError.self) { try source.load() }
     }
 

@@ -60,7 +60,7 @@ struct IsolatedNodeTests {
         let second = try await ClusterNode("n2", join: [first], ["--gossip-key", keys[1], "--join-timeout", "1s"])
         for (node, line) in [(first, "gossip rejected from a peer"), (second, "gossip rejected by a peer")] {
             _ = try await node.server.process.error(containing: "\(line): the peer has a different gossip key")
-            _ = try await eventually("\(node.name) shows it") { () -> Bool? in
+            _ = try await eventually("\(node.name) reports the key mismatch") { () -> Bool? in
                 try await node.status().contains("cannot decrypt gossip") ? true : nil
             }
         }

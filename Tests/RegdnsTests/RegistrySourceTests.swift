@@ -64,7 +64,7 @@ struct RegistrySourceTests {
 
         there.process.signal(SIGKILL)
         _ = try await there.process.end()
-        _ = try await eventually("the loss") { () -> Bool? in
+        _ = try await eventually("the source is reported as lost") { () -> Bool? in
             try await here.source().member("state")?.stringValue == "lost" ? true : nil
         }
         #expect(try await here.endpoints() == ["10.0.0.1:82"])
@@ -138,7 +138,7 @@ struct RegistrySourceTests {
             #expect(consul.fullListCount == 1)
             consul.set(5, ["web": [82], "db": [83]])
             try await here.has(["10.0.0.1:82", "10.0.0.1:83"])
-            _ = try await eventually("the new beginning") { consul.fullListCount == 2 ? true : nil }
+            _ = try await eventually("a second full list") { consul.fullListCount == 2 ? true : nil }
             consul.set(6, ["db": [83]])
             try await here.has(["10.0.0.1:83"])
         }
@@ -150,7 +150,7 @@ struct RegistrySourceTests {
         var services = Dictionary(uniqueKeysWithValues: zip(names, (1...150).map { [$0] }))
         try await ScriptedConsul.run(services, index: 7) { consul, url in
             let here = try await RunningServer(["--catalog-consul", url])
-            _ = try await eventually("all of them") { try await here.endpoints().count == 150 ? true : nil }
+            _ = try await eventually("all 150 instances") { try await here.endpoints().count == 150 ? true : nil }
             for name in names { services[name]?[0] += 1_000 }
             consul.set(8, services)
             _ = try await eventually("all changes") {

@@ -131,7 +131,7 @@ struct ReloadTests {
         #expect(try await server.sendRequest("skydns.local", .soa).answers.first?.ttl == 77)
         #expect(try await server.sendRequest("web.skydns.local", .srv).answers.first?.rdata.prefix(2) == [0, 4])
         #expect(try await register("a").member("ttl")?.int64Value == 20)
-        #expect(try await register("b").member("Error") != nil, "there is room for one")
+        #expect(try await register("b").member("Error") != nil, "the limit allows only one instance")
         _ = try await eventually("the zone is served") { () -> Bool? in
             try await server.sendRequest("one.test", .soa).rcode == .noError ? true : nil
         }
@@ -158,7 +158,7 @@ struct ReloadTests {
         ]
         for (file, expected) in cases {
             try server.change(file)
-            let line = try await eventually("it says: \(expected)") { () -> Substring? in
+            let line = try await eventually("the log contains: \(expected)") { () -> Substring? in
                 server.process.errors.split(separator: "\n").first {
                     $0.contains(expected) && $0.hasSuffix("keeping the current settings")
                 }

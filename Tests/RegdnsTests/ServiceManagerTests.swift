@@ -32,7 +32,7 @@ struct ServiceManagerTests {
         _ = try await manager.waitForNotification("RELOADING=1")
         let time = try await manager.waitForNotification("MONOTONIC_USEC=").dropFirst("MONOTONIC_USEC=".count)
         #expect(try #require(UInt64(time)) >= before)
-        _ = try await eventually("it is ready again") { () -> Bool? in
+        _ = try await eventually("the server is ready again") { () -> Bool? in
             manager.heard.text.split(separator: "\n").count { $0 == "READY=1" } == 2 ? true : nil
         }
 
@@ -65,7 +65,7 @@ struct ServiceManagerTests {
         let server = try manager.start(Self.listeners + Self.ports + ["--zones", folder.path])
         #expect(try await manager.waitForNotification("STATUS=Degraded: zones: ").contains("contains no zone files"))
         _ = try folder.write("one.test.zone", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
-        _ = try await eventually("it is ready without a fault again") { () -> Bool? in
+        _ = try await eventually("the server is no longer degraded") { () -> Bool? in
             manager.heard.text.split(separator: "\n").last?.hasPrefix("STATUS=Ready: ") == true ? true : nil
         }
         server.signal(SIGTERM)
@@ -77,7 +77,7 @@ struct ServiceManagerTests {
         let server = try manager.start(Self.listeners + Self.ports, environment: ["WATCHDOG_USEC": "100000"])
         _ = try await server.isReady()
         func signs() -> Int { manager.heard.text.split(separator: "\n").count { $0 == "WATCHDOG=1" } }
-        _ = try await eventually("it hears ten signs of life") { () -> Bool? in signs() >= 10 ? true : nil }
+        _ = try await eventually("ten watchdog notifications arrive") { () -> Bool? in signs() >= 10 ? true : nil }
         // A process that is not `WATCHDOG_PID` must not send watchdog notifications.
         let others = try FakeServiceManager()
         let other = try others.start(
@@ -98,7 +98,7 @@ struct ServiceManagerTests {
         let places = try await server.isReady()
         for socket in manager.sockets { #expect(places[socket.name] == "127.0.0.1:\(socket.port)") }
         let environment = try String(contentsOfFile: "/proc/\(server.pid)/environ", encoding: .utf8)
-        #expect(environment.contains("LISTEN_FDS"), "the kernel shows what it was started with")
+        #expect(environment.contains("LISTEN_FDS"), "/proc shows the initial environment")
         // The server opens its own TCP socket on the same port.
         for transport in [DNSTransport.udp, .tcp] {
             let reply = try await Self.sendRequest(manager.sockets[0].port, over: transport)

@@ -17,7 +17,7 @@ struct StartSignalTests {
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "off", "--forward", "off", "--zones",
             folder.path,
         ])
-        _ = try await eventually("it waits for SIGHUP") { Self.isCaught(SIGHUP, by: process.pid) ? true : nil }
+        _ = try await eventually("the server waits for SIGHUP") { Self.isCaught(SIGHUP, by: process.pid) ? true : nil }
         #expect(!process.isReady)
         return process
     }

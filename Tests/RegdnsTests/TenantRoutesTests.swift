@@ -268,7 +268,7 @@ struct TenantRoutesTests {
                 return "\(answer.status) \(String(decoding: answer.bytes, as: UTF8.self))"
             }
             let heard = Mutex("")
-            // An export is a snapshot from the time of the request, and ends by itself.
+            // An export is a snapshot from the time of the request, and closes automatically.
             if path.hasPrefix("/api/v1/export") {
                 try await send { piece in heard.withLock { $0 += String(decoding: piece, as: UTF8.self) } }
                 #expect(heard.withLock { $0.contains("10.1.1.1") })

@@ -71,7 +71,7 @@ struct UserDirectoryTests {
         }
         clock.advance(milliseconds: 300_000)
         guard case .refused? = directory.identity(ofSession: token) else {
-            Issue.record("it has ended")
+            Issue.record("the expired session was not refused")
             return
         }
         #expect(directory.identity(ofSession: "team") == nil)
@@ -85,7 +85,7 @@ struct UserDirectoryTests {
     @Test("Excess concurrent password checks are refused without hashing")
     func bound() async {
         guard case .busy = await directory(maxPendingChecks: 0).check("a", "good") else {
-            Issue.record("there was no room")
+            Issue.record("the excess password check was not refused")
             return
         }
     }

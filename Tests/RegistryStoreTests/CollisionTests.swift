@@ -179,7 +179,7 @@ struct CollisionTests {
         #expect(fixture.entry(key)?.identity?.id == KeyID.long(key))
         // The long ID cannot be registered.
         guard case .invalid(field: "id", _, _) = refusal({ try fixture.register("shop", KeyID.long(key)) }) else {
-            Issue.record("an id that a key may have was registered")
+            Issue.record("an ID reserved for keys was registered")
             return
         }
         // Once the short ID is free, the key gets it immediately and retains it across puts.

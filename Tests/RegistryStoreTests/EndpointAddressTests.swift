@@ -43,7 +43,7 @@ struct EndpointAddressTests {
         #expect(EndpointAddress(fits) == .parsed(host: .name(fits), port: 0))
         for tooLong in [label + "a", fits + "a"] {
             guard case .unusable = EndpointAddress(tooLong) else {
-                Issue.record("\(tooLong.count) octets were understood")
+                Issue.record("\(tooLong.count) bytes were accepted as an address")
                 continue
             }
         }

@@ -160,7 +160,8 @@ struct IdentityPropertyTests {
             _ = core.mirror(
                 [MirroredSpace(.default, changes)], revision: 9, restarts: true, now: MergeTests.now)
             let retained = core.snapshot().changes.compactMap(\.current)
-            #expect(retained.map(\.modRevision).sorted() == [3, 7, 9, 9], "who is shown otherwise was not put again")
+            #expect(
+                retained.map(\.modRevision).sorted() == [3, 7, 9, 9], "an entry whose ID changes keeps its revision")
             seen.insert(core.entry(.default, id: "a").map { text($0.key) } ?? "nobody")
             let problem = core.checkInvariants()
             #expect(problem == nil)

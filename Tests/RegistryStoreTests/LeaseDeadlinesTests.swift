@@ -94,6 +94,6 @@ struct LeaseDeadlinesTests {
         try fixture.delete(fixture.key("k1"))
         #expect(fixture.registry.deadlines.deadline(first.deadlineSlot) == fixture.clock.now + 1000)
         let receipt = try fixture.put(fixture.key("new"), "v", lease: .own(milliseconds: 5000))
-        #expect(receipt.changes.first?.current?.deadlineSlot == first.deadlineSlot, "the one that was free the longest")
+        #expect(receipt.changes.first?.current?.deadlineSlot == first.deadlineSlot, "the oldest free slot is reused")
     }
 }

@@ -96,7 +96,7 @@ struct LockStepsTests {
             let drained = fixture.registry.instances(on: .name("db.Example"), in: .default)
             #expect(drained.map(\.status) == ["OUT_OF_SERVICE"])
         },
-        Case("a standstill, and the end of all leases at one moment") { fixture in
+        Case("a pause, after which all leases expire together") { fixture in
             fixture.clock.advance(milliseconds: 90_000)
             #expect(fixture.registry.extendLeases(afterPause: 90_000))
             #expect(fixture.registry.expireDue() == nil)

@@ -214,7 +214,7 @@ struct MergeTests {
         let outcome = core.expire(try #require(due.first), now: end)
         let change = try #require(outcome?.receipt.changes.first)
         #expect(change.kind == .expiry)
-        #expect(change.version.hlc == version.hlc, "it ends that very write and nothing newer")
+        #expect(change.version.hlc == version.hlc, "the expiry removes that write and nothing newer")
     }
 
     @Test("An expiry and the owner's rewrite in one batch leave the entry with its lease")

@@ -85,7 +85,7 @@ struct HostilePeerTests {
         let half = try await RawPeer.sendRequest(address, [ping], closing: true)
         #expect(try Self.acked(half) == 7)
         let two = try await RawPeer.sendRequest(address, [ping + (try Self.ping(8))])
-        #expect(two == single, "one answer, whole, though more came than was asked for")
+        #expect(two == single, "two pings on one stream get one complete response")
         let otherName = try await RawPeer.sendRequest(address, [try Self.ping(9, "somebody")])
         #expect(otherName.isEmpty)
         let truncated = try await RawPeer.sendRequest(address, [Array(ping.dropLast(3))], closing: true)

@@ -165,7 +165,7 @@ struct JoiningTests {
             settings.candidates = CandidateFile(path: path)
             let joiner = Self.joiner(first.node, settings, time)
             _ = try await joiner.step()
-            #expect(!FileManager.default.fileExists(atPath: path), "nobody is known yet")
+            #expect(!FileManager.default.fileExists(atPath: path), "no peer is known yet")
             try await first.node.join([second.node.address])
             time.pass(5_000)
             _ = try await joiner.step()

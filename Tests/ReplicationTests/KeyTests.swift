@@ -118,7 +118,7 @@ struct KeyTests {
         #expect(throws: KeyRingError.full(limit: 16)) { try chain.apply(.install(.key(keys[13]))) }
         #expect(chain == full)
         try chain.apply(.install(.key(keys[5])))
-        #expect(chain == full, "an installed key is there already")
+        #expect(chain == full, "the key is already installed")
         try chain.apply(.remove(.key(keys[0])))
         #expect(!chain.ring.keys.contains(keys[0]))
     }

@@ -202,7 +202,7 @@ struct PreservationTests {
         #expect(registry.deadlines.preservedCount == 7)
         #expect(net[0].replicator.leaseManager.counts.preserved == 7)
         try net.run(milliseconds: 100_000)
-        #expect(registry.deadlines.preservedCount == 7, "a minute later no less")
+        #expect(registry.deadlines.preservedCount == 7, "the leases are still preserved over a minute later")
         for index in 0..<7 { try registry.renew(namespace: .default, id: "i\(index)") }
         #expect(registry.deadlines.preservedCount == 0)
         try net.run(milliseconds: 100)

@@ -115,7 +115,7 @@ struct ReplicatorTests {
         try net.run(milliseconds: 60_000)
         #expect(net.areEqual)
         let perSecond = (net.messageBytes - before) / 60 / 8
-        #expect(perSecond <= 200, "octets per node and second")
+        #expect(perSecond <= 200, "bytes per node per second")
         #expect(net.messageBytes > before)
     }
 
@@ -180,7 +180,9 @@ struct ReplicatorTests {
             try net.run(milliseconds: 50)
             net.updatePeers()
             for node in new where net[node].replicator.phase == .ready {
-                #expect(net.shows("i0", at: node) && net.shows("i299", at: node), "n\(node) is ready with nothing")
+                #expect(
+                    net.shows("i0", at: node) && net.shows("i299", at: node), "n\(node) is ready before it has the data"
+                )
             }
         }
         #expect(new.allSatisfy { net[$0].replicator.phase == .ready })
@@ -295,13 +297,13 @@ struct ReplicatorTests {
             try net.run(milliseconds: 10_000)
             for id in ["mine", "alone", "renewed", "removed", "silent"] { #expect(net.shows(id, at: 0), "\(id)") }
         }
-        #expect(net[0].replicator.phase == .ready, "it serves on, alone")
+        #expect(net[0].replicator.phase == .ready, "the isolated node continues to serve")
         #expect(!net.shows("mine", at: 1) && !net.shows("silent", at: 1))
 
         net.set(0, isUp: true)
         #expect(net[0].replicator.phase == .syncing && net[0].replicator.notReady != nil)
         let ready = try net.run(atMost: 5_000) {
-            #expect(net.shows("renewed", at: 1) && net.shows("renewed", at: 2), "it never ends")
+            #expect(net.shows("renewed", at: 1) && net.shows("renewed", at: 2), "the renewed lease never expires")
             return net[0].replicator.phase == .ready
         }
         #expect(ready != nil)

@@ -59,7 +59,7 @@ struct SyncTroubleTests {
                 guard case .page(1, _) = try await end.receive()?.body else {
                     throw TimeoutError(description: "no page")
                 }
-                // While this session is served, a second puller is told to retry later.
+                // While this session is served, a second puller gets a busy response.
                 #expect(try await b.failure(from: a) == .busy(retryMilliseconds: 1_000))
             }
             try await a.wait("abort") { $0.served.aborted == 1 }
@@ -89,7 +89,7 @@ struct SyncTroubleTests {
             #expect(try await b.failure(from: a) == .locallyBusy)
             release.finish()
             guard case .unreachable = try await first else {
-                Issue.record("a stream without answer gave something")
+                Issue.record("a stream without a response did not fail as unreachable")
                 return
             }
             #expect(b.sync.counters.locallyBusy == 1)

@@ -79,7 +79,7 @@ struct ClusterSimulationTests {
 
     /// Runs one scenario and prints its event log.
     private func replay(_ text: String) async throws {
-        let scenario = try #require(ClusterScenario(text: text), "REGDNS_SCENARIO is no scenario")
+        let scenario = try #require(ClusterScenario(text: text), "REGDNS_SCENARIO is not a valid scenario")
         var hooks = Self.hooks
         hooks.tell = { line in print(line) }
         let bug = Self.variable("REGDNS_BUG").flatMap { ClusterBug(rawValue: $0) }

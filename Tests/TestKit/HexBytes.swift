@@ -4,7 +4,7 @@ import Basics
 package struct HexError: Error, CustomStringConvertible {
     let text: String
 
-    package var description: String { "no octets of two hexadecimal digits each: \(text.prefix(80))" }
+    package var description: String { "not pairs of hexadecimal digits: \(text.prefix(80))" }
 }
 
 /// Decodes pairs of hexadecimal digits, ignoring spaces.

@@ -3,7 +3,7 @@ import Synchronization
 
 /// An append-only text buffer that can be awaited, for the output of a running program.
 package final class OutputBuffer: Sendable {
-    /// The expected text did not appear before the stream ended or the timeout passed.
+    /// The expected text did not appear before the stream closed or the timeout passed.
     package struct Missing: Error, CustomStringConvertible {
         package let description: String
     }
@@ -66,7 +66,7 @@ package final class OutputBuffer: Sendable {
         }
     }
 
-    /// Waits for the stream to end and returns all of its text.
+    /// Waits for the stream to close and returns all of its text.
     package func whole(within timeLimit: Duration) async throws -> String {
         try await first(within: timeLimit, "its end") { text, isEnded in isEnded ? text : nil }
     }

@@ -131,7 +131,7 @@ struct V3LeaseTests {
         #expect(try api.v3.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [short, long])
     }
 
-    @Test("A keep-alive stream responds immediately, and is ended if the client does not read")
+    @Test("A keep-alive stream responds immediately, and is closed if the client does not read")
     func stream() throws {
         var configuration = EtcdV3Configuration()
         configuration.maxUnreadResponses = 3

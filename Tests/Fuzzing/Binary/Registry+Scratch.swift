@@ -3,7 +3,7 @@ import DNSWire
 @testable import RegistryStore
 
 extension Registry {
-    /// Returns an empty registry whose clock stands still.
+    /// Returns an empty registry whose clock does not advance.
     static func scratch() throws -> Registry {
         Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "fuzz", origin: 1,

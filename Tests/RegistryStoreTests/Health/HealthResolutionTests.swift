@@ -43,7 +43,7 @@ struct HealthResolutionTests {
         #expect(try store.instance.health == nil && store.instance.isAnswered)
     }
 
-    @Test("A given result applies only to a new check, and results without a definition are kept")
+    @Test("A given result applies only to a new check, and results without a definition are retained")
     func givenResults() throws {
         try store.register(.checked(health: InstanceHealth(checks: [.tcp], results: [.tcp(.warning)])))
         try store.register(.checked(health: InstanceHealth(checks: [.tcp], results: [.tcp(.critical)])))

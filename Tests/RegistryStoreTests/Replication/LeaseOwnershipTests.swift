@@ -176,7 +176,7 @@ struct LeaseOwnershipTests {
         try pair.b.registry.adopt(lease)
         #expect(pair.b.registry.ownerNodes() == ["b"])
         #expect(pair.b.registry.expire([lease], ownedBy: "a").changes.isEmpty)
-        #expect(pair.b.registry.expire([lease], ownedBy: "b").changes.isEmpty, "it runs")
+        #expect(pair.b.registry.expire([lease], ownedBy: "b").changes.isEmpty, "the adopted lease is not due yet")
         #expect(throws: RegistryError.unknownLease(LeaseID(9))) { try pair.b.registry.adopt(LeaseID(9)) }
     }
 

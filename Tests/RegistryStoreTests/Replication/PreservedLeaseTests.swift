@@ -121,7 +121,7 @@ struct PreservedLeaseTests {
         #expect(registry.deadlines.preservedCount == 1)
         registry.endPreserving(ownedBy: "a")
         #expect(registry.deadlines.preservedCount == 0)
-        #expect(answered("z") == 5000, "half of its length, as of any that another node counts")
+        #expect(answered("z") == 5000, "half its duration, as for any lease that another node owns")
         #expect(answered("y") == 30_000)
         #expect(pair.b.inconsistency == nil)
     }

@@ -328,7 +328,7 @@ final class ReplicaModel {
     ) throws {
         if receipt.refused > 0 { throw ModelFailure("tick \(now): node \(index) refused operations") }
         for (operation, (entry, runs)) in zip(operations, zip(before, runs)) where operation.version.kind == .expiry {
-            // If a batch has several operations on one key, their effects cannot be told apart.
+            // If a batch has several operations on one key, their effects cannot be distinguished.
             guard operations.count(where: { $0.key == operation.key }) == 1 else { continue }
             let key = number(ofKey: operation.key)
             let isGone = self.entry(index, key) == nil

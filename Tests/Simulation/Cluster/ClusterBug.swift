@@ -66,9 +66,9 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case oldDiskWiped
     /// A drain is applied with an ordinary put, whose version comes from the clock.
     case amendmentAsPut
-    /// A node that cannot connect to a backend asks no other node.
+    /// A node that cannot connect to a backend requests no confirmation from another node.
     case failuresUnconfirmed
-    /// A node that has restarted is not asked about a backend, so the grace period runs to its end.
+    /// A node that has restarted is not used as a witness, so the full grace period passes.
     case restartedNodeUnasked
     /// The health that a node wrote while it was cut off is merged like any other write.
     case returningNodeTrusted

@@ -130,12 +130,12 @@ struct ClusterLedger {
         if change.kind == .expiry, let previous = change.previous {
             guard let finished = made[version.dot]?.ended else {
                 throw violation(
-                    .expiry, now, "n\(node) took an expiry of \(name(key)) that nobody made: \(version.brief)")
+                    .expiry, now, "n\(node) took an expiry of \(name(key)) that no node made: \(version.brief)")
             }
             if previous.version.hlc > finished.hlc {
                 throw violation(
                     .expiry, now,
-                    "an expiry of \(name(key)), made for \(finished.brief), ended the later "
+                    "an expiry of \(name(key)), made for \(finished.brief), removed the later "
                         + "\(previous.version.brief) at n\(node)"
                 )
             }

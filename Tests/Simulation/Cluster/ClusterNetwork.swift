@@ -96,7 +96,7 @@ extension ClusterWorld {
         }
         figures.packets += 1
         figures.packetBytes += bytes.count
-        if bytes.count > 1_400 { fail(.bounds, "n\(node.number) made a packet of \(bytes.count) octets") }
+        if bytes.count > 1_400 { fail(.bounds, "n\(node.number) made a packet of \(bytes.count) bytes") }
         guard let target = numbers[packet.address] else { return }
         let copies = happens(network.duplicatePercent) ? 2 : 1
         for _ in 0..<copies where !happens(network.lossPercent) {

@@ -76,7 +76,7 @@ extension ClusterWorld {
         guard case .want(let want)? = try? Frame(decoding: bytes).body,
             let context = CausalContext(checking: want.context, limits: limits)
         else {
-            return fail(.bounds, "a question for a session cannot be read")
+            return fail(.bounds, "a session request cannot be decoded")
         }
         node.setClock(now)
         pulls[id]?.source = process.registry.openSync(to: context, isRepair: pull.isRepair)

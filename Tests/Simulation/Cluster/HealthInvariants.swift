@@ -10,7 +10,7 @@ extension ClusterWorld {
     /// Interval × fall + timeout + 1 s. The simulated nodes also need a round for each of the four steps.
     private static let detectionTime = 3_500_000 + 4 * healthInterval
 
-    /// The limit after any sequence of faults: a check may be taken over, handed on and confirmed, its writes may be
+    /// The limit after any sequence of faults: a check may be taken over, transferred and confirmed, its writes may be
     /// held back, and in a larger cluster every node needs its turn to try the backend.
     var recoveryTime: Int64 {
         let turns = nodes.count > 4 ? Int64(nodes.count + 1) / 3 + 1 : 0

@@ -132,8 +132,8 @@ extension ClusterWorld {
                     guard absent > bound + client.interval, !isLostToSkew(key, of: client, process) else { continue }
                     fail(
                         .absence,
-                        "\(client.name) renews since \(client.steadySince / 1_000) ms, all is well since "
-                            + "\(calm / 1_000) ms, and n\(node.number) does not answer with it; it is home "
+                        "\(client.name) renews since \(client.steadySince / 1_000) ms, no fault since "
+                            + "\(calm / 1_000) ms, and n\(node.number) does not resolve it; its owner is "
                             + (ownerNode(of: key, process) ?? "gone"))
                 }
             }
@@ -156,7 +156,7 @@ extension ClusterWorld {
             fail(
                 .absence,
                 "\(client.name) renews at n\(client.stickNode) alone since \(client.stickSince / 1_000) ms, last "
-                    + "\(client.lastAck / 1_000) ms, which does not answer with it; it is home "
+                    + "\(client.lastAck / 1_000) ms, which does not resolve it; its owner is "
                     + (ownerNode(of: key, process) ?? "gone"))
         }
     }
@@ -238,7 +238,7 @@ extension ClusterWorld {
                 }
                 fail(
                     .staleness,
-                    "\(client.name) stopped at \(client.offSince / 1_000) ms, all is well since \(since / 1_000) ms, "
+                    "\(client.name) stopped at \(client.offSince / 1_000) ms, no fault since \(since / 1_000) ms, "
                         + "and n\(node.number) still answers; its home is \(ownerNode(of: key, process) ?? "none")")
             }
         }
@@ -299,15 +299,16 @@ extension ClusterWorld {
 
     private func checkBounds(_ node: ClusterNode, _ process: ClusterProcess) {
         let queued = process.replicator.queued
-        if queued.bytes > scenario.queue { fail(.bounds, "n\(node.number) queues \(queued.bytes) octets") }
+        if queued.bytes > scenario.queue { fail(.bounds, "n\(node.number) queues \(queued.bytes) bytes") }
         let counts = process.registry.counts()
         if counts.tombstoneBytes > limits.tombstoneBytes || counts.origins > limits.maxOrigins {
             fail(
-                .bounds, "n\(node.number) holds \(counts.tombstoneBytes) octets of removals, \(counts.origins) origins")
+                .bounds, "n\(node.number) holds \(counts.tombstoneBytes) bytes of tombstones, \(counts.origins) origins"
+            )
         }
         let queues = process.member.core.queues
         if queues.bytes > 4_194_304 || queues.userBytes > 8_388_608 {
-            fail(.bounds, "the membership of n\(node.number) queues \(queues.bytes + queues.userBytes) octets")
+            fail(.bounds, "the membership of n\(node.number) queues \(queues.bytes + queues.userBytes) bytes")
         }
         figures.maxQueued = max(figures.maxQueued, queued.bytes)
         let context = process.registry.context()
@@ -338,7 +339,7 @@ extension ClusterWorld {
         if covered < min(isTried ? 1 : 2, process.peers.count) {
             fail(
                 .readiness,
-                "n\(node.number) is ready and has what \(covered) of \(process.peers.count) others had when it asked"
+                "n\(node.number) is ready but has the data of only \(covered) of \(process.peers.count) peers"
             )
         }
     }
@@ -394,7 +395,7 @@ extension ClusterWorld {
         }
         guard let shown else { return }
         guard let made = ledger.made[shown.version.dot] else {
-            return fail(.lastWriter, "\(name) is \(shown.version.brief), which nobody made")
+            return fail(.lastWriter, "\(name) is \(shown.version.brief), which no node made")
         }
         if shown.value.map(Self.text) != made.value.map(Self.text) {
             fail(.lastWriter, "\(name) shows another value than was written with \(shown.version.brief)")
@@ -420,7 +421,7 @@ extension ClusterWorld {
                     let isSteady =
                         client.steadySince < scenario.calmAt * 1_000 && now - client.lastAck < client.interval
                     if client.isOn, isSteady, !isThere, !isLostToSkew(key, of: client, process) {
-                        fail(.absence, "\(client.name) renews and is not there at n\(node.number) in the end")
+                        fail(.absence, "\(client.name) renews but is missing at n\(node.number) after the run")
                     }
                     if !client.isOn, isThere, !mayStay(key) {
                         fail(.staleness, "\(client.name) has stopped and is there at n\(node.number) in the end")

@@ -55,7 +55,7 @@ struct WriteHistory {
     }
 
     /// Whether every put after a forgotten delete may have only repeated an earlier one, which needs no new version if
-    /// the entry has a lease. Without the time of the delete, no node can tell that such a put came later.
+    /// the entry has a lease. Without the time of the delete, no node can detect that such a put came later.
     private var mayLoseToForgottenDelete: Bool {
         guard let delete = writes.lastIndex(where: \.isForgettable) else { return false }
         return writes[(delete + 1)...].allSatisfy { put in
