@@ -92,10 +92,10 @@ struct TokenCacheTests {
     func base64URL() {
         var random = SeededRandom(test: "base64url")
         for _ in 0..<200 {
-            let octets = random.octets(upTo: 20)
-            let text = Base64URL.encode(octets)
-            #expect(Base64URL.decode(text.utf8) == octets)
-            for more in ["=", "A", "\n", " "] where more != "A" || octets.count % 3 == 0 {
+            let bytes = random.bytes(upTo: 20)
+            let text = Base64URL.encode(bytes)
+            #expect(Base64URL.decode(text.utf8) == bytes)
+            for more in ["=", "A", "\n", " "] where more != "A" || bytes.count % 3 == 0 {
                 #expect(Base64URL.decode((text + more).utf8) == nil)
             }
         }

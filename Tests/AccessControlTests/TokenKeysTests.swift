@@ -144,8 +144,8 @@ struct TokenKeysTests {
         let expiry = 1_300_819_380.0
         let finished = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry) }
         #expect(finished == .expired(0))
-        let nobody = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry - 1) }
-        #expect(nobody == .claim("namespace", expected: "a non-empty string"))
+        let missingClaim = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry - 1) }
+        #expect(missingClaim == .claim("namespace", expected: "a non-empty string"))
         // RFC 7519 §6.1: the same claims, unsigned.
         let unsigned = #expect(throws: TokenError.self) {
             try keys.claims(of: "eyJhbGciOiJub25lIn0.\(Self.body).", at: expiry - 1)

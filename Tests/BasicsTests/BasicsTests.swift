@@ -10,8 +10,8 @@ struct BasicsTests {
             ("", "", true), ("a", "", true), ("", "a", false), ("aab", "ab", true), ("aab", "aab", true),
             ("aab", "aaab", false), ("aab", "ba", false), ("x\"y\":1", "\"y\":", true),
         ] as [(String, String, Bool)])
-    func search(octets: String, text: String, isThere: Bool) {
-        #expect(Array(octets.utf8).contains(text: text) == isThere)
+    func search(bytes: String, text: String, isFound: Bool) {
+        #expect(Array(bytes.utf8).contains(text: text) == isFound)
     }
 
     // MARK: Hashes and random numbers
@@ -25,7 +25,7 @@ struct BasicsTests {
     func fnv1a(text: String, hash: UInt64) {
         #expect(FNV1a(text.utf8).value == hash)
         var parts = FNV1a()
-        for octet in text.utf8 { parts.add(octet) }
+        for byte in text.utf8 { parts.add(byte) }
         #expect(parts.value == hash)
     }
 
@@ -56,8 +56,8 @@ struct BasicsTests {
             let number: UInt64 = 0x8877_6655_4433_2211 >> bits
             var hash = FNV1a()
             hash.add(number: number)
-            let octets = stride(from: 0 as UInt64, to: 64, by: 8).map { UInt8(truncatingIfNeeded: number >> $0) }
-            #expect(hash.value == FNV1a(octets).value)
+            let bytes = stride(from: 0 as UInt64, to: 64, by: 8).map { UInt8(truncatingIfNeeded: number >> $0) }
+            #expect(hash.value == FNV1a(bytes).value)
         }
     }
 
@@ -77,32 +77,34 @@ struct BasicsTests {
 
     @Test("Hex encoding round-trips")
     func hex() {
-        let octets: [UInt8] = [0x00, 0x0f, 0x10, 0x9a, 0xbc, 0xff]
-        #expect(HexText.lower(octets) == "000f109abcff")
-        #expect(HexText.upper(octets) == "000F109ABCFF")
+        let bytes: [UInt8] = [0x00, 0x0f, 0x10, 0x9a, 0xbc, 0xff]
+        #expect(HexText.lower(bytes) == "000f109abcff")
+        #expect(HexText.upper(bytes) == "000F109ABCFF")
         for text in ["000f109abcff", "000F109ABCFF", "000f109AbCfF"] {
-            #expect(HexText.decode(Array(text.utf8)) == octets)
+            #expect(HexText.decode(Array(text.utf8)) == bytes)
         }
         for text in ["0", "0g", "g0", " 0", "0x"] { #expect(HexText.decode(Array(text.utf8)) == nil, "\(text)") }
         let digits = (0...255 as ClosedRange<UInt8>).filter { HexText.value($0) != nil }
         #expect(String(decoding: digits, as: UTF8.self) == "0123456789ABCDEFabcdef")
-        for octet in 0..<16 as Range<UInt8> {
+        for nibble in 0..<16 as Range<UInt8> {
             #expect(
-                HexText.value(HexText.lowerDigit(octet)) == octet && HexText.value(HexText.upperDigit(octet)) == octet)
+                HexText.value(HexText.lowerDigit(nibble)) == nibble
+                    && HexText.value(HexText.upperDigit(nibble)) == nibble)
         }
     }
 
-    private struct Malformed: Error, Equatable { var place: Int }
+    private struct Malformed: Error, Equatable { var offset: Int }
 
     @Test("Percent-encoding round-trips")
     func percent() throws {
-        let octets = Array(0...255 as ClosedRange<UInt8>)
-        let text = PercentText.encode(octets, where: PercentText.isUnreserved)
+        let bytes = Array(0...255 as ClosedRange<UInt8>)
+        let text = PercentText.encode(bytes, where: PercentText.isUnreserved)
         let plain = "-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~"
-        #expect(String(decoding: octets.filter(PercentText.isUnreserved), as: UTF8.self) == plain)
+        #expect(String(decoding: bytes.filter(PercentText.isUnreserved), as: UTF8.self) == plain)
         #expect(text.count == plain.utf8.count + 3 * (256 - plain.utf8.count))
-        let decoded = try PercentText.decode(text[...]) { (place) throws(Malformed) in throw Malformed(place: place) }
-        #expect(decoded == octets)
+        let decoded = try PercentText.decode(text[...]) { (offset) throws(Malformed) in throw Malformed(offset: offset)
+        }
+        #expect(decoded == bytes)
     }
 
     @Test(
@@ -114,9 +116,9 @@ struct BasicsTests {
     func escapes(text: String, decoded: String, malformed: Int?) {
         // Use a slice whose start index is not zero.
         let slice = Array("%41\(text)".utf8)[3...]
-        var places: [Int] = []
-        let octets = PercentText.decode(slice, plusIsSpace: true) { places.append($0 - 3) }
-        #expect(String(decoding: octets, as: UTF8.self) == decoded)
-        #expect(places.first == malformed)
+        var offsets: [Int] = []
+        let bytes = PercentText.decode(slice, plusIsSpace: true) { offsets.append($0 - 3) }
+        #expect(String(decoding: bytes, as: UTF8.self) == decoded)
+        #expect(offsets.first == malformed)
     }
 }

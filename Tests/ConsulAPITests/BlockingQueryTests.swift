@@ -85,11 +85,11 @@ struct BlockingQueryTests {
             #expect(!wokeEarly, "an unrelated change woke the blocking query")
             let response = await fixture.send(`case`.change.method, `case`.change.target, `case`.change.body)
             #expect(response.status == .ok, "\(response.text)")
-            let news = await waiting
-            let next = try #require(news.headers[.consulIndex].flatMap { Int64($0) })
+            let update = await waiting
+            let next = try #require(update.headers[.consulIndex].flatMap { Int64($0) })
             #expect(next > index)
             let now = await fixture.send(.get, `case`.target)
-            #expect(news.bytes == now.bytes)
+            #expect(update.bytes == now.bytes)
             #expect(now.headers[.consulIndex] == "\(next)", "it would wake once more")
         }
     }

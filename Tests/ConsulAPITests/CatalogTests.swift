@@ -99,13 +99,13 @@ struct CatalogTests {
             try await fixture.put(
                 "/v1/catalog/register", #"{"Node":"\#(node)","Address":"10.1.0.1","Service":{"Service":"web"}}"#)
         }
-        for (path, place) in [
+        for (path, field) in [
             ("health/service/web", "Node Node"), ("catalog/service/web", "Node"), ("catalog/nodes", "Node"),
         ] {
             let index = try await fixture.index("/v1/\(path)")
             let list = try await fixture.json("/v1/\(path)?near=\(near)")
-            #expect((0..<4).compactMap { list.at("\($0) \(place)")?.stringValue }.joined(separator: " ") == order)
-            #expect(try await fixture.index("/v1/\(path)?near=\(near)") == index, "the order is no news")
+            #expect((0..<4).compactMap { list.at("\($0) \(field)")?.stringValue }.joined(separator: " ") == order)
+            #expect(try await fixture.index("/v1/\(path)?near=\(near)") == index, "sorting does not change the index")
         }
     }
 

@@ -51,9 +51,9 @@ struct AESGCMTests {
     /// The same context alternates between sealing and opening.
     @Test("The NIST vectors pass repeatedly with one cipher instance", arguments: vectors)
     func knownTexts(key: String, nonce: String, text: String, data: String, sealed: String) throws {
-        let cipher = try AESGCM(key: SecretBytes(try octets(hex: key)))
-        let (nonce, text, data) = (try octets(hex: nonce), try octets(hex: text), try octets(hex: data))
-        let expected = try octets(hex: sealed)
+        let cipher = try AESGCM(key: SecretBytes(try bytes(hex: key)))
+        let (nonce, text, data) = (try bytes(hex: nonce), try bytes(hex: text), try bytes(hex: data))
+        let expected = try bytes(hex: sealed)
         for _ in 0..<3 {
             #expect(try cipher.seal(text, nonce: nonce, authenticating: data) == expected)
             #expect(try cipher.open(expected[...], nonce: nonce, authenticating: data) == text)

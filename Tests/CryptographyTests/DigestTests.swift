@@ -31,7 +31,7 @@ struct DigestTests {
         #expect(hex(function.digest(Array(text.utf8))) == digest)
         #expect(digest.count == 2 * function.digestByteCount)
         var hash = RunningHash(function)
-        for octet in text.utf8 { hash.append([octet]) }
+        for byte in text.utf8 { hash.append([byte]) }
         hash.append([])
         #expect(hex(hash.digest()) == digest)
     }
@@ -61,8 +61,8 @@ struct DigestTests {
             ),
         ] as [(HashFunction, String, String, String)])
     func authenticationCodes(function: HashFunction, key: String, message: String, code: String) throws {
-        let key = SecretBytes(try octets(hex: key))
-        #expect(hex(function.authenticationCode(of: try octets(hex: message), key: key).bytes) == code)
+        let key = SecretBytes(try bytes(hex: key))
+        #expect(hex(function.authenticationCode(of: try bytes(hex: message), key: key).bytes) == code)
     }
 
     /// RFC 5869, cases 1 to 3.
@@ -89,7 +89,7 @@ struct DigestTests {
             ),
         ])
     func keys(secret: String, salt: String, info: String, extracted: String, key: String) throws {
-        let (secret, salt, info) = (SecretBytes(try octets(hex: secret)), try octets(hex: salt), try octets(hex: info))
+        let (secret, salt, info) = (SecretBytes(try bytes(hex: secret)), try bytes(hex: salt), try bytes(hex: info))
         let pseudorandom = try HKDF().extract(secret, salt: salt)
         #expect(hex(pseudorandom.bytes) == extracted)
         let count = key.count / 2

@@ -9,7 +9,7 @@ import Testing
 /// The response cache: one block for single-instance names, and an overall memory limit.
 @Suite struct AnswerMemoryTests {
     /// Returns a response in wire format. Passing `notes` forces the general composing path.
-    private static func octets(
+    private static func wireResponse(
         _ server: ViewHarness, _ name: String, _ type: RRType, edns: Int?, tcp: Bool, notes: AnswerNotes? = nil
     ) throws -> [UInt8] {
         var query: [UInt8] = [0x12, 0x34, 1, 0x10, 0, 1, 0, 0, 0, 0, 0, edns == nil ? 0 : 1]
@@ -24,7 +24,7 @@ import Testing
         return outcome.bytes
     }
 
-    private struct Question: Hashable {
+    private struct Query: Hashable {
         var name: String
         var type: RRType
         var edns: Int?
@@ -40,7 +40,7 @@ import Testing
         "A sole registration's response is byte-identical to the one composed from records", arguments: [false, true])
     func sole(isOver: Bool) throws {
         let server = try ViewHarness()
-        var questions: [Question] = []
+        var queries: [Query] = []
         for (number, value) in Self.values.enumerated() {
             for length in [1, 8, 15, 16, 17, 40, 63] {
                 // The longest names exceed 200 bytes, so some responses don't fit in 512.
@@ -51,7 +51,7 @@ import Testing
                     leaseSeconds: value.seconds)
                 let name = labels.joined(separator: ".") + ".S\(number).skydns.local"
                 for type in [RRType.a, .srv] {
-                    for edns in [nil, 512, 1232] { questions.append(.init(name: name, type: type, edns: edns)) }
+                    for edns in [nil, 512, 1232] { queries.append(.init(name: name, type: type, edns: edns)) }
                 }
             }
         }
@@ -62,16 +62,16 @@ import Testing
         } else {
             server.time.advance(7_000)
         }
-        let found = try questions.map { try Self.octets(server, $0.name, $0.type, edns: $0.edns, tcp: false) }
+        let found = try queries.map { try Self.wireResponse(server, $0.name, $0.type, edns: $0.edns, tcp: false) }
         #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
-        for (question, octets) in zip(questions, found) {
+        for (query, response) in zip(queries, found) {
             // This caches a record-based response, which takes precedence from now on.
-            let folded = try DomainName(question.name).folded.wire
+            let folded = try DomainName(query.name).folded.wire
             let notes = AnswerNotes(
                 folded, domains: server.view.domains, derivedNames: server.view.names.derivedNames, tenant: 0)
-            _ = try Self.octets(server, question.name, question.type, edns: question.edns, tcp: true, notes: notes)
-            let records = try Self.octets(server, question.name, question.type, edns: question.edns, tcp: false)
-            #expect(octets == records, "\(question)")
+            _ = try Self.wireResponse(server, query.name, query.type, edns: query.edns, tcp: true, notes: notes)
+            let records = try Self.wireResponse(server, query.name, query.type, edns: query.edns, tcp: false)
+            #expect(response == records, "\(query)")
         }
     }
 

@@ -111,14 +111,14 @@ import Testing
     @Test func addressesOfExternalHostsAreResolved() throws {
         let server = try ViewHarness { $0.forwards = true }
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
-        var asked: Set<RRType> = []
+        var queriedTypes: Set<RRType> = []
         let answer = try server.sendQuery("elb.skydns.local", .any) { question in
-            asked.insert(question.type)
+            queriedTypes.insert(question.type)
             guard question.type == .a else { return ExternalAnswer(rcode: .noError) }
             return ExternalAnswer(
                 rcode: .noError, records: [.init(owner: question.name, type: .a, ttl: 60, rdata: [192, 0, 2, 1])])
         }
         #expect(answer.texts == ["elb.skydns.local. CNAME lb.example.test.", "lb.example.test. A 192.0.2.1"])
-        #expect(asked == [.a, .aaaa])
+        #expect(queriedTypes == [.a, .aaaa])
     }
 }

@@ -25,20 +25,20 @@ import Testing
     /// Queries changing names and a stable one, using its own engine.
     private static func sendQuery(_ server: ViewHarness, until done: Flag) throws -> Int {
         let reader = try server.anotherReader()
-        var questions = 0
+        var queryCount = 0
         while !done.isSet {
-            let churning = try reader.sendQuery("s\(questions % 50).skydns.local", .a)
+            let churning = try reader.sendQuery("s\(queryCount % 50).skydns.local", .a)
             #expect(churning.rcode == .noError || churning.rcode == .nxDomain)
             #expect(churning.answers.allSatisfy { $0.rdata.first == 10 })
             let zone = try reader.sendQuery("ns.z.test", .a)
             #expect(zone.answers.allSatisfy { $0.rdata.first == 10 })
-            let asked = try reader.sendQuery("_s\(questions % 50)._tcp.skydns.local", .a)
-            #expect(asked.answers.allSatisfy { $0.rdata.first == 10 })
+            let underscored = try reader.sendQuery("_s\(queryCount % 50)._tcp.skydns.local", .a)
+            #expect(underscored.answers.allSatisfy { $0.rdata.first == 10 })
             let stable = try reader.sendQuery("stable.skydns.local", .srv)
             #expect(stable.texts == ["stable.skydns.local. SRV 10 100 80 s.stable.skydns.local."])
-            questions += 4
+            queryCount += 4
         }
-        return questions
+        return queryCount
     }
 
     private final class Flag: Sendable {
@@ -98,13 +98,13 @@ import Testing
                 continuation.yield(
                     Result {
                         let reader = try server.anotherReader()
-                        var questions = 0
-                        while !done.isSet || questions == 0 {
+                        var queryCount = 0
+                        while !done.isSet || queryCount == 0 {
                             // A concurrent response may mix old and new addresses.
                             #expect(try !reader.sendQuery(name, .a, tcp: true).answers.isEmpty)
-                            questions += 1
+                            queryCount += 1
                         }
-                        return questions
+                        return queryCount
                     })
             }
         }
@@ -160,16 +160,16 @@ import Testing
     /// Queries names and wildcards while they are bulk-loaded and removed.
     private static func queryAny(_ server: ViewHarness, until done: Flag) throws -> Int {
         let reader = try server.anotherReader()
-        var questions = 0
+        var queryCount = 0
         while !done.isSet {
-            let service = ["web", "blue-sky", "s\(questions % 900)", "any", "*"][questions % 5]
-            let name = [service, "any.\(service)", "i\(questions % 9_000).\(service)"][questions % 3]
-            let answer = try reader.sendQuery("\(name).skydns.local", questions % 2 == 0 ? .a : .srv, tcp: true)
+            let service = ["web", "blue-sky", "s\(queryCount % 900)", "any", "*"][queryCount % 5]
+            let name = [service, "any.\(service)", "i\(queryCount % 9_000).\(service)"][queryCount % 3]
+            let answer = try reader.sendQuery("\(name).skydns.local", queryCount % 2 == 0 ? .a : .srv, tcp: true)
             #expect(answer.rcode == .noError || answer.rcode == .nxDomain)
             #expect((answer.answers + answer.additionals).allSatisfy { $0.type != .a || $0.rdata.first == 10 })
-            questions += 1
+            queryCount += 1
         }
-        return questions
+        return queryCount
     }
 
     @Test("Readers see consistent responses while the view is bulk-loaded and emptied")

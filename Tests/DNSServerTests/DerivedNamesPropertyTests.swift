@@ -33,7 +33,7 @@ import Testing
     private static let services = ["web-api", "web.api", "web/api", "web_api", "Web-Api", "東京", "xn--1lqs71d"]
     private static let folders = ["web-api", "web_api", "web:api"]
     private static let ids = ["a-1", "a:1", "a_1", "a.1", "-"]
-    private static let asked = ["web-api", "web_api", "xn--1lqs71d"]
+    private static let queriedServices = ["web-api", "web_api", "xn--1lqs71d"]
 
     /// Returns the valid address sets for a name: all exact matches, or else those of one DNS label match, or else of
     /// one host name match.
@@ -60,7 +60,7 @@ import Testing
         let server = try ViewHarness()
         var known: [Known] = []
         var number: UInt32 = 0
-        let names = Self.asked.flatMap { service in [[service]] + ["a-1", "a_1"].map { [$0, service] } }
+        let names = Self.queriedServices.flatMap { service in [[service]] + ["a-1", "a_1"].map { [$0, service] } }
         for step in 0..<150 {
             if known.count > 8, random.oneIn(2) {
                 try known.remove(at: random.below(known.count)).remove(from: server)

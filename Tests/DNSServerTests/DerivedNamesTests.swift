@@ -27,8 +27,8 @@ import Testing
             let target = String(data.split(separator: " ").last?.dropLast() ?? "")
             #expect(isHostName(target), "\(name): \(target)", sourceLocation: source)
             let found = try server.sendQuery(target, .a).answers.map(\.rdata)
-            let told = answer.additionals.filter { $0.owner.description == target + "." }.map(\.rdata)
-            #expect(found.count == 1 && (type == .ptr || found == told), "\(target)", sourceLocation: source)
+            let additionals = answer.additionals.filter { $0.owner.description == target + "." }.map(\.rdata)
+            #expect(found.count == 1 && (type == .ptr || found == additionals), "\(target)", sourceLocation: source)
             return target
         }
     }
@@ -201,23 +201,23 @@ import Testing
     @Test func theNamesOfARegistrationAreReported() throws {
         let server = try ViewHarness()
         let names = ServedNames(server.view)
-        func told(_ id: String) throws -> [String] {
+        func dnsNames(_ id: String) throws -> [String] {
             names.of(try #require(server.registry.entry(namespace: .default, id: id)))
         }
         try server.register("web.api", "x", host: .ipv4(1), tags: ["v1"])
         #expect(
-            try told("x") == ["web-api", "x.web-api", "web-api.v1", "x.web-api.v1"].map { $0 + ".skydns.local" })
+            try dnsNames("x") == ["web-api", "x.web-api", "web-api.v1", "x.web-api.v1"].map { $0 + ".skydns.local" })
         #expect(names.of(service: "web.api") == ["web-api.skydns.local"])
         try server.register("web-api", "y", host: .ipv4(2))
-        #expect(try told("y") == ["web-api.skydns.local", "y.web-api.skydns.local"])
-        let others = try told("x")
+        #expect(try dnsNames("y") == ["web-api.skydns.local", "y.web-api.skydns.local"])
+        let others = try dnsNames("x")
         #expect(!others.contains("web-api.skydns.local"))
         for name in others {
             #expect(try server.sendQuery(name, .a).answers.map(\.rdata) == [[0, 0, 0, 1]], "\(name)")
         }
         try server.register("down", "z", host: .ipv4(3), status: "STARTING")
         try server.register("nowhere", "n", host: .none)
-        #expect(try told("z") == [] && told("n") == [])
+        #expect(try dnsNames("z") == [] && dnsNames("n") == [])
         try server.put("/skydns/local/skydns/hello/node:1", #"{"host":"10.0.0.1"}"#)
         let key = try #require(server.registry.instances(namespace: .default, service: "hello").first)
         #expect(names.of(key) == ["hello", "node:1.hello", "node-1.hello"].map { $0 + ".skydns.local" })

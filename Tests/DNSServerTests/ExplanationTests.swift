@@ -113,11 +113,13 @@ struct ExplanationTests {
             ("none.guarded.test", open, .refused, 0), ("1.0.0.10.in-addr.arpa", guarded, .noError, 1),
         ] {
             let type: RRType = name.hasSuffix("arpa") ? .ptr : .a
-            let told = try await explain(server, name, type, for: namespace)
-            #expect(told.message.rcode == rcode, "\(name) for \(namespace)")
-            #expect(told.reasons.compactMap(\.entry).count == entries, "\(name) for \(namespace): \(told.reasons)")
-            #expect(told.reasons.allSatisfy { $0.entry.map { $0.namespace == namespace } ?? true })
-            #expect(!told.reasons.isEmpty)
+            let explanation = try await explain(server, name, type, for: namespace)
+            #expect(explanation.message.rcode == rcode, "\(name) for \(namespace)")
+            #expect(
+                explanation.reasons.compactMap(\.entry).count == entries,
+                "\(name) for \(namespace): \(explanation.reasons)")
+            #expect(explanation.reasons.allSatisfy { $0.entry.map { $0.namespace == namespace } ?? true })
+            #expect(!explanation.reasons.isEmpty)
         }
         let reasons = try await explain(server, "web.guarded.test", for: guarded).reasons
         #expect(reasons.contains { $0.subject == .access && $0.text.contains("10.0.0.0/8") })
@@ -145,11 +147,11 @@ struct ExplanationTests {
         for number in 0..<6000 {
             try server.register("many", "i\(number)", host: .ipv4(0x0a00_0000 + UInt32(number)))
         }
-        let told = try await explain(server, "many.skydns.local")
-        #expect(told.message.flags.contains(.truncated) && told.message.answers.count > 1000)
-        #expect(told.reasons.count < 120)
-        #expect(told.reasons.contains { $0.subject == .part && $0.text.contains("6000 instances") })
-        #expect(told.reasons.contains { $0.text.contains("more instances are included") })
+        let explanation = try await explain(server, "many.skydns.local")
+        #expect(explanation.message.flags.contains(.truncated) && explanation.message.answers.count > 1000)
+        #expect(explanation.reasons.count < 120)
+        #expect(explanation.reasons.contains { $0.subject == .part && $0.text.contains("6000 instances") })
+        #expect(explanation.reasons.contains { $0.text.contains("more instances are included") })
     }
 
     @Test("External names are forwarded only for callers that are allowed recursion")
@@ -162,9 +164,11 @@ struct ExplanationTests {
             ([192, 0, 2, 1], networks, .refused, "Your address, 192.0.2.1/32,"),
             ([], networks, .refused, "Only clients in 10.0.0.0/8"), ([10, 1, 2, 3], [], .refused, "No client may"),
         ] {
-            let told = try await explain(server, "www.elsewhere.test", from: client, allowed: allowed)
-            #expect(told.message.rcode == rcode, "\(client)")
-            #expect(told.reasons.contains { $0.subject == .access && $0.text.contains(why) }, "\(told.reasons)")
+            let explanation = try await explain(server, "www.elsewhere.test", from: client, allowed: allowed)
+            #expect(explanation.message.rcode == rcode, "\(client)")
+            #expect(
+                explanation.reasons.contains { $0.subject == .access && $0.text.contains(why) },
+                "\(explanation.reasons)")
         }
         // Local names need no recursion.
         #expect(try await explain(server, "none.skydns.local", from: [192, 0, 2, 1]).message.rcode == .nxDomain)
@@ -191,8 +195,8 @@ struct ExplanationTests {
     func notReady() async throws {
         let server = try ViewHarness()
         server.view.setHasContent(false)
-        let told = try await explain(server, "web.skydns.local")
-        #expect(told.message.rcode == .servFail && told.source == .none)
-        #expect(told.reasons.contains { $0.text.contains("has not finished loading") })
+        let explanation = try await explain(server, "web.skydns.local")
+        #expect(explanation.message.rcode == .servFail && explanation.source == .none)
+        #expect(explanation.reasons.contains { $0.text.contains("has not finished loading") })
     }
 }

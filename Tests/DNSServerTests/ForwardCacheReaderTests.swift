@@ -39,7 +39,7 @@ import Testing
             engine.value.enter(now: clock.now, unixSeconds: 0)
             defer { engine.value.leave() }
             let client = IPAddress(octets: [127, 0, 0, 1])
-            let outcome = engine.answer(try query.octets, transport: .udp, client: client)
+            let outcome = engine.answer(try query.bytes, transport: .udp, client: client)
             return outcome.bytes.isEmpty ? nil : outcome.bytes
         }
     }
@@ -47,7 +47,7 @@ import Testing
     private static let plain = ClientQuery("www.example.org").with { $0.limit = 512 }
     private static let modern = ClientQuery("www.example.org").with { $0.edns = EDNS(payloadSize: 1232) }
 
-    private static let questions = [
+    private static let queries = [
         plain, modern, plain.with { $0.name = "wWw.eXample.ORG" }, plain.with { $0.flags = [] },
         plain.with { $0.flags = .checkingDisabled }, modern.with { $0.id = 7 },
         modern.with { $0.edns = EDNS(payloadSize: 1232, dnssecOK: true) },
@@ -77,12 +77,12 @@ import Testing
             let clock = VirtualClock()
             let forwarder = forwarder(to: [upstream.address], clock: clock)
             let thread = try DNSThread(forwarder, clock)
-            for question in Self.questions {
-                _ = try await forwarder.sendQuery(question)
+            for query in Self.queries {
+                _ = try await forwarder.sendQuery(query)
                 clock.advance(milliseconds: 1700)
-                let answer = try #require(try thread.answer(question))
-                let expected = forwarder.cachedAnswer(try question.request)
-                #expect(.message(answer) == expected, "\(Self.replies[number].name): \(question)")
+                let answer = try #require(try thread.answer(query))
+                let expected = forwarder.cachedAnswer(try query.request)
+                #expect(.message(answer) == expected, "\(Self.replies[number].name): \(query)")
             }
             #expect(thread.engine.value.counters.answered == 0)
         }
@@ -100,9 +100,9 @@ import Testing
             #expect(try thread.answer(Self.plain) == nil, "the response is not cached yet")
             let many = Self.modern.with { $0.name = "many.example.org" }
             let short = Self.modern.with { $0.name = "host" }
-            for question in [Self.plain, many, short] { try await forwarder.expectFirstAddress(question) }
-            for question in [Self.plain, many, short] { #expect(try thread.answer(question) != nil) }
-            #expect(try thread.answer(many.with { $0.edns = nil }) == nil, "it does not fit")
+            for query in [Self.plain, many, short] { try await forwarder.expectFirstAddress(query) }
+            for query in [Self.plain, many, short] { #expect(try thread.answer(query) != nil) }
+            #expect(try thread.answer(many.with { $0.edns = nil }) == nil, "the response is too large without EDNS")
             forwarder.sharedCache.ndots.store(2, ordering: .relaxed)
             #expect(try thread.answer(short) == nil, "single-label host names are not forwarded")
             forwarder.sharedCache.clients = []
@@ -127,7 +127,7 @@ import Testing
             let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.cacheSize = 2 }
             let thread = try DNSThread(forwarder, clock)
             let (a, b, c) = (ClientQuery("a.example"), ClientQuery("b.example"), ClientQuery("c.example"))
-            for question in [a, b] { try await forwarder.expectAddress(question) }
+            for query in [a, b] { try await forwarder.expectAddress(query) }
             #expect(try thread.answer(a) != nil)
             try await forwarder.expectAddress(c)
             #expect(try thread.answer(a) != nil)

@@ -63,19 +63,19 @@ import Testing
     }
 
     @Test(arguments: [
-        (sent: UInt32(0xffff_ffff), handed: UInt32(3600), queries: 1), (0x8000_0000, 3600, 1), (0x7fff_ffff, 3600, 1),
+        (sent: UInt32(0xffff_ffff), returned: UInt32(3600), queries: 1), (0x8000_0000, 3600, 1), (0x7fff_ffff, 3600, 1),
         (3601, 3600, 1), (5, 5, 1), (0, 0, 2),
     ])
-    func longTTLsAreCapped(_ row: (sent: UInt32, handed: UInt32, queries: Int)) async throws {
+    func longTTLsAreCapped(_ row: (sent: UInt32, returned: UInt32, queries: Int)) async throws {
         try await ScriptedUpstream.run { saw in
             // Patch the TTL, which precedes RDLENGTH and the address.
             var packet = saw.message.reply([record("www.example.org", .a, ttl: 0, "192.0.2.1")], edns: nil)
             let at = packet.count - 10
-            for place in 0..<4 { packet[at + place] = UInt8(truncatingIfNeeded: row.sent >> (24 - 8 * place)) }
+            for index in 0..<4 { packet[at + index] = UInt8(truncatingIfNeeded: row.sent >> (24 - 8 * index)) }
             return [packet]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
-            for _ in 0..<2 { try await forwarder.expectTTLs(Self.client, [row.handed]) }
+            for _ in 0..<2 { try await forwarder.expectTTLs(Self.client, [row.returned]) }
             #expect(upstream.count == row.queries)
         }
     }

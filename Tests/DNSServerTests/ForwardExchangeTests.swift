@@ -145,7 +145,7 @@ import Testing
                 }
             }
             let forwarder = forwarder(to: [upstream.address], random: random)
-            for place in 0..<50 { _ = try await forwarder.sendQuery(ClientQuery("n\(place).example.org")) }
+            for index in 0..<50 { _ = try await forwarder.sendQuery(ClientQuery("n\(index).example.org")) }
             let ids = upstream.seen.map(\.message.id)
             #expect(ids == (1...50).map { UInt16($0) * 0x101 })
             #expect(Set(upstream.seen.map(\.port)).count > 40)

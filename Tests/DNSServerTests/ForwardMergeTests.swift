@@ -13,12 +13,12 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
             try await withThrowingTaskGroup(of: Void.self) { group in
-                for place in 0..<50 {
-                    let name = place.isMultiple(of: 2) ? "www.example.org" : "wWw.EXAMPLE.org"
-                    let query = ClientQuery(name).with { $0.id = UInt16(place) }
+                for index in 0..<50 {
+                    let name = index.isMultiple(of: 2) ? "www.example.org" : "wWw.EXAMPLE.org"
+                    let query = ClientQuery(name).with { $0.id = UInt16(index) }
                     group.addTask {
                         let answer = try await forwarder.sendQuery(query)
-                        #expect(answer.id == UInt16(place))
+                        #expect(answer.id == UInt16(index))
                         #expect("\(answer.questions[0].name)" == name + ".")
                         #expect(answer.addresses == ["192.0.2.1"])
                     }

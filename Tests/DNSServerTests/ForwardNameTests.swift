@@ -17,7 +17,7 @@ import Testing
         ("local", .ns, .noError, 1), (".", .dnskey, .noError, 1), (".", .a, .noError, 1),
         ("db.example", .a, .noError, 1),
     ])
-    func singleLabelAddressQueriesAreNotForwarded(_ name: String, _ type: RRType, _ rcode: RCODE, _ asked: Int)
+    func singleLabelAddressQueriesAreNotForwarded(_ name: String, _ type: RRType, _ rcode: RCODE, _ queryCount: Int)
         async throws
     {
         try await ScriptedUpstream.run(script: Self.nothing) { upstream in
@@ -26,7 +26,7 @@ import Testing
                 #expect(answer.rcode == rcode)
                 #expect(answer.answers == [])
                 #expect(answer.flags.contains(.recursionAvailable) && !answer.flags.contains(.authoritative))
-                #expect(upstream.count == asked)
+                #expect(upstream.count == queryCount)
             }
         }
     }
@@ -124,8 +124,8 @@ import Testing
         let elsewhere = try SocketAddress(ipAddress: "192.0.2.53", port: 53)
         // `cachedAnswer` sends no packets.
         switch forwarder(to: [elsewhere]).cachedAnswer(try ClientQuery(name, type).request) {
-        case .failure(let said, _): #expect(said == rcode)
-        case .message: Issue.record("nobody can have answered")
+        case .failure(let actual, _): #expect(actual == rcode)
+        case .message: Issue.record("got a response although no query was sent")
         case nil: #expect(rcode == nil)
         }
     }

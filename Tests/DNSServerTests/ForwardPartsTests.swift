@@ -20,7 +20,7 @@ import Testing
         let maxBytes = 400
         var cache = LRUAnswerCache<Int>(capacity: capacity, maxBytes: maxBytes)
         // Newest first.
-        var model: [(key: Int, value: Int, octets: Int)] = []
+        var model: [(key: Int, value: Int, size: Int)] = []
         var evictions = 0
         for step in 0..<20_000 {
             let key = random.below(14)
@@ -41,18 +41,18 @@ import Testing
                 #expect(cache.value(for: Self.key(key)) == expected.map { model[$0].value })
                 if let expected { model.insert(model.remove(at: expected), at: 0) }
             default:
-                let octets = 1 + random.below(60)
-                cache.insert(step, size: octets, for: Self.key(key))
+                let size = 1 + random.below(60)
+                cache.insert(step, size: size, for: Self.key(key))
                 model.removeAll { $0.key == key }
-                guard capacity > 0, octets <= maxBytes / 8 else { break }
-                while model.count >= capacity || model.reduce(octets, { $0 + $1.octets }) > maxBytes {
+                guard capacity > 0, size <= maxBytes / 8 else { break }
+                while model.count >= capacity || model.reduce(size, { $0 + $1.size }) > maxBytes {
                     model.removeLast()
                     evictions += 1
                 }
-                model.insert((key, step, octets), at: 0)
+                model.insert((key, step, size), at: 0)
             }
             #expect(cache.keysByUse == model.map { Self.key($0.key) }, "seed \(random.seed)")
-            #expect(cache.totalBytes == model.reduce(0) { $0 + $1.octets })
+            #expect(cache.totalBytes == model.reduce(0) { $0 + $1.size })
         }
         #expect(cache.count == model.count)
         #expect(cache.evictions == evictions)
@@ -160,18 +160,18 @@ import Testing
         ("[::ffff:10.0.0.5]:53", "0.0.0.0:53", false), ("[::ffff:127.0.0.1]:53", "127.0.0.1:53", false),
         ("[2001:db8::5]:53", "[2001:db8:0::5]:53", false), ("[::]:53", "[::1]:53", false),
     ])
-    func ownAddressesAreExcluded(_ upstream: String, _ listener: String, _ isKept: Bool) throws {
+    func ownAddressesAreExcluded(_ upstream: String, _ listener: String, _ isRetained: Bool) throws {
         let local = try ["10.0.0.5:0", "127.0.0.1:0", "[2001:db8::5]:0", "[::1]:0"].map(Self.address)
         let upstream = try Self.address(upstream)
         let retained = Forwarder.excluding([upstream], listeners: [try Self.address(listener)], localAddresses: local)
-        #expect(retained == (isKept ? [upstream] : []))
+        #expect(retained == (isRetained ? [upstream] : []))
     }
 
     @Test func addressesOfThisMachineAreFound() throws {
         let loopback = try Self.address("127.0.0.1:53")
         let others = try ["192.0.2.1:53", "127.0.0.1:54"].map(Self.address)
-        let kept = Forwarder.excluding([loopback] + others, listeners: [try Self.address("0.0.0.0:53")])
-        #expect(kept == others)
+        let remaining = Forwarder.excluding([loopback] + others, listeners: [try Self.address("0.0.0.0:53")])
+        #expect(remaining == others)
         for device in try System.enumerateDevices() {
             guard var own = device.address else { continue }
             own.port = 53
@@ -224,7 +224,7 @@ import Testing
         #expect(conf.nameservers.map(\.ipAddress) == ["192.0.2.9"])
     }
 
-    @Test func scopeIsKept() throws {
+    @Test func scopeIsPreserved() throws {
         let conf = ResolvConf.parse("nameserver fe80::1%lo\nnameserver [fe80::1%lo]:5353\nnameserver fe80::1\n")
         #expect(conf.ignored == [])
         #expect(conf.nameservers.map(\.ipAddress) == ["fe80::1", "fe80::1", "fe80::1"])
@@ -263,8 +263,8 @@ import Testing
             let reply = query.validate(packet, for: request, ttlLimits: .init(upper: 3600), preservesAA: true)
             guard case .answer(let answer) = reply else { continue }
             answers += 1
-            let handed = try? Message(reading: answer.message(for: request, age: .seconds(5)))
-            #expect(handed?.questions == [request.question], "seed \(random.seed): \(packet)")
+            let returned = try? Message(reading: answer.message(for: request, age: .seconds(5)))
+            #expect(returned?.questions == [request.question], "seed \(random.seed): \(packet)")
         }
         #expect(answers > 1000)
     }

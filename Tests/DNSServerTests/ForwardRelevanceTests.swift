@@ -14,10 +14,11 @@ import Testing
     }
 
     private static func relevant(
-        _ answers: [ResourceRecord], _ authorities: [ResourceRecord] = [], asked: RRType = .a, rcode: RCODE = .noError,
+        _ answers: [ResourceRecord], _ authorities: [ResourceRecord] = [], queryType: RRType = .a,
+        rcode: RCODE = .noError,
         dnssecOK: Bool = false
     ) throws -> RelevantRecords {
-        let question = Question(name: try DomainName("www.Example.org"), type: asked)
+        let question = Question(name: try DomainName("www.Example.org"), type: queryType)
         let empty = ResponseWriter(limit: 512, id: 1, question: question).finish()
         var message = try Message(reading: empty)
         message.answers = answers
@@ -46,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func chainIsKeptInItsOrder() throws {
+    @Test func chainOrderIsPreserved() throws {
         let chain = [
             record("b.example.net", .a, "192.0.2.1"), record("a.example.net", .cname, "B.example.net."),
             record("WWW.example.org", .cname, "a.Example.net."), record("b.example.net", .a, "192.0.2.2"),
@@ -67,9 +68,9 @@ import Testing
     }
 
     @Test(arguments: [1, 2, 3, 30]) func cnameLoopIsPassedOnAndNotCached(_ length: Int) async throws {
-        let loop = (0..<length).map { place in
-            let owner = place == 0 ? "www.example.org" : "n\(place).example.org"
-            let target = place == length - 1 ? "www.example.org." : "n\(place + 1).example.org."
+        let loop = (0..<length).map { index in
+            let owner = index == 0 ? "www.example.org" : "n\(index).example.org"
+            let target = index == length - 1 ? "www.example.org." : "n\(index + 1).example.org."
             return record(owner, .cname, target)
         }
         try await ScriptedUpstream.run {
@@ -85,8 +86,8 @@ import Testing
     }
 
     @Test func endlessChainIsCut() throws {
-        let chain = (0..<1000).map { place in
-            record(place == 0 ? "www.example.org" : "n\(place).example.org", .cname, "n\(place + 1).example.org.")
+        let chain = (0..<1000).map { index in
+            record(index == 0 ? "www.example.org" : "n\(index).example.org", .cname, "n\(index + 1).example.org.")
         }
         let relevant = try Self.relevant(chain + [record("n1000.example.org", .a, "192.0.2.1")])
         #expect(relevant.answers == Array(chain.prefix(33)))
@@ -97,7 +98,7 @@ import Testing
         let aliases = [
             record("www.example.org", .cname, "a.example.net."), record("a.example.net", .cname, "b.example."),
         ]
-        let relevant = try Self.relevant(aliases, asked: .cname)
+        let relevant = try Self.relevant(aliases, queryType: .cname)
         #expect(relevant.answers == [aliases[0]])
         #expect(relevant.kind == .data)
     }
@@ -177,9 +178,9 @@ import Testing
         let name = try DomainName("www.example.org")
         let question = Question(name: name, type: .txt)
         var writer = ResponseWriter(limit: 0xffff, id: 1, question: question)
-        for place in 0..<answers {
-            let text = [UInt8](repeating: 0x61, count: 10 + place % 90)
-            writer.append(.answer, owner: name, type: .txt, ttl: 500 + UInt32(place), rdata: RDATA.txt(text))
+        for index in 0..<answers {
+            let text = [UInt8](repeating: 0x61, count: 10 + index % 90)
+            writer.append(.answer, owner: name, type: .txt, ttl: 500 + UInt32(index), rdata: RDATA.txt(text))
         }
         for _ in 0..<authorities {
             writer.append(.authority, owner: try DomainName("example.org"), type: .soa, ttl: 300, rdata: soa(".").rdata)
@@ -198,12 +199,12 @@ import Testing
                 $0.limit = limit
                 $0.edns = hasEDNS ? EDNS() : nil
             }
-            let octets = whole.message(for: try query.request, age: .seconds(100))
-            #expect(octets.count <= limit)
-            let message = try Message(reading: octets)
+            let bytes = whole.message(for: try query.request, age: .seconds(100))
+            #expect(bytes.count <= limit)
+            let message = try Message(reading: bytes)
             #expect(message.flags.contains(.truncated) == (message.answers.count < 40))
             #expect((message.edns != nil) == hasEDNS)
-            for (place, record) in message.answers.enumerated() { #expect(record.ttl == UInt32(400 + place)) }
+            for (index, record) in message.answers.enumerated() { #expect(record.ttl == UInt32(400 + index)) }
         }
     }
 
@@ -213,9 +214,9 @@ import Testing
             $0.limit = 600
             $0.edns = EDNS()
         }
-        let octets = whole.message(for: try query.request, age: .stale(ttl: 30))
-        #expect(octets.count <= 600)
-        let message = try Message(reading: octets)
+        let bytes = whole.message(for: try query.request, age: .stale(ttl: 30))
+        #expect(bytes.count <= 600)
+        let message = try Message(reading: bytes)
         #expect(message.edns?.options == [EDNS.Option(code: .extendedError, data: [0, 3])])
         #expect(message.answers.allSatisfy { $0.ttl == 30 })
     }
@@ -235,10 +236,10 @@ import Testing
         let target = try DomainName("\(label).\(label).\(label).example.org")
         var message = try Message(
             reading: ResponseWriter(limit: 512, id: 1, question: question).finish())
-        message.answers = (0..<400).map { place in
+        message.answers = (0..<400).map { index in
             ResourceRecord(
                 owner: question.name, type: .srv, ttl: 60,
-                rdata: RDATA.srv(priority: 0, weight: UInt16(place), port: 1, target: target))
+                rdata: RDATA.srv(priority: 0, weight: UInt16(index), port: 1, target: target))
         }
         let relevant = RelevantRecords(message, question: question, dnssecOK: false)
         #expect(

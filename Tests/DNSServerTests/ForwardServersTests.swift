@@ -84,13 +84,13 @@ import Testing
     @Test(arguments: [
         (Int?.none, RCODE.servFail, 2), (1, .servFail, 1), (3, .servFail, 3), (3, .refused, 1), (3, .noError, 1),
     ])
-    func attemptsAreConfigurable(_ attempts: Int?, _ rcode: RCODE, _ asked: Int) async throws {
+    func attemptsAreConfigurable(_ attempts: Int?, _ rcode: RCODE, _ queryCount: Int) async throws {
         try await ScriptedUpstream.run {
             [$0.message.reply(authorities: [soa("example.org")], rcode: rcode)]
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address]) { $0.upstreams.attempts = attempts }
             _ = await forwarder.forward(try Self.client.request)
-            #expect(upstream.count == asked)
+            #expect(upstream.count == queryCount)
         }
     }
 

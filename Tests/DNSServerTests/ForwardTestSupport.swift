@@ -46,9 +46,9 @@ final class ScriptedUpstream: Sendable {
         }
 
         func received(
-            _ octets: [UInt8], over transport: DNSTransport, port: Int, send: @escaping @Sendable ([UInt8]) -> Void
+            _ bytes: [UInt8], over transport: DNSTransport, port: Int, send: @escaping @Sendable ([UInt8]) -> Void
         ) {
-            guard let message = try? Message(reading: octets) else {
+            guard let message = try? Message(reading: bytes) else {
                 Issue.record("the forwarder sent a message that does not parse")
                 return
             }
@@ -154,8 +154,8 @@ final class ScriptedUpstream: Sendable {
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             let channel = context.channel
-            let octets = Array(unwrapInboundIn(data).readableBytesView)
-            state.received(octets, over: .tcp, port: channel.remoteAddress?.port ?? 0) { reply in
+            let bytes = Array(unwrapInboundIn(data).readableBytesView)
+            state.received(bytes, over: .tcp, port: channel.remoteAddress?.port ?? 0) { reply in
                 channel.writeAndFlush(ByteBuffer(bytes: reply), promise: nil)
             }
         }
@@ -204,7 +204,7 @@ struct ClientQuery {
         self.type = type
     }
 
-    var octets: [UInt8] {
+    var bytes: [UInt8] {
         get throws {
             let question = Question(name: try DomainName(name), type: type)
             return ResponseWriter(limit: 512, id: id, flags: flags, question: question, edns: edns).finish()
@@ -212,7 +212,7 @@ struct ClientQuery {
     }
 
     var request: ForwardRequest {
-        get throws { try #require(ForwardRequest(query: try octets, transport: transport, limit: limit)) }
+        get throws { try #require(ForwardRequest(query: try bytes, transport: transport, limit: limit)) }
     }
 
     func with(_ change: (inout ClientQuery) -> Void) -> ClientQuery {
@@ -225,11 +225,11 @@ struct ClientQuery {
 extension ForwardOutcome {
     /// Returns the parsed response, and fails the test if there is none.
     func message(_ location: SourceLocation = #_sourceLocation) throws -> Message {
-        guard case .message(let octets) = self else {
+        guard case .message(let bytes) = self else {
             Issue.record("no message but \(self)", sourceLocation: location)
             throw WireError.truncated(offset: 0)
         }
-        return try Message(reading: octets)
+        return try Message(reading: bytes)
     }
 }
 

@@ -16,7 +16,7 @@ struct HandlerLimitTests {
         let deferred = DeferredAnswers(
             view: harness.view, engine: try harness.anotherReader().engine, slowQueries: try harness.slowQueries(),
             forwarder: forwarder(to: []), stubs: nil, allowed: [], clock: .system, udpSizes: UDPSizes())
-        let bytes = try ClientQuery("skydns.local", .axfr).octets
+        let bytes = try ClientQuery("skydns.local", .axfr).bytes
         func submit(over transport: AnswerEngine.Transport) {
             deferred.submit(
                 DeferredQuery(

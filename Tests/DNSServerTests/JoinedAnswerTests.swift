@@ -14,11 +14,11 @@ import Testing
     /// A client with a connected socket, which accepts responses only from the address that it queried.
     private struct Client {
         let descriptor: Int32
-        let questions: [ClientQuery]
+        let queries: [ClientQuery]
 
-        init(asking server: SocketAddress, _ questions: [ClientQuery]) throws {
+        init(querying server: SocketAddress, _ queries: [ClientQuery]) throws {
             descriptor = socket(server.family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-            self.questions = questions
+            self.queries = queries
             var timeLimit = timeval(tv_sec: 5, tv_usec: 0)
             unsafe setsockopt(
                 descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeLimit, socklen_t(MemoryLayout<timeval>.size))
@@ -26,24 +26,24 @@ import Testing
         }
 
         func sendQuery() throws {
-            for question in questions {
-                let octets = try question.octets
-                #expect(unsafe send(descriptor, octets, octets.count, 0) == octets.count)
+            for query in queries {
+                let bytes = try query.bytes
+                #expect(unsafe send(descriptor, bytes, bytes.count, 0) == bytes.count)
             }
         }
 
         /// Expects one complete response for each query.
         func expectAnswers() throws {
-            var open = Dictionary(uniqueKeysWithValues: questions.map { ($0.id, $0) })
-            var octets = [UInt8](repeating: 0, count: 65_536)
+            var open = Dictionary(uniqueKeysWithValues: queries.map { ($0.id, $0) })
+            var bytes = [UInt8](repeating: 0, count: 65_536)
             while !open.isEmpty {
-                let length = unsafe recv(descriptor, &octets, octets.count, 0)
-                try #require(length > 0, "\(open.count) of \(questions.count) answers are missing")
-                let answer = try Message(reading: Array(octets.prefix(length)))
-                let asked = open.removeValue(forKey: answer.id)
-                let question = try #require(asked)
-                #expect(answer.name == "\(question.name)." || answer.name == question.name)
-                #expect(answer.addresses.count == JoinedAnswerTests.services[question.name])
+                let length = unsafe recv(descriptor, &bytes, bytes.count, 0)
+                try #require(length > 0, "\(open.count) of \(queries.count) answers are missing")
+                let answer = try Message(reading: Array(bytes.prefix(length)))
+                let pending = open.removeValue(forKey: answer.id)
+                let query = try #require(pending)
+                #expect(answer.name == "\(query.name)." || answer.name == query.name)
+                #expect(answer.addresses.count == JoinedAnswerTests.services[query.name])
             }
         }
     }
@@ -54,7 +54,7 @@ import Testing
         "many.skydns.local": 50,
     ]
 
-    private static func questions(_ count: Int, from first: Int = 0) -> [ClientQuery] {
+    private static func queries(_ count: Int, from first: Int = 0) -> [ClientQuery] {
         let names = services.keys.sorted()
         return (first..<first + count).map { number in
             ClientQuery(names[number % names.count]).with {
@@ -111,7 +111,7 @@ import Testing
         let port = DatagramSocket.port(of: socket.descriptor)
         return try addresses.enumerated().map { number, address in
             try Client(
-                asking: SocketAddress(ipAddress: address, port: port), questions(count, from: number * count))
+                querying: SocketAddress(ipAddress: address, port: port), queries(count, from: number * count))
         }
     }
 
@@ -122,9 +122,9 @@ import Testing
             ("0.0.0.0", ["127.0.0.1", "127.0.0.2", "127.0.0.2"]),
             ("::", ["::1", "127.0.0.1", "127.0.0.3", "::1"]),
         ])
-    func joined(listening: String, asked: [String]) async throws {
+    func joined(listening: String, destinations: [String]) async throws {
         let socket = try Self.server(listening)
-        let clients = try Self.clients(socket, asked, each: 16)
+        let clients = try Self.clients(socket, destinations, each: 16)
         try await Self.withWorker(socket, clients) { worker in
             try await Self.expectAnswers(from: worker, to: clients)
             #expect(worker.segmentedCount > UInt64(8 * clients.count))

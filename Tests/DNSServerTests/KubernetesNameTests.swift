@@ -6,12 +6,12 @@ import Testing
 
 /// Names of instances from a Kubernetes source.
 struct KubernetesNameTests {
-    private func register(_ server: ViewHarness, _ service: String, _ id: String, _ host: UInt32, in place: String)
+    private func register(_ server: ViewHarness, _ service: String, _ id: String, _ host: UInt32, in namespace: String)
         throws
     {
         let instance = InstanceAttributes(
             service: service, id: id, tags: ["v1", "kubernetes"], endpointType: "tcp", endpoint: "endpoint",
-            extra: InstanceAttributes.extra(kubernetesNamespace: place), origin: "kubernetes@c")
+            extra: InstanceAttributes.extra(kubernetesNamespace: namespace), origin: "kubernetes@c")
         _ = try server.registry.apply([
             .put(
                 namespace: .default, key: server.registry.layout.primaryKey(service: service, id: id),

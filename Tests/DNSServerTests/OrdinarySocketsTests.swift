@@ -8,7 +8,7 @@ import Testing
 @Suite struct OrdinarySocketsTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let listeners: [String]
-        let places: Set<String>
+        let addresses: Set<String>
         var testDescription: String { listeners.joined(separator: " ") }
     }
 
@@ -18,12 +18,12 @@ import Testing
     @Test(
         "The endpoints are the listeners' addresses, or the interface's addresses for a wildcard",
         arguments: [
-            Case(listeners: ["::"], places: ["192.0.2.1", "2001:db8::1"]),
-            Case(listeners: ["0.0.0.0"], places: ["192.0.2.1"]),
-            Case(listeners: ["::", "198.51.100.1"], places: ["2001:db8::1", "198.51.100.1"]),
-            Case(listeners: ["127.0.0.1", "::1"], places: []),
+            Case(listeners: ["::"], addresses: ["192.0.2.1", "2001:db8::1"]),
+            Case(listeners: ["0.0.0.0"], addresses: ["192.0.2.1"]),
+            Case(listeners: ["::", "198.51.100.1"], addresses: ["2001:db8::1", "198.51.100.1"]),
+            Case(listeners: ["127.0.0.1", "::1"], addresses: []),
         ])
-    func places(_ each: Case) throws {
+    func boundAddresses(_ each: Case) throws {
         let here = try SocketAddress(ipAddress: "127.0.0.1", port: 0)
         let sockets = OrdinarySockets()
         var held: [DatagramSocket] = []
@@ -36,11 +36,11 @@ import Testing
         func address(_ text: String) throws -> IPAddress {
             IPAddress(try SocketAddress(ipAddress: text, port: 53))
         }
-        let wanted = try Set(each.places.map { LocalEndpoint(address: try address($0), port: 53) })
+        let wanted = try Set(each.addresses.map { LocalEndpoint(address: try address($0), port: 53) })
         #expect(sockets.endpoints(at: try Self.own.map(address)) == wanted)
-        for place in wanted { #expect(sockets.socket(for: place.address, port: 53) != nil) }
+        for endpoint in wanted { #expect(sockets.socket(for: endpoint.address, port: 53) != nil) }
         #expect(sockets.socket(for: try address("192.0.2.1"), port: 54) == nil)
         held = []
-        for place in wanted { #expect(sockets.socket(for: place.address, port: 53) == nil, "it has ended") }
+        for endpoint in wanted { #expect(sockets.socket(for: endpoint.address, port: 53) == nil, "it has ended") }
     }
 }

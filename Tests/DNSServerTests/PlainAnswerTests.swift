@@ -37,14 +37,14 @@ import Testing
                 leaseSeconds: number % 4 == 0 ? 100 : nil)
         }
         let name = service == "web" ? "web" : "web-1"
-        for question in ["\(name).skydns.local", "i0.\(name).skydns.local", "skydns.local"] {
+        for queryName in ["\(name).skydns.local", "i0.\(name).skydns.local", "skydns.local"] {
             for type in [RRType.a, .srv, .aaaa] {
                 let notes = AnswerNotes(
-                    try DomainName(question).folded.wire, domains: harness.view.domains,
+                    try DomainName(queryName).folded.wire, domains: harness.view.domains,
                     derivedNames: harness.view.names.derivedNames, tenant: 0)
                 // The order matters, because the general path caches its response.
-                let short = try harness.sendQuery(question, type, edns: 4096, tcp: true)
-                let long = try harness.sendQuery(question, type, edns: 4096, tcp: true, notes: notes)
+                let short = try harness.sendQuery(queryName, type, edns: 4096, tcp: true)
+                let long = try harness.sendQuery(queryName, type, edns: 4096, tcp: true, notes: notes)
                 // Above 1,000 members, each response may be a different sample.
                 guard count <= 1000 else {
                     #expect(short.answers.count == long.answers.count)
@@ -155,10 +155,10 @@ import Testing
             }
             for (name, services) in [("a", ["a", "b.a"]), ("b.a", ["b.a"]), ("c", ["c"])] {
                 let expected = services.flatMap { members[$0, default: [:]].values }.sorted()
-                for question in [name, "any.\(name)", "*.\(name)"] {
-                    let answer = try harness.sendQuery("\(question).skydns.local", .a, tcp: true)
+                for queryName in [name, "any.\(name)", "*.\(name)"] {
+                    let answer = try harness.sendQuery("\(queryName).skydns.local", .a, tcp: true)
                     try #require(Self.addresses(answer.answers) == expected, "seed \(random.seed), step \(step)")
-                    let services = try harness.sendQuery("\(question).skydns.local", .srv, tcp: true)
+                    let services = try harness.sendQuery("\(queryName).skydns.local", .srv, tcp: true)
                     try #require(services.answers.count == expected.count, "seed \(random.seed), step \(step)")
                     try #require(Self.addresses(services.additionals) == expected, "seed \(random.seed), step \(step)")
                 }

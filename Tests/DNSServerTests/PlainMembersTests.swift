@@ -93,18 +93,18 @@ import Testing
 
         /// Checks that the fast path and the general path give the same responses.
         func difference() throws -> String? {
-            for question in ["web.skydns.local", "*.web.skydns.local", "web.blue.skydns.local"] {
+            for queryName in ["web.skydns.local", "*.web.skydns.local", "web.blue.skydns.local"] {
                 for type in [RRType.a, .srv] {
                     let notes = AnswerNotes(
-                        try DomainName(question).folded.wire, domains: server.view.domains,
-                        derivedNames: server.view.names.derivedNames, tenant: question.contains("blue") ? 1 : 0)
-                    let short = try server.sendQuery(question, type, tcp: true)
-                    let long = try server.sendQuery(question, type, tcp: true, notes: notes)
+                        try DomainName(queryName).folded.wire, domains: server.view.domains,
+                        derivedNames: server.view.names.derivedNames, tenant: queryName.contains("blue") ? 1 : 0)
+                    let short = try server.sendQuery(queryName, type, tcp: true)
+                    let long = try server.sendQuery(queryName, type, tcp: true, notes: notes)
                     // Above 1,000 members, each response may be a different sample.
                     guard !short.flags.contains(.truncated) else { continue }
                     for (one, other) in [(short.answers, long.answers), (short.additionals, long.additionals)] {
                         let texts = [one, other].map { $0.map { "\($0.ttl) \(ViewHarness.text($0))" }.sorted() }
-                        guard texts[0] == texts[1] else { return "\(question) \(type): \(texts[0]), not \(texts[1])" }
+                        guard texts[0] == texts[1] else { return "\(queryName) \(type): \(texts[0]), not \(texts[1])" }
                     }
                 }
             }

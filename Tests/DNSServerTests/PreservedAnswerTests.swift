@@ -9,9 +9,9 @@ struct PreservedAnswerTests {
     /// Registers the instances in `all`. Those in `preserved` have expired and are preserved.
     private static func harness(preserved: Set<String>, all: [String] = ["a", "b", "c"]) throws -> ViewHarness {
         let server = try ViewHarness()
-        for (place, id) in all.enumerated() {
+        for (index, id) in all.enumerated() {
             try server.register(
-                "web", id, host: .ipv4(0x0a00_0001 + UInt32(place)), leaseSeconds: preserved.contains(id) ? 10 : 100)
+                "web", id, host: .ipv4(0x0a00_0001 + UInt32(index)), leaseSeconds: preserved.contains(id) ? 10 : 100)
         }
         server.time.advance(20_000)
         let due = server.registry.dueLeases(limit: 100)

@@ -21,9 +21,9 @@ import Testing
     }
 
     private static func take(_ tap: QueryTap) -> [TappedQuery] {
-        var questions: [TappedQuery] = []
-        tap.take { questions.append($0) }
-        return questions
+        var queries: [TappedQuery] = []
+        tap.take { queries.append($0) }
+        return queries
     }
 
     @Test("Sampling takes one query every 100 ms, and 'all' takes every query")
@@ -47,12 +47,12 @@ import Testing
         var retained = 0
         for turn in 1...3 {
             for answer in answers { ring.record(Self.metadata, query, answer, now: 0) }
-            let questions = Self.take(tap)
+            let queries = Self.take(tap)
             #expect(
-                questions.count < answers.count && retained + questions.count + tap.droppedCount == turn * answers.count
+                queries.count < answers.count && retained + queries.count + tap.droppedCount == turn * answers.count
             )
-            #expect(zip(questions, answers).allSatisfy { $0.query.elementsEqual(query) && $0.answer.elementsEqual($1) })
-            retained += questions.count
+            #expect(zip(queries, answers).allSatisfy { $0.query.elementsEqual(query) && $0.answer.elementsEqual($1) })
+            retained += queries.count
         }
         #expect(retained > 3 * 1500)
         #expect(Self.take(tap).isEmpty)
@@ -65,14 +65,16 @@ import Testing
         let count = 50_000
         async let writer: Void = Task.detached {
             for number in 0..<count {
-                let octets = [UInt8](repeating: UInt8(number % 256), count: 20 + number % 300)
-                ring.record(Self.metadata, octets, octets, now: 0)
+                let bytes = [UInt8](repeating: UInt8(number % 256), count: 20 + number % 300)
+                ring.record(Self.metadata, bytes, bytes, now: 0)
             }
         }.value
         var seen = 0
         while seen + tap.droppedCount < count {
-            tap.take { question in
-                if Set(question.query).count != 1 || question.query != question.answer { Issue.record("mixed up") }
+            tap.take { tapped in
+                if Set(tapped.query).count != 1 || tapped.query != tapped.answer {
+                    Issue.record("an entry mixes bytes of different queries")
+                }
                 seen += 1
             }
             await Task.yield()
@@ -94,13 +96,13 @@ import Testing
         var forwarded = Self.metadata
         forwarded.isForwarded = true
         ring.record(forwarded, [1, 2, 3], answer, now: 0)
-        let questions = Self.take(tap)
-        #expect(questions.count == 2)
-        let entry = try #require(questions.first)
+        let queries = Self.take(tap)
+        #expect(queries.count == 2)
+        let entry = try #require(queries.first)
         #expect(entry.question.map { "\($0.name) \($0.type.name)" } == "web.skydns.local. SRV")
         #expect(entry.rcode == .nxDomain && entry.isTruncated && entry.answers == 258 && entry.octets == 13)
         #expect("\(entry.client)" == "10.0.0.1" && entry.time == 1_700_000_000_002 && entry.query.count <= 271)
-        #expect(questions.last?.question == nil)
+        #expect(queries.last?.question == nil)
     }
 
     @Test("Frames are encoded according to the dnstap schema")
@@ -108,21 +110,21 @@ import Testing
         let tap = QueryTap(.all, of: .messages)
         let ring = tap.makeRing()
         ring.record(Self.metadata, [1, 2], [3], now: 0)
-        var octets: [UInt8] = []
-        tap.take { DnstapFrames(identity: "n", version: "v").append($0, to: &octets) }
+        var bytes: [UInt8] = []
+        tap.take { DnstapFrames(identity: "n", version: "v").append($0, to: &bytes) }
         let endpoints: [UInt8] =
             [0x10, 1, 0x18, 1, 0x22, 4, 10, 0, 0, 1, 0x2a, 16] + Self.endpoints.server.octets + [
                 0x30, 0x92, 0x21, 0x38, 53,
             ]
-        let asked: [UInt8] = [0x40, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x4d, 5, 0, 0, 0]
-        let query = [8, 5] + endpoints + asked + [0x52, 2, 1, 2]
+        let queryTime: [UInt8] = [0x40, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x4d, 5, 0, 0, 0]
+        let query = [8, 5] + endpoints + queryTime + [0x52, 2, 1, 2]
         let answer =
-            [8, 6] + endpoints + asked + [0x60, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x6d, 0x80, 0x84, 0x1e, 0, 0x72, 1, 3]
+            [8, 6] + endpoints + queryTime + [0x60, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x6d, 0x80, 0x84, 0x1e, 0, 0x72, 1, 3]
         let expected = [query, answer].flatMap { message in
             let whole = [0x0a, 1, 0x6e, 0x12, 1, 0x76, 0x72, UInt8(message.count)] + message + [0x78, 1]
             return [0, 0, 0, UInt8(whole.count)] + whole
         }
-        #expect(octets == expected)
+        #expect(bytes == expected)
     }
 
     @Test("An ACCEPT frame must name dnstap or no content type")

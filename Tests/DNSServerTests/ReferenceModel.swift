@@ -38,24 +38,24 @@ struct ReferenceModel {
     }
 
     /// The identity of a registration.
-    struct Place: Hashable, Comparable {
+    struct EntryKey: Hashable, Comparable {
         var tenant = "default"
         var key: String
 
-        static func < (a: Place, b: Place) -> Bool { (a.tenant, a.key) < (b.tenant, b.key) }
+        static func < (a: EntryKey, b: EntryKey) -> Bool { (a.tenant, a.key) < (b.tenant, b.key) }
     }
 
     /// Maps each domain to its tenant.
     let domains: [String: String]
     /// The zone files by apex.
     var files: [String: File] = [:]
-    var registrations: [Place: Registration] = [:]
+    var registrations: [EntryKey: Registration] = [:]
 
     mutating func register(_ registration: Registration, at key: String) {
         if let id = registration.id {
             registrations = registrations.filter { $0.value.id != id || $0.key.tenant != registration.tenant }
         }
-        registrations[Place(tenant: registration.tenant, key: key)] = registration
+        registrations[EntryKey(tenant: registration.tenant, key: key)] = registration
     }
 
     mutating func expire(now: Int64) { registrations = registrations.filter { ($0.value.end ?? .max) > now } }

@@ -27,16 +27,16 @@ struct ResolverHarness: Sendable {
     }
 
     func sendQuery(_ query: ClientQuery, from client: [UInt8] = [127, 0, 0, 1]) async throws -> Message {
-        let octets = try query.octets
+        let bytes = try query.bytes
         let engine = server.engine
         engine.value.enter(now: server.time.milliseconds, unixSeconds: 1_700_000_000)
-        let outcome = engine.answer(octets, transport: .udp, client: IPAddress(octets: client))
+        let outcome = engine.answer(bytes, transport: .udp, client: IPAddress(octets: client))
         engine.value.leave()
         guard case .deferred(let deferral) = outcome else { return try Message(reading: outcome.bytes) }
         let reply = await withCheckedContinuation { continuation in
             deferred.submit(
                 DeferredQuery(
-                    bytes: octets, deferral: deferral, transport: .udp,
+                    bytes: bytes, deferral: deferral, transport: .udp,
                     path: .tcp(MessageEndpoints(client: IPAddress(octets: client))) {
                         continuation.resume(returning: $0)
                     }))

@@ -16,7 +16,7 @@ struct ServerCookieTests {
         _ cookie: String, from client: String = client, at time: Int64 = issuedAt, secrets: [String] = [secret]
     ) throws -> (status: ServerCookies.Cookie.Status, bytes: [UInt8]) {
         let secrets = try secrets.map { try #require(CookieSecret(hex: $0)) }
-        let query = try EDNSQuery("example.com", options: [.init(code: .cookie, data: octets(hex: cookie))]).bytes
+        let query = try EDNSQuery("example.com", options: [.init(code: .cookie, data: bytes(hex: cookie))]).bytes
         let result = ServerCookies(primary: secrets[0], others: Array(secrets.dropFirst())).cookie(
             for: QueryParser.parse(query.span.octets, length: query.count), in: query.span.octets,
             client: try IPAddress(parsing: client), unixSeconds: time)
@@ -27,19 +27,19 @@ struct ServerCookieTests {
 
     @Test("The examples of RFC 9018 Appendix A")
     func testVectors() throws {
-        #expect(try check("2464c4abcf10c957") == (.clientOnly, octets(hex: Self.issued)))
+        #expect(try check("2464c4abcf10c957") == (.clientOnly, bytes(hex: Self.issued)))
         #expect(
             try check(Self.issued, at: 1_559_734_385)
-                == (.valid, octets(hex: "2464c4abcf10c957 01000000 5cf7a871 d4a564a1442aca77")))
+                == (.valid, bytes(hex: "2464c4abcf10c957 01000000 5cf7a871 d4a564a1442aca77")))
         let withReservedBits = "fc93fc62807ddb86 01abcdef 5cf78f71 a314227b6679ebf5"
         #expect(try check(withReservedBits, from: "203.0.113.203", at: 0x5cf7_8f71).status == .valid)
         #expect(
             try check(withReservedBits, from: "203.0.113.203", at: 1_559_734_700).bytes
-                == octets(hex: "fc93fc62807ddb86 01000000 5cf7a9ac f73a7810aca2381e"))
+                == bytes(hex: "fc93fc62807ddb86 01000000 5cf7a9ac f73a7810aca2381e"))
         let rotated = try check(
             "22681ab97d52c298 01000000 5cf7c579 26556bd0934c72f8", from: "2001:db8:220:1:59de:d0f4:8769:82b8",
             at: 1_559_741_961, secrets: ["445536bcd2513298075a5d379663c962", "dd3bdf9344b678b185a6f5cb60fca715"])
-        #expect(try rotated == (.valid, octets(hex: "22681ab97d52c298 01000000 5cf7c609 a6bb79d16625507a")))
+        #expect(try rotated == (.valid, bytes(hex: "22681ab97d52c298 01000000 5cf7c609 a6bb79d16625507a")))
     }
 
     @Test(
@@ -48,7 +48,7 @@ struct ServerCookieTests {
     func lifetime(age: Int64) throws {
         let result = try check(Self.issued, at: Self.issuedAt + age)
         #expect((result.status == .valid) == (-300...3_600).contains(age))
-        #expect(try (result.bytes == octets(hex: Self.issued)) == (-300..<1_800).contains(age))
+        #expect(try (result.bytes == bytes(hex: Self.issued)) == (-300..<1_800).contains(age))
     }
 
     @Test("A cookie is invalid for another address, with another secret, or if any byte changes")
@@ -57,7 +57,7 @@ struct ServerCookieTests {
         #expect(try check(Self.issued, secrets: [String(repeating: "0", count: 32)]).status == .invalid)
         #expect(try check(Self.issued + "00").status == .invalid)
         for index in 0..<ServerCookies.length {
-            var bytes = try octets(hex: Self.issued)
+            var bytes = try bytes(hex: Self.issued)
             bytes[index] ^= 1
             #expect(try check(hex(bytes)).status == .invalid, "byte \(index)")
         }

@@ -33,7 +33,7 @@ import Testing
         var random = SeededRandom.fromEnvironment()
         let query = ClientQuery(Self.name, Self.samples[number].type)
         let request = try query.request
-        let original = Self.samples[number].reply(try Message(reading: try query.octets))
+        let original = Self.samples[number].reply(try Message(reading: try query.bytes))
         #expect(SimpleResponse(original, for: request) != nil)
         for round in 0..<1500 {
             var packet = original
@@ -70,7 +70,7 @@ import Testing
 
     @Test func recordsOfOtherNamesAndProofsNeedTheGeneralParser() throws {
         let query = ClientQuery(Self.name).with { $0.edns = EDNS(dnssecOK: true) }
-        let sent = try Message(reading: try query.octets)
+        let sent = try Message(reading: try query.bytes)
         let replies = [
             sent.reply([record(Self.name, .a, "192.0.2.1"), record("example.org", .a, "192.0.2.2")]),
             sent.reply([Self.alias], authorities: [soa("example.org")]),

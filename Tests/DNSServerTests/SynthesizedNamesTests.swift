@@ -88,9 +88,10 @@ import Testing
                 let notes = AnswerNotes(
                     folded, domains: server.view.domains, derivedNames: server.view.names.derivedNames, tenant: 0)
                 let retained = try server.sendQuery(name, type, tcp: true)
-                let anew = try server.sendQuery(name, type, tcp: true, notes: notes)
+                let recomposed = try server.sendQuery(name, type, tcp: true, notes: notes)
                 #expect(
-                    retained.texts == anew.texts && retained.rcode == anew.rcode, "\(name) \(type), seed \(random.seed)"
+                    retained.texts == recomposed.texts && retained.rcode == recomposed.rcode,
+                    "\(name) \(type), seed \(random.seed)"
                 )
             }
             #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes, "seed \(random.seed)")

@@ -51,7 +51,7 @@ import Testing
         var stream = ByteBuffer()
         for id in 0..<count {
             try stream.writeLengthPrefixed(as: UInt16.self) { buffer in
-                buffer.writeBytes(try ClientQuery(name, type).with { $0.id = UInt16(id) }.octets)
+                buffer.writeBytes(try ClientQuery(name, type).with { $0.id = UInt16(id) }.bytes)
             }
         }
         return stream
@@ -95,10 +95,10 @@ import Testing
     func halfCloseWhileForwarding() async throws {
         try await ScriptedUpstream.run(isOpen: false, script: { [$0.message.address()] }) { upstream in
             try await Self.withServer(forwarder: forwarder(to: [upstream.address])) { server in
-                let questions = try (0..<5).reduce(into: ByteBuffer()) { questions, number in
-                    questions.writeImmutableBuffer(try Self.frames("h\(number).example.org", .a, 1))
+                let queries = try (0..<5).reduce(into: ByteBuffer()) { queries, number in
+                    queries.writeImmutableBuffer(try Self.frames("h\(number).example.org", .a, 1))
                 }
-                async let ids = Self.exchange(server, questions)
+                async let ids = Self.exchange(server, queries)
                 await eventually("all are forwarded", { upstream.count == 5 })
                 upstream.open()
                 #expect(try await ids.count == 5)

@@ -94,8 +94,8 @@ import Testing
         let resolver = view.resolver(base, &lookup)
         let resolution = resolver.resolve(&lookup)
         try meanwhile()
-        guard case .answer(let answer, let place) = resolution else { return false }
-        switch view.reply(answer, place, zone: resolver.zone(of: question), lookup, base) {
+        guard case .answer(let answer, let position) = resolution else { return false }
+        switch view.reply(answer, position, zone: resolver.zone(of: question), lookup, base) {
         case .published: return true
         case .composed(let block):
             unsafe block.free()

@@ -17,8 +17,8 @@ import Testing
         let rounds = max(1, Self.steps / 10_000)
         for round in 0..<rounds {
             // A small memory limit forces evictions.
-            let octets = round.isMultiple(of: 2) ? AnswerMemory.defaultLimit : 2_000
-            var run = try ViewRun(seed: random.next(), hasTwoTenants: hasTwoTenants, responseBytes: octets)
+            let limit = round.isMultiple(of: 2) ? AnswerMemory.defaultLimit : 2_000
+            var run = try ViewRun(seed: random.next(), hasTwoTenants: hasTwoTenants, responseBytes: limit)
             for step in 0..<(Self.steps / rounds) {
                 let fault = try run.step()
                 try #require(fault == nil, "seed \(random.seed), round \(round), step \(step): \(fault ?? "")")
@@ -26,7 +26,7 @@ import Testing
                 let view = run.server.view
                 try #require(view.invariantViolations() == [], "seed \(random.seed)")
                 try #require(view.answerMemory.octets == view.countedAnswerBytes, "seed \(random.seed), step \(step)")
-                try #require(view.answerMemory.octets <= octets)
+                try #require(view.answerMemory.octets <= limit)
             }
         }
     }

@@ -104,10 +104,10 @@ struct ViewRun {
         let service = "s\(random.below(4))"
         let directory = "/skydns/local/skydns/\(service)/"
         var intents: [Intent] = []
-        let places = model.registrations.keys.filter { $0.tenant == "default" && $0.key.hasPrefix(directory) }
-        for place in places.sorted() where !random.oneIn(3) {
-            intents.append(.delete(namespace: .default, key: Array(place.key.utf8)))
-            model.registrations[place] = nil
+        let entryKeys = model.registrations.keys.filter { $0.tenant == "default" && $0.key.hasPrefix(directory) }
+        for entryKey in entryKeys.sorted() where !random.oneIn(3) {
+            intents.append(.delete(namespace: .default, key: Array(entryKey.key.utf8)))
+            model.registrations[entryKey] = nil
         }
         for _ in 0...random.below(3) {
             let (id, address) = ("i\(random.below(12))", address())
@@ -180,11 +180,11 @@ struct ViewRun {
 
     // MARK: Queries
 
-    private mutating func question() -> String {
-        random.oneIn(6) ? pick(["any.", "*."]) + plainQuestion() : plainQuestion()
+    private mutating func queryName() -> String {
+        random.oneIn(6) ? pick(["any.", "*."]) + plainQueryName() : plainQueryName()
     }
 
-    private mutating func plainQuestion() -> String {
+    private mutating func plainQueryName() -> String {
         if other != nil, random.oneIn(3) {
             let host = pick(["", "i\(random.below(12)).", "i\(random.below(12)).s\(random.below(4))."])
             return host + pick(["", "t0.", "d.", "x.d.", "y.x.d."]) + "s2.skydns.local"
@@ -206,7 +206,7 @@ struct ViewRun {
     }
 
     private mutating func sendQuery() throws -> String? {
-        let name = question()
+        let name = queryName()
         let type = random.oneIn(6) ? "TXT" : "A"
         let answer = try server.sendQuery(name, type == "A" ? .a : .txt, tcp: true)
         let expected = model.answer(name, type)

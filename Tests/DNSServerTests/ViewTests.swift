@@ -76,8 +76,8 @@ import Testing
     ])
     func oddWeights(_ weights: [Int], _ shares: [Int]) throws {
         let server = try ViewHarness()
-        for (place, weight) in weights.enumerated() {
-            try server.put("/skydns/local/skydns/web/n\(place)", #"{"host":"10.0.0.1","weight":\#(weight)}"#)
+        for (index, weight) in weights.enumerated() {
+            try server.put("/skydns/local/skydns/web/n\(index)", #"{"host":"10.0.0.1","weight":\#(weight)}"#)
         }
         #expect(
             try server.sendQuery("web.skydns.local", .srv).texts

@@ -187,8 +187,8 @@ import Testing
             let start = random.oneIn(2) ? Array(Self.head.utf8) : []
             let text = (0..<Int.random(in: 0...25, using: &random)).map { _ in words.randomElement(using: &random) ?? ""
             }
-            let octets = start + Array(text.joined(separator: " ").utf8) + random.octets(upTo: 3)
-            if let zone = try? ZoneFileParser.parse(octets, file: "x.zone") {
+            let bytes = start + Array(text.joined(separator: " ").utf8) + random.bytes(upTo: 3)
+            if let zone = try? ZoneFileParser.parse(bytes, file: "x.zone") {
                 #expect(zone.rrsets.allSatisfy { $0.owner.isSubdomain(of: zone.origin) }, "seed \(random.seed)")
             }
         }

@@ -61,7 +61,7 @@ import Testing
     @Test(arguments: servers)
     func queriesAreUnderstood(server: Server) throws {
         for vector in try server.vectors() {
-            let octets = try octets(hex: vector.query)
+            let octets = try bytes(hex: vector.query)
             let query = parseQuery(octets)
             let message = try Message(reading: octets)
             let question = try #require(message.questions.first)
@@ -78,7 +78,7 @@ import Testing
     @Test(arguments: servers)
     func writtenAgainTheyMeanTheSame(server: Server) throws {
         for vector in try server.vectors() {
-            let message = try Message(reading: octets(hex: vector.answer))
+            let message = try Message(reading: bytes(hex: vector.answer))
             let again = try Message(reading: Self.rewrite(message))
             #expect(Self.meaning(again) == Self.meaning(message), "\(vector.name)")
         }
@@ -87,7 +87,7 @@ import Testing
     @Test(arguments: servers)
     func writtenAgainTheyHaveTheSameOctets(server: Server) throws {
         for vector in try server.vectors() {
-            let message = try Message(reading: octets(hex: vector.answer))
+            let message = try Message(reading: bytes(hex: vector.answer))
             let again = hex(Self.rewrite(message))
             let question = vector.name.replacing("/dnssec", with: "")
             if server.shorterHere.contains(question) {
@@ -101,7 +101,7 @@ import Testing
     @Test(arguments: servers)
     func dataSurvivesItsText(server: Server) throws {
         for vector in try server.vectors() {
-            let message = try Message(reading: octets(hex: vector.answer))
+            let message = try Message(reading: bytes(hex: vector.answer))
             for record in message.answers + message.authorities + message.additionals {
                 let text = RecordText.format(type: record.type, rdata: record.rdata)
                 #expect(try RecordText.parse(type: record.type, text: text) == record.rdata, "\(vector.name): \(text)")

@@ -29,7 +29,7 @@ import Testing
         let battery = try Self.battery.get()
         let zone = try OwnerName(battery.zone)
         for example in battery.cases where example.group == group {
-            let message = try octets(hex: example.hex)
+            let message = try bytes(hex: example.hex)
             let query = parseQuery(message)
             let possible: Set<String>
             switch query.disposition {

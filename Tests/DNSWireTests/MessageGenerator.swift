@@ -10,7 +10,7 @@ enum MessageGenerator {
         for _ in 0..<Int.random(in: 0...6, using: &random) {
             let label: [UInt8]
             if random.oneIn(8) {
-                label = random.octets(upTo: 62) + [UInt8.random(in: 0...255, using: &random)]
+                label = random.bytes(upTo: 62) + [UInt8.random(in: 0...255, using: &random)]
             } else {
                 label = Array((words.randomElement(using: &random) ?? "a").utf8)
             }
@@ -24,7 +24,7 @@ enum MessageGenerator {
     static func rdata(_ type: RRType, _ random: inout SeededRandom) -> [UInt8] {
         func fixed(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8.random(in: 0...255, using: &random) } }
         func string() -> [UInt8] {
-            let octets = random.octets(upTo: 255)
+            let octets = random.bytes(upTo: 255)
             return [UInt8(octets.count)] + octets
         }
         switch type {
@@ -39,7 +39,7 @@ enum MessageGenerator {
         case .naptr: return fixed(4) + string() + string() + string() + name(&random).wire
         case .rrsig: return fixed(18) + name(&random).wire + fixed(64)
         case .nsec: return name(&random).wire + [0, 2, 0x40, 0x80, 1, 1, 0x40]
-        case .caa: return [0, 5] + Array("issue".utf8) + random.octets(upTo: 40)
+        case .caa: return [0, 5] + Array("issue".utf8) + random.bytes(upTo: 40)
         case .ds, .cds, .dnskey, .cdnskey: return fixed(4) + fixed(32)
         case .svcb, .https:
             let parameters = [
@@ -50,7 +50,7 @@ enum MessageGenerator {
             return fixed(2) + name(&random).wire + parameters.flatMap { $0 }
         case .sshfp: return fixed(2) + fixed(20)
         case .tlsa: return fixed(3) + fixed(32)
-        default: return random.octets(upTo: 50)
+        default: return random.bytes(upTo: 50)
         }
     }
 
@@ -64,7 +64,7 @@ enum MessageGenerator {
     static func edns(_ random: inout SeededRandom) -> EDNS {
         var options = (0..<Int.random(in: 0...3, using: &random)).map { _ in
             EDNS.Option(
-                code: EDNSOptionCode(rawValue: .random(in: 100...65_000, using: &random)), data: random.octets(upTo: 20)
+                code: EDNSOptionCode(rawValue: .random(in: 100...65_000, using: &random)), data: random.bytes(upTo: 20)
             )
         }
         if random.oneIn(2) { options.append(.init(code: .cookie, data: Array("8 octets".utf8))) }

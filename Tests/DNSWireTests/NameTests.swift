@@ -37,7 +37,7 @@ import Testing
         ("c000", .badPointer(offset: 0)), ("4000", .reservedLabelType(offset: 0)), ("0361", .truncated(offset: 2)),
     ])
     func badWireFormIsRefused(text: String, expected: WireError) throws {
-        let wire = try octets(hex: text)
+        let wire = try bytes(hex: text)
         #expect(throws: expected) { try OwnerName(wire: wire) }
         #expect(throws: expected) { try DomainName(wire: wire) }
     }
@@ -69,7 +69,7 @@ import Testing
         #expect(try OwnerName.root < OwnerName("a"))
     }
 
-    @Test func caseIsKeptOrFolded() throws {
+    @Test func caseIsPreservedOrFolded() throws {
         let name = try DomainName("WwW.Test")
         #expect(name.description == "WwW.Test.")
         #expect(name.folded == (try OwnerName("www.test")))

@@ -67,7 +67,7 @@ import Testing
         var random = SeededRandom(test: #function)
         for _ in 0..<5_000 * SeededRandom.effort {
             let type = Self.types.randomElement(using: &random) ?? .a
-            let rdata = random.oneIn(4) ? random.octets(upTo: 40) : MessageGenerator.rdata(type, &random)
+            let rdata = random.oneIn(4) ? random.bytes(upTo: 40) : MessageGenerator.rdata(type, &random)
             let text = RecordText.format(type: type, rdata: rdata)
             guard let again = try? RecordText.parse(type: type, text: text) else {
                 // Parsing may fail only for RDATA that is invalid for its type.
@@ -87,7 +87,7 @@ import Testing
         for _ in 0..<20_000 * SeededRandom.effort {
             var octets: [UInt8]
             if random.oneIn(4) {
-                octets = random.octets(upTo: 80)
+                octets = random.bytes(upTo: 80)
             } else {
                 octets = GoldenVectorTests.rewrite(MessageGenerator.message(&random), limit: 512)
                 MessageGenerator.damage(&octets, &random)

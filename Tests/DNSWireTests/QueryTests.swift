@@ -6,7 +6,7 @@ import Testing
     static let question = "03776562047465737400" + "0001" + "0001"
 
     static func query(counts: String = "0001000000000000", flags: String = "0100", _ rest: String) throws -> [UInt8] {
-        try octets(hex: "1234" + flags + counts + rest)
+        try bytes(hex: "1234" + flags + counts + rest)
     }
 
     @Test func factsOfAQuery() throws {

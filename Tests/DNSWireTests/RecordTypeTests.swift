@@ -235,7 +235,7 @@ import Testing
         ]
         for _ in 0..<20_000 * SeededRandom.effort {
             let type = try #require(RRType(name: Self.data.randomElement(using: &random)?.type ?? "A"))
-            let octets = random.octets(upTo: 40)
+            let octets = random.bytes(upTo: 40)
             let written = RecordText.format(type: type, rdata: octets)
             if let again = try? RecordText.parse(type: type, text: written) {
                 #expect(again == octets, "seed \(random.seed): \(type) \(written)")

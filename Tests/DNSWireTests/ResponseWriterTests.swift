@@ -37,10 +37,10 @@ import Testing
             rdata: .init(repeating: 0, count: roomForData + 1))
         #expect(!didFit)
         #expect(writer.remainingCapacity == remainingCapacity && writer.flags.contains(.truncated))
-        let keptNow = writer.append(
+        let fitsNow = writer.append(
             .answer, owner: name, type: RRType(rawValue: 65_280), ttl: 0, rdata: .init(repeating: 0, count: roomForData)
         )
-        #expect(keptNow)
+        #expect(fitsNow)
         #expect(writer.remainingCapacity == 0)
         let octets = writer.finish()
         #expect(octets.count == 512)
@@ -51,14 +51,14 @@ import Testing
     @Test func onlyTheAdditionalSectionMayBeCutInSilence() throws {
         var writer = try Self.writer()
         let big = [UInt8](repeating: 0, count: 600)
-        let kept = writer.append(
+        let fits = writer.append(
             .additional, owner: OwnerName.root, type: RRType(rawValue: 65_280), ttl: 0, rdata: big)
-        #expect(!kept)
+        #expect(!fits)
         #expect(!writer.flags.contains(.truncated))
         var other = try Self.writer()
-        let otherKept = other.append(
+        let otherFits = other.append(
             .authority, owner: OwnerName.root, type: RRType(rawValue: 65_280), ttl: 0, rdata: big)
-        #expect(!otherKept)
+        #expect(!otherFits)
         #expect(other.flags.contains(.truncated))
     }
 
@@ -92,8 +92,8 @@ import Testing
         var writer = try Self.writer(limit: 65_535)
         for index in 0..<1_500 {
             let name = try OwnerName("host\(index % 800).far.test")
-            let kept = writer.append(.answer, owner: name, type: .a, ttl: 1, rdata: RDATA.a(UInt32(index)))
-            #expect(kept)
+            let fits = writer.append(.answer, owner: name, type: .a, ttl: 1, rdata: RDATA.a(UInt32(index)))
+            #expect(fits)
         }
         let message = try Message(reading: writer.finish())
         #expect(message.answers.count == 1_500)

@@ -135,14 +135,14 @@ struct AccessTests {
     @Test("Signing in sets a cookie for the dashboard only and redirects to the previous page")
     func signIn() async throws {
         let fixture = try DashboardFixture(hasTenants: true)
-        let cases: [(referrer: String, place: String)] = [
+        let cases: [(referrer: String, location: String)] = [
             ("http://regdns:8080/ui/service?name=a%2Fb", "/ui/service?name=a%2Fb"), ("http://regdns:8080/ui/", "/ui/"),
             ("http://regdns:8080/api/v1/services", "/ui/"), ("http://evil//evil.com/ui/", "/ui/"), ("x", "/ui/"),
             ("http://regdns:8080/ui/sign-in", "/ui/"),
         ]
-        for (referrer, place) in cases {
+        for (referrer, location) in cases {
             let answer = await fixture.send("/ui/sign-in", ["token": " a b "], headers: [.referer: referrer])
-            #expect(answer.status == .seeOther && answer.headers[.location] == place, "\(referrer)")
+            #expect(answer.status == .seeOther && answer.headers[.location] == location, "\(referrer)")
             #expect(
                 answer.headers[.setCookie] == "regdns_token=a%20b; Path=/ui/; HttpOnly; SameSite=Strict", "\(referrer)")
         }

@@ -69,8 +69,8 @@ struct PagesTests {
                 preconditions: [])
         ])
         let page = await fixture.load("/ui/changes", token: "mine").text
-        let told = page.matches(of: />(deregistered|mine-last|mine-first)</).map { String($0.output.1) }
-        #expect(told == ["deregistered", "mine-first", "mine-last", "mine-first"], "\(told)")
+        let listed = page.matches(of: />(deregistered|mine-last|mine-first)</).map { String($0.output.1) }
+        #expect(listed == ["deregistered", "mine-first", "mine-last", "mine-first"], "\(listed)")
         #expect(!page.contains("theirs"))
         #expect(await fixture.load("/ui/changes", token: "operator").text.contains("theirs599"))
     }
@@ -96,8 +96,8 @@ struct PagesTests {
         providers.degradations = { [.init(what: "forwarding", why: "<no> forwarder answers")] }
         providers.notReady = { ["zones: loading"] }
         let fixture = try DashboardFixture(providers: providers)
-        for place in ["/ui/", "/ui/changes", "/ui/cluster", "/ui/sources", "/ui/resolve", "/ui/register"] {
-            let page = await fixture.load(place)
+        for path in ["/ui/", "/ui/changes", "/ui/cluster", "/ui/sources", "/ui/resolve", "/ui/register"] {
+            let page = await fixture.load(path)
             #expect(page.text.contains("&lt;no&gt; forwarder answers") && page.text.contains("zones: loading"))
         }
     }
@@ -110,14 +110,17 @@ struct PagesTests {
             #","tags":["\#(evil)"],"metadata":{"\#(evil)":"\#(evil)"},"text":"\#(evil)","instance_id":"\#(evil)""#
         let id = try await fixture.register("<script>alert(1)</script>\"'", evil, more)
         let name = URLText.encodePathSegment("<script>alert(1)</script>\"'")
-        let asked = URLText.encodePathSegment(id)
+        let encodedID = URLText.encodePathSegment(id)
         let showing = [
-            "/ui/", "/ui/?q=\(asked)&status=\(asked)&tag=\(asked)&source=\(asked)&ns=\(asked)", "/ui/changes",
-            "/ui/service?name=\(name)", "/ui/instance?id=\(asked)", "/ui/instance?id=\(asked)x",
-            "/ui/change?id=\(asked)&to=gone", "/ui/register?service=\(name)",
-            "/ui/resolve?name=\(name)&type=\(asked)",
+            "/ui/", "/ui/?q=\(encodedID)&status=\(encodedID)&tag=\(encodedID)&source=\(encodedID)&ns=\(encodedID)",
+            "/ui/changes",
+            "/ui/service?name=\(name)", "/ui/instance?id=\(encodedID)", "/ui/instance?id=\(encodedID)x",
+            "/ui/change?id=\(encodedID)&to=gone", "/ui/register?service=\(name)",
+            "/ui/resolve?name=\(name)&type=\(encodedID)",
         ]
-        for path in showing + ["/ui/change?id=\(asked)&to=\(asked)", "/ui/cluster?x=\(asked)", "/ui/assets/\(asked)"] {
+        for path in showing + [
+            "/ui/change?id=\(encodedID)&to=\(encodedID)", "/ui/cluster?x=\(encodedID)", "/ui/assets/\(encodedID)",
+        ] {
             let page = await fixture.load(path).text
             #expect(!page.contains("<script>") && !page.contains("<img"), "\(path)")
             #expect(page.contains("&lt;script&gt;") == showing.contains(path), "\(path)")

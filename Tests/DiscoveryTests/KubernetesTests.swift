@@ -312,7 +312,7 @@ struct KubernetesTests {
         let rules = KubernetesRules()
         var cache = try RecordedCluster.cache("list-endpoints", rules)
         _ = cache.readAll()
-        func news(_ text: String, _ kind: KubernetesCache.Kind) throws -> [String] {
+        func changedServices(_ text: String, _ kind: KubernetesCache.Kind) throws -> [String] {
             switch try KubernetesWatchEvent(parsing: Array(text.utf8), decode: rules.decoder(kind)) {
             case .changed(let object, _): cache.readChanges(cache.take(kind, object, isGone: false)).map(\.id)
             case .deleted(let object, _): cache.readChanges(cache.take(kind, object, isGone: true)).map(\.id)
@@ -321,16 +321,19 @@ struct KubernetesTests {
         }
         let pod = #""metadata":{"namespace":"shop","name":"cart-0","uid":"d676d0cc-050a-4119-a6d7-f79801178def""#
         let labelled = #"{ "type" : "MODIFIED" , "object":{\#(pod),"labels":{"version":"3"}}}}"#
-        #expect(try news(labelled, .pods) == ["shop/cart"])
-        #expect(try news(labelled.replacing("}}}", with: #"},"annotations":{"a/b":"c"}}}"#), .pods) == [])
-        #expect(try news(#"{"type":"DELETED","object":{\#(pod)}}}"#, .pods) == ["shop/cart"])
-        #expect(try news(#"{"type":"ADDED","object":{"metadata":{"namespace":"x","name":"cart-0"}}}"#, .pods) == [])
+        #expect(try changedServices(labelled, .pods) == ["shop/cart"])
+        #expect(try changedServices(labelled.replacing("}}}", with: #"},"annotations":{"a/b":"c"}}}"#), .pods) == [])
+        #expect(try changedServices(#"{"type":"DELETED","object":{\#(pod)}}}"#, .pods) == ["shop/cart"])
+        #expect(
+            try changedServices(#"{"type":"ADDED","object":{"metadata":{"namespace":"x","name":"cart-0"}}}"#, .pods)
+                == [])
 
         let service = #"{"type":"MODIFIED","object":{"metadata":{"namespace":"default","name":"helloworld"},"spec":{"#
-        #expect(try news(service + #""publishNotReadyAddresses":true}}}"#, .services) == ["default/helloworld"])
+        #expect(
+            try changedServices(service + #""publishNotReadyAddresses":true}}}"#, .services) == ["default/helloworld"])
         #expect(lines(cache.readAll().values).count == 8)
-        #expect(try news(service + #""publishNotReadyAddresses":true}}}"#, .services) == [])
-        #expect(try news(service + #""ports":[]}}}"#, .services) == ["default/helloworld"])
+        #expect(try changedServices(service + #""publishNotReadyAddresses":true}}}"#, .services) == [])
+        #expect(try changedServices(service + #""ports":[]}}}"#, .services) == ["default/helloworld"])
     }
 }
 

@@ -442,7 +442,7 @@ struct AccessTests {
     }
 
     @Test("Statistics are open to an operator address, but not to requests proxied from it")
-    func place() async {
+    func operatorAddress() async {
         let peer = "10.0.0.1"
         #expect(await sendRequest("/v2/stats/store", [:], peer: peer) == 200)
         #expect(await sendRequest("/v2/stats/store", [HeaderName("Via"): "1.1 proxy"], peer: peer) == 401)

@@ -13,7 +13,7 @@ struct DirectoryPauseTests {
     }
 
     @Test("After a pause a directory gets its full TTL again, then expires with its contents")
-    func standstill() async throws {
+    func pauseRestartsTTL() async throws {
         let api = try EtcdFixture()
         try await putDirectory(api, "/d", ttl: 30)
         try await api.put("/d/k", "value=1")

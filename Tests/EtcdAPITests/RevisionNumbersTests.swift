@@ -22,11 +22,11 @@ struct RevisionNumbersTests {
     func aWaitThatMovesIsRefusedWithAGreaterIndex(_ first: UInt8, _ second: UInt8) throws {
         let fixtures = try fixtures(first, second)
         for _ in 0..<100 { try fixtures[0].put("a", "1") }
-        let asked = fixtures[0].keyspace.index + 1
+        let requested = fixtures[0].keyspace.index + 1
         let error = try #require(throws: V2Error.self) {
-            try fixtures[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(asked))
+            try fixtures[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(requested))
         }
-        #expect(error.code == .historyCleared && error.index > asked)
+        #expect(error.code == .historyCleared && error.index > requested)
         #expect(throws: Never.self) {
             try fixtures[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(error.index + 1))
         }

@@ -216,10 +216,11 @@ struct TenantTests {
         let lease = try red.lease.grant(grant).id
         var keepAlive = EtcdLeaseKeepAliveRequest()
         keepAlive.id = lease
-        var question = EtcdLeaseTimeToLiveRequest()
-        question.id = lease
-        #expect(try red.lease.keepAlive(keepAlive).ttl == 60 && red.lease.timeToLive(question).grantedTtl == 60)
-        #expect(try blue.lease.keepAlive(keepAlive).ttl == 0 && blue.lease.timeToLive(question).ttl == -1)
+        var timeToLiveRequest = EtcdLeaseTimeToLiveRequest()
+        timeToLiveRequest.id = lease
+        #expect(
+            try red.lease.keepAlive(keepAlive).ttl == 60 && red.lease.timeToLive(timeToLiveRequest).grantedTtl == 60)
+        #expect(try blue.lease.keepAlive(keepAlive).ttl == 0 && blue.lease.timeToLive(timeToLiveRequest).ttl == -1)
         #expect(throws: GRPCStatus.leaseNotFound) { try blue.kv.put(.put("k", "v", lease: lease)) }
     }
 

@@ -75,7 +75,7 @@ struct WatchTests {
                 + "\"prevNode\":{\"key\":\"/a\",\"value\":\"2\",\(when),\"modifiedIndex\":3,\"createdIndex\":2}}\n")
     }
 
-    @Test func aRefreshWakesNobody() async throws {
+    @Test func aRefreshWakesNoWatcher() async throws {
         let api = try EtcdFixture()
         try await api.put("/a", "value=1&ttl=5")
         let events = try await api.watch("/a")
@@ -178,7 +178,7 @@ struct WatchTests {
         }
     }
 
-    @Test func onlyAThousandEventsAreKept() async throws {
+    @Test func onlyAThousandEventsAreRetained() async throws {
         let api = try EtcdFixture()
         try await api.put("/a", "value=1")
         for _ in 0..<1000 { try await api.put("/b", "value=x") }
@@ -191,7 +191,7 @@ struct WatchTests {
         #expect(try await api.send("GET", "/v2/keys/b?wait=true&waitIndex=3").status == 200)
     }
 
-    @Test func bigEventsAreKeptInFewerBytes() async throws {
+    @Test func bigEventsAreRetainedInFewerBytes() async throws {
         let api = try EtcdFixture()
         let value = String(repeating: "x", count: 1 << 20)
         for number in 0..<70 { try put(api, "/big/\(number)", value) }

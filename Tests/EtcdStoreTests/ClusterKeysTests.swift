@@ -38,7 +38,7 @@ struct ClusterKeysTests {
             (false, "/q/a"), (false, "/p/_x/d/a"), (false, "/p/_x/last"), (true, "dir/q/a"), (true, "dir/p"),
             (true, "other"),
         ])
-    func noPlace(isOther: Bool, key: String) {
+    func unmappedKey(isOther: Bool, key: String) {
         #expect(keys.remote(isOther ? Self.other : .default, bytes(key)) == nil)
     }
 

@@ -21,7 +21,7 @@ struct ClusterReaderTests {
     func none() async {
         let members: [Member] = [{ Self.failure }, { Self.failure }]
         #expect(await ClusterReader.first(of: members) == Self.failure)
-        let nobody = await ClusterReader.first(of: [Member]())
-        #expect(throws: GRPCStatus.self) { try nobody.get() }
+        let noMembers = await ClusterReader.first(of: [Member]())
+        #expect(throws: GRPCStatus.self) { try noMembers.get() }
     }
 }

@@ -195,7 +195,7 @@ struct ProxiedDirectoryTests {
     }
 
     @Test("Watches on other nodes see the same directory events as the writer's")
-    func told() async throws {
+    func watchesOnOtherNodes() async throws {
         try await withNodes { one, other, _ in
             try await catchUp(other, with: try await one.http(.put, path("/f"), "value=x"))
             let heard = try await watch(one, path(), "&recursive=true&stream=true")

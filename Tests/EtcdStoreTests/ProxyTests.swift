@@ -203,7 +203,7 @@ struct ProxyTests {
     }
 
     @Test("Calls fail immediately if no member is listening")
-    func nobody() async throws {
+    func noMemberListening() async throws {
         let port = try await FreePorts.take(1)[0]
         let proxy = try await ProxyFixture([.init(host: "127.0.0.1", port: port)])
         let client = try await proxy.client()

@@ -50,7 +50,7 @@ final class StrictMember: Sendable {
 final class RenewalTokens: Sendable {
     private struct State {
         var seen: Set<String> = []
-        var ended: Set<String> = []
+        var expired: Set<String> = []
         var takesNone = false
         var refusals = 0
         var authentications = 0
@@ -64,7 +64,7 @@ final class RenewalTokens: Sendable {
     var authentications: Int { state.withLock { $0.authentications } }
 
     /// Expires every token seen so far.
-    func end() { state.withLock { $0.ended = $0.seen } }
+    func end() { state.withLock { $0.expired = $0.seen } }
 
     /// Sets whether to reject all tokens, including new ones.
     func takeNone(_ takesNone: Bool) { state.withLock { $0.takesNone = takesNone } }
@@ -72,7 +72,7 @@ final class RenewalTokens: Sendable {
     fileprivate func takes(_ token: String) -> Bool {
         state.withLock { state in
             state.seen.insert(token)
-            let isTaken = !state.takesNone && !state.ended.contains(token)
+            let isTaken = !state.takesNone && !state.expired.contains(token)
             if !isTaken { state.refusals += 1 }
             return isTaken
         }

@@ -46,7 +46,7 @@ struct TenantKeyMappingTests {
             "team", "team/keys", "team/keys/", "team/other/a", "default/keys/a", "te%61m/keys/a", "/keys/a",
             "a b/keys/a",
         ])
-    func noPlace(path: String) {
+    func unmappedPath(path: String) {
         let key = Array((Self.root + path).utf8)
         #expect(keys.local(key).namespace == .default && keys.local(key).key == key)
         #expect(keys.remote(.default, key) == key)
@@ -77,7 +77,7 @@ struct TenantKeyMappingTests {
 @Suite("Tenants in a real cluster", .serialized)
 struct ClusterTenantTests {
     private static let team = Namespace("team/é")
-    private static let place = "/skydns/_regdns/tenants/team%2F%C3%A9/"
+    private static let tenantPrefix = "/skydns/_regdns/tenants/team%2F%C3%A9/"
 
     private static func configure(_ configuration: inout EtcdStoreConfiguration) {
         configuration.keyMappings = Keyspace.keyMappings(below: configuration.prefix)
@@ -107,7 +107,9 @@ struct ClusterTenantTests {
         #expect(after.filter { kv in before.contains { $0.key == kv.key } } == before)
         let added = after.filter { kv in !before.contains { $0.key == kv.key } }
         #expect(
-            added.map { String(decoding: $0.key, as: UTF8.self) } == ["\(Self.place)keys//skydns/local/skydns/web/i"])
+            added.map { String(decoding: $0.key, as: UTF8.self) } == [
+                "\(Self.tenantPrefix)keys//skydns/local/skydns/web/i"
+            ])
 
         // The other node has not seen this tenant before.
         try await remote.until("the tenant") { remote.registry.entry(namespace: Self.team, id: "i") != nil }
@@ -135,12 +137,12 @@ struct ClusterTenantTests {
     func lists() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
-        _ = try await probe.put("\(Self.place)keys/a", "1")
+        _ = try await probe.put("\(Self.tenantPrefix)keys/a", "1")
         _ = try await probe.put("/skydns/a", "1")
         let fixture = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
         try await fixture.untilLive()
         #expect(fixture.registry.entry(namespace: Self.team, key: [0x61]) != nil)
-        _ = try await probe.delete("\(Self.place)keys/a")
+        _ = try await probe.delete("\(Self.tenantPrefix)keys/a")
         try await fixture.until("the deletion") { fixture.registry.entry(namespace: Self.team, key: [0x61]) == nil }
         try await fixture.untilEqual(probe)
         await fixture.stop()
@@ -150,7 +152,7 @@ struct ClusterTenantTests {
     func strays() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
-        let retained = "\(Self.place)keys/a"
+        let retained = "\(Self.tenantPrefix)keys/a"
         for key in [retained, "/skydns/_regdns/tenants/stray", "/skydns/a"] { _ = try await probe.put(key, "1") }
         let fixture = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
         try await fixture.untilLive()

@@ -26,7 +26,7 @@ struct FriendlyNameTests {
     func anyName() throws {
         var random = SeededRandom(test: "friendly names")
         for _ in 0..<500 * SeededRandom.effort {
-            let name = String(decoding: random.octets(upTo: 6), as: UTF8.self)
+            let name = String(decoding: random.bytes(upTo: 6), as: UTF8.self)
             guard !name.isEmpty else { continue }
             let element = FriendlyName.encode(name)
             #expect(try XMLReader.parse(Array("<\(element)/>".utf8)).name == element, "seed \(random.seed)")

@@ -322,13 +322,13 @@ struct AbuseTests {
                     stream += 2
                 case 1:
                     bytes = Wire.frame(
-                        0, flags: random.oneIn(3) ? 1 : 0, on: stream, Wire.message(random.octets(upTo: 50)))
+                        0, flags: random.oneIn(3) ? 1 : 0, on: stream, Wire.message(random.bytes(upTo: 50)))
                 case 2:
-                    bytes = random.octets(upTo: 60)
+                    bytes = random.bytes(upTo: 60)
                 default:
                     bytes = Wire.frame(
                         UInt8(random.below(11)), flags: random.oneIn(2) ? 0 : UInt8(random.below(64)),
-                        on: UInt32(random.below(6)), random.octets(upTo: 40))
+                        on: UInt32(random.below(6)), random.bytes(upTo: 40))
                 }
                 if random.oneIn(4), !bytes.isEmpty { bytes[random.below(bytes.count)] ^= UInt8(1 + random.below(255)) }
                 _ = try? wire.server.writeInbound(ByteBuffer(bytes: bytes))
@@ -354,10 +354,10 @@ struct AbuseTests {
             for _ in 0..<20 where channel.isActive {
                 let bytes =
                     random.oneIn(4)
-                    ? random.octets(upTo: 40)
+                    ? random.bytes(upTo: 40)
                     : Wire.frame(
                         UInt8(random.below(11)), flags: UInt8(random.below(64)), on: UInt32(random.below(3)),
-                        random.octets(upTo: 40))
+                        random.bytes(upTo: 40))
                 _ = try? channel.writeInbound(ByteBuffer(bytes: bytes))
                 channel.embeddedEventLoop.run()
             }

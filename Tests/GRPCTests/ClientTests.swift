@@ -201,8 +201,8 @@ struct ClientTests {
     ) async throws -> (channel: any Channel, port: Int) {
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
-                let said = channel.writeAndFlush(ByteBuffer(bytes: words))
-                if thenCloses { said.whenComplete { _ in channel.close(promise: nil) } }
+                let written = channel.writeAndFlush(ByteBuffer(bytes: words))
+                if thenCloses { written.whenComplete { _ in channel.close(promise: nil) } }
                 return channel.eventLoop.makeSucceededVoidFuture()
             }
             .bind(host: "127.0.0.1", port: 0).get()

@@ -49,7 +49,7 @@ struct PartsTests {
     @Test func statusTextRoundTrips() {
         var random = SeededRandom(test: "texts")
         for _ in 0..<200 {
-            let text = String(decoding: random.octets(upTo: 40), as: UTF8.self)
+            let text = String(decoding: random.bytes(upTo: 40), as: UTF8.self)
             #expect(StatusText.decode(StatusText.encode(text)) == text, "seed \(random.seed)")
             #expect(StatusText.encode(text).utf8.allSatisfy { (0x20...0x7E).contains($0) })
         }

@@ -95,7 +95,7 @@ struct Amalgam8DialectTests {
         #expect(answer.error == error)
     }
 
-    @Test func compressesWhenAsked() async throws {
+    @Test func compressesOnRequest() async throws {
         let router = TestRouter.make()
         let answer = await router.respond(to: echo([.acceptEncoding: "gzip"], body: #"{"a":1}"#))
         #expect(answer.headers[.contentEncoding] == "gzip")

@@ -9,16 +9,16 @@ import Testing
 
 /// A fake cluster that records its calls and returns canned results.
 private final class RecordingCluster: ClusterControl {
-    private let wishes = Mutex<[String]>([])
+    private let recorded = Mutex<[String]>([])
     private let isPreserving = Mutex(false)
     private let error: ClusterError?
 
     init(_ error: ClusterError? = nil) { self.error = error }
 
-    var asked: [String] { wishes.withLock { $0 } }
+    var requests: [String] { recorded.withLock { $0 } }
 
-    private func note(_ wish: String) throws(ClusterError) {
-        wishes.withLock { $0.append(wish) }
+    private func note(_ request: String) throws(ClusterError) {
+        recorded.withLock { $0.append(request) }
         if let error { throw error }
     }
 
@@ -176,10 +176,10 @@ struct ClusterAPITests {
             ("keys/install", #"{"key":"\#(key)"}"#, "install 32"), ("keys/use", #"{"key":"\#(key)"}"#, "use 32"),
             ("keys/remove", #"{"key":"\#(key)"}"#, "remove 32"),
         ] as [(String, String?, String)])
-    func requestsReachTheCluster(path: String, body: String?, wish: String) async throws {
+    func requestsReachTheCluster(path: String, body: String?, request: String) async throws {
         let cluster = RecordingCluster()
         #expect(try await sendRequest(cluster, .post, path, body).status == .ok)
-        #expect(cluster.asked.first == wish)
+        #expect(cluster.requests.first == request)
     }
 
     @Test func joinWithoutAResponseFails() async throws {
@@ -194,7 +194,7 @@ struct ClusterAPITests {
         let cluster = RecordingCluster()
         let answer = try await sendRequest(cluster, .put, "preserve", #"{"on":true}"#)
         #expect(answer.text == #"{"on":true}"#)
-        #expect(cluster.asked == ["preserve true", "preserves"])
+        #expect(cluster.requests == ["preserve true", "preserves"])
     }
 
     @Test(
@@ -220,7 +220,7 @@ struct ClusterAPITests {
         let shown = answer.headers[.errorDetail] ?? ""
         #expect(shown.hasPrefix(detail), "\(shown)")
         #expect(!shown.contains("c2Vj"))
-        #expect(cluster.asked.isEmpty)
+        #expect(cluster.requests.isEmpty)
     }
 
     @Test(
@@ -258,7 +258,7 @@ struct ClusterAPITests {
                 == .unauthorized)
         #expect(try await sendRequest(cluster, .delete, "members").status == .methodNotAllowed)
         #expect(try await sendRequest(cluster, .get, "nothing").status == .notFound)
-        #expect(cluster.asked.isEmpty)
+        #expect(cluster.requests.isEmpty)
     }
 
     @Test func eventsAreStreamed() async throws {

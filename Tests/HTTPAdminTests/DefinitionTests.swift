@@ -56,13 +56,13 @@ struct DefinitionTests {
         let fixture = try APIFixture()
         let answer = await fixture.sendRequest(.put, "/api/v1/definitions/web", body)
         #expect(answer.status == .badRequest)
-        let said = try JSONValue.parse(answer.bytes).member("detail")?.stringValue ?? ""
-        #expect(said.hasPrefix(detail), "\(said)")
+        let message = try JSONValue.parse(answer.bytes).member("detail")?.stringValue ?? ""
+        #expect(message.hasPrefix(detail), "\(message)")
         #expect(await fixture.sendRequest(.get, "/api/v1/definitions/web").status == .notFound)
     }
 
     @Test("A definition is returned byte for byte and appears unchanged in the list")
-    func octets() async throws {
+    func returnedVerbatim() async throws {
         let fixture = try APIFixture()
         for (service, text) in [("odd", Self.odd), ("marked", "\u{feff}" + Self.odd), ("null", #"{"cpu":null}"#)] {
             #expect(await fixture.sendRequest(.put, "/api/v1/definitions/\(service)", text).status == .created)

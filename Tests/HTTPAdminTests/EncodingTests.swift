@@ -8,17 +8,19 @@ import Testing
 @Suite("Invalid UTF-8")
 struct EncodingTests {
     /// Invalid sequences, such as `Mül` in Latin-1, each with its first invalid byte.
-    private static let encodings: [(octets: [UInt8], first: String)] = [
+    private static let encodings: [(sequence: [UInt8], first: String)] = [
         ([0x4d, 0xfc, 0x6c], "0xFC"), ([0x80], "0x80"), ([0xcc, 0xf3, 0xeb], "0xCC"), ([0xc4, 0xe3], "0xC4"),
         ([0xc0, 0xaf], "0xC0"), ([0xed, 0xa0, 0x80], "0xED"), ([0xe2, 0x82], "0xE2"), ([0xf5, 0x80], "0xF5"),
     ]
 
     /// Sends `body` with its `#` replaced by the given bytes.
-    private func send(_ fixture: APIFixture, _ method: RequestMethod, _ path: String, _ body: String, _ octets: [UInt8])
+    private func send(
+        _ fixture: APIFixture, _ method: RequestMethod, _ path: String, _ body: String, _ sequence: [UInt8]
+    )
         async -> (HTTPResponse, offset: Int)
     {
         let parts = body.utf8.split(separator: UInt8(ascii: "#"), maxSplits: 1, omittingEmptySubsequences: false)
-        let bytes = Array(parts[0]) + octets + Array(parts[1])
+        let bytes = Array(parts[0]) + sequence + Array(parts[1])
         let answer = await fixture.router.respond(
             to: HTTPCall(method: method, target: path, headers: [.contentType: "application/json"], body: bytes))
         return (answer, parts[0].count)
@@ -39,14 +41,14 @@ struct EncodingTests {
     func refused(field: String, body: String) async throws {
         let fixture = try APIFixture()
         let id = try await fixture.register("web", "a:1")
-        for (octets, first) in Self.encodings {
+        for (sequence, first) in Self.encodings {
             for (method, path) in [
                 (RequestMethod.post, "/api/v1/instances"), (.put, "/api/v1/instances/\(id)"),
             ] {
-                let (answer, offset) = await send(fixture, method, path, body, octets)
+                let (answer, offset) = await send(fixture, method, path, body, sequence)
                 #expect(answer.status == .badRequest)
                 #expect(answer.error == "Failed to register instance")
-                let position = octets == [0x4d, 0xfc, 0x6c] ? offset + 1 : offset
+                let position = sequence == [0x4d, 0xfc, 0x6c] ? offset + 1 : offset
                 let reason = "\(field): invalid UTF-8 byte \(first) at offset \(position)"
                 #expect(answer.detail?.hasPrefix(reason) == true, "\(answer.text)")
             }
@@ -67,7 +69,7 @@ struct EncodingTests {
         for (number, encoding) in Self.encodings.enumerated() {
             let head = #"{"host":"10.0.0.1","service":"web","id":"\#(number)","text":""#
             let value =
-                Array(head.utf8) + encoding.octets + Array(#"","metadata":{"owner":""#.utf8) + encoding.octets
+                Array(head.utf8) + encoding.sequence + Array(#"","metadata":{"owner":""#.utf8) + encoding.sequence
                 + Array(#""}}"#.utf8)
             let key = Array("/skydns/local/skydns/web/\(number)".utf8)
             try fixture.registry.apply([

@@ -99,9 +99,9 @@ struct RegistrationTests {
         (",\"ttl\":45", 45),
         (",\"ttl\":600", 600), (",\"ttl\":601", 600), (",\"ttl\":4294967295", 600),
     ])
-    func leaseIsClamped(asked: String, granted: Int) async throws {
+    func leaseIsClamped(requested: String, granted: Int) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("web", "a", asked))
+        let answer = await fixture.sendRequest(.post, "/api/v1/instances", APIFixture.body("web", "a", requested))
         #expect(answer.text.contains(#""ttl":\#(granted),"#))
         let list = await fixture.sendRequest(.get, "/api/v1/services/web")
         #expect(list.text.contains(#""ttl":\#(granted),"#))
@@ -145,7 +145,7 @@ struct RegistrationTests {
         #expect(answer.text.contains(#""ttl":20"#))
     }
 
-    @Test func nullMetadataIsKept() async throws {
+    @Test func nullMetadataIsPreserved() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "a", #","metadata":null"#)
         #expect(await fixture.sendRequest(.get, "/api/v1/services/web").text.contains(#""metadata":null"#))

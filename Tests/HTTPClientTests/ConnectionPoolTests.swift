@@ -19,7 +19,7 @@ struct ConnectionPoolTests {
             let agent = HTTPAgent(server.origin)
             for method in [HTTPMethod.GET, .PUT, .POST] {
                 _ = try await agent.send(HTTPRequest(method, "/", body: method == .GET ? nil : [0x61]))
-                try await agent.settle(kept: method == .POST ? 2 : 1)
+                try await agent.settle(pooled: method == .POST ? 2 : 1)
             }
             #expect(server.heard.map(count) == [2, 1])
             #expect(server.heard[0].hasSuffix("Content-Length: 1\r\n\r\na"))
@@ -33,7 +33,7 @@ struct ConnectionPoolTests {
             let agent = HTTPAgent(server.origin)
             for _ in 0..<2 {
                 _ = try await agent.send(HTTPRequest(.GET, "/"))
-                try await agent.settle(kept: 0)
+                try await agent.settle(pooled: 0)
             }
             #expect(agent.counts.repeats == 0 && agent.counts.failures == 0)
         }
@@ -45,7 +45,7 @@ struct ConnectionPoolTests {
             let agent = HTTPAgent(server.origin)
             for _ in 0..<2 {
                 _ = try await agent.send(HTTPRequest(.GET, "/"))
-                try await agent.settle(kept: 1)
+                try await agent.settle(pooled: 1)
             }
             #expect(agent.counts.repeats == 1 && server.heard.map(count) == [2, 1])
             await #expect(throws: HTTPRequestError.self) { try await agent.send(HTTPRequest(.GET, "/")) }
@@ -54,13 +54,13 @@ struct ConnectionPoolTests {
     }
 
     @Test("Unsolicited bytes close the connection")
-    func unasked() async throws {
+    func unsolicitedBytes() async throws {
         let more: [RawServer.Step] = [.request, .send(Self.reply + Self.reply), .clientCloses]
         try await RawServer.run([more, more]) { server in
             let agent = HTTPAgent(server.origin)
             for _ in 0..<2 {
                 #expect(try await agent.send(HTTPRequest(.GET, "/")).body == Array("ok".utf8))
-                try await agent.settle(kept: 0)
+                try await agent.settle(pooled: 0)
             }
             #expect(server.heard.count == 2)
         }
@@ -72,10 +72,10 @@ struct ConnectionPoolTests {
         try await RawServer.run([one, one, one]) { server in
             let brief = HTTPAgent(server.origin, settings: .init(idleTimeout: .milliseconds(20)))
             _ = try await brief.send(HTTPRequest(.GET, "/"))
-            try await brief.settle(kept: 0)
+            try await brief.settle(pooled: 0)
             let single = HTTPAgent(server.origin, settings: .init(maxIdleConnections: 1))
             for _ in 0..<2 { _ = try await single.send(HTTPRequest(.POST, "/")) }
-            try await single.settle(kept: 1)
+            try await single.settle(pooled: 1)
             #expect(server.heard.count == 3)
         }
     }

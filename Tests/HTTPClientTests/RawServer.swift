@@ -16,7 +16,7 @@ final class RawServer: Sendable {
         case end
         /// Waits until the client closes.
         case clientCloses
-        case tell(@Sendable () -> Void)
+        case notify(@Sendable () -> Void)
     }
 
     let origin: HTTPOrigin
@@ -74,11 +74,11 @@ final class RawServer: Sendable {
                         }
                     case .send(let text): try await outbound.write(ByteBuffer(string: text))
                     case .sendSlowly(let text):
-                        for octet in text.utf8 { try await outbound.write(ByteBuffer(bytes: [octet])) }
+                        for byte in text.utf8 { try await outbound.write(ByteBuffer(bytes: [byte])) }
                     case .end: outbound.finish()
                     // A client that closes with unread data causes a reset, which also counts as closed.
                     case .clientCloses: while (try? await pieces.next()) != nil {}
-                    case .tell(let call): call()
+                    case .notify(let call): call()
                     }
                 }
             }

@@ -57,7 +57,7 @@ struct RealServerTests {
                 #expect(text(try await agent.send(HTTPRequest(.GET, "/moved"))) == "  \(origin.authority)")
                 let long = try await agent.send(HTTPRequest(.GET, "/long"))
                 #expect(long.body == [UInt8](repeating: 0x78, count: 3 << 20))
-                try await agent.settle(kept: 1)
+                try await agent.settle(pooled: 1)
                 #expect(agent.counts.connections == 2 && agent.counts.reuses == 1)
             }
             let client = try await authority.issue("client", names: "DNS:client.test")
@@ -69,7 +69,7 @@ struct RealServerTests {
             for _ in 0..<2 {
                 let reply = try await agent.send(HTTPRequest(.GET, "/who"))
                 #expect(text(reply) == "CN=client server.test \(secure.authority)")
-                try await agent.settle(kept: 1)
+                try await agent.settle(pooled: 1)
             }
             #expect(agent.counts.connections == 1)
             #expect(try await agent.send(HTTPRequest(.GET, "/long")).body.count == 3 << 20)

@@ -47,7 +47,7 @@ struct ReplyTests {
             #expect(got.status == reply.status && String(decoding: got.body, as: UTF8.self) == reply.body)
             #expect(
                 server.heard == ["\(reply.method.rawValue) /a?b HTTP/1.1\r\nHost: \(server.origin.authority)\r\n\r\n"])
-            try await agent.settle(kept: reply.stays ? 1 : 0)
+            try await agent.settle(pooled: reply.stays ? 1 : 0)
         }
     }
 
@@ -196,7 +196,7 @@ struct ReplyTests {
         let (sent, send) = AsyncStream<Void>.makeStream()
         let (closed, close) = AsyncStream<Void>.makeStream()
         let steps: [RawServer.Step] = [
-            .request, .send(text), .tell { send.finish() }, .clientCloses, .tell { close.finish() },
+            .request, .send(text), .notify { send.finish() }, .clientCloses, .notify { close.finish() },
         ]
         try await RawServer.run([steps]) { server in
             let agent = HTTPAgent(server.origin)
@@ -212,7 +212,7 @@ struct ReplyTests {
 
 extension HTTPAgent {
     /// Waits until the pool has this many idle connections, which are returned to it asynchronously.
-    func settle(kept count: Int) async throws {
+    func settle(pooled count: Int) async throws {
         while idleConnections != count {
             try Task.checkCancellation()
             await Task.yield()

@@ -4,9 +4,9 @@ import Synchronization
 /// A fake HTTP/2 handler that records its input and closes the connection after `life`.
 final class FakeHTTP2: Sendable {
     static let life = TimeAmount.seconds(300)
-    private let octets = Mutex<[UInt8]>([])
+    private let bytes = Mutex<[UInt8]>([])
 
-    var received: [UInt8] { octets.withLock { $0 } }
+    var received: [UInt8] { bytes.withLock { $0 } }
 
     private final class FrameRecorder: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
@@ -15,7 +15,7 @@ final class FakeHTTP2: Sendable {
         init(_ owner: FakeHTTP2) { self.owner = owner }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            owner.octets.withLock { $0 += Array(unwrapInboundIn(data).readableBytesView) }
+            owner.bytes.withLock { $0 += Array(unwrapInboundIn(data).readableBytesView) }
         }
     }
 

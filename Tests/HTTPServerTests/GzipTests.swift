@@ -32,7 +32,7 @@ struct GzipTests {
     @Test func piecesJoinToOneMember() {
         var generator = SeededRandom.fromEnvironment()
         for count in 0..<20 {
-            let texts: [[UInt8]] = (0..<count % 5).map { _ in generator.octets(upTo: generator.oneIn(3) ? 1 : 70_000) }
+            let texts: [[UInt8]] = (0..<count % 5).map { _ in generator.bytes(upTo: generator.oneIn(3) ? 1 : 70_000) }
             var checksum = Gzip.Checksum()
             for text in texts { checksum.append(Gzip.Checksum(of: text)) }
             let joined: [UInt8] = Gzip.header + texts.flatMap(Gzip.piece) + checksum.trailer

@@ -20,8 +20,8 @@ struct HTTP2ExchangeTests {
             }
         }
 
-        func send(_ octets: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void) {
-            sent.append("\(octets.count) octets\(isLast ? " end" : "")")
+        func send(_ bytes: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void) {
+            sent.append("\(bytes.count) octets\(isLast ? " end" : "")")
             self.onWritten.append(onWritten)
         }
 
@@ -79,9 +79,9 @@ struct HTTP2ExchangeTests {
 
         func job() throws -> HTTPJob { try #require(jobs.take().first) }
 
-        func reply(_ octets: Int, _ headers: HTTPFields = [:]) throws {
+        func reply(_ byteCount: Int, _ headers: HTTPFields = [:]) throws {
             try job().reply(
-                HTTPResponse(status: .ok, headers: headers, body: .bytes([UInt8](repeating: 1, count: octets))))
+                HTTPResponse(status: .ok, headers: headers, body: .bytes([UInt8](repeating: 1, count: byteCount))))
         }
     }
 
@@ -105,7 +105,7 @@ struct HTTP2ExchangeTests {
         #expect(fixture.budget.count == 0)
     }
 
-    @Test func headAsksForTheLength() throws {
+    @Test func headReturnsTheLength() throws {
         let fixture = try ExchangeFixture()
         fixture.begin("HEAD", isWhole: true)
         try fixture.reply(7)
@@ -119,10 +119,10 @@ struct HTTP2ExchangeTests {
             ("/a", [], 101, "413 end"),
             ("/a", [("x", " ")], 0, "400 end"), ("/a", [("expect", "wonders")], 0, "broken off"),
         ]
-        for (path, fields, octets, answer) in cases {
+        for (path, fields, byteCount, answer) in cases {
             let fixture = try ExchangeFixture()
             fixture.begin("PUT", path, fields)
-            if octets > 0 { fixture.request.received([UInt8](repeating: 0, count: octets)) }
+            if byteCount > 0 { fixture.request.received([UInt8](repeating: 0, count: byteCount)) }
             #expect(fixture.stream.sent.first == answer, "\(path) \(fields)")
             fixture.request.received([1])
             fixture.request.ended()
@@ -193,11 +193,11 @@ struct HTTP2ExchangeTests {
     @Test("The large responses of one connection are limited too, while small ones are still sent")
     func aPartForAnswers() throws {
         let fixture = try ExchangeFixture(heldBytes: 1_000_000)
-        func answer(_ octets: Int) throws -> Stream {
+        func answer(_ byteCount: Int) throws -> Stream {
             let stream = Stream()
             let request = fixture.connection.request(on: stream)
             request.begin(HTTP2Head(method: "GET", scheme: "http", authority: "h", path: "/a"))
-            try fixture.reply(octets)
+            try fixture.reply(byteCount)
             return stream
         }
         let first = try answer(300_000)

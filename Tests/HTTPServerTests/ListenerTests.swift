@@ -298,7 +298,7 @@ struct ListenerTests {
     }
 
     @Test func streamsEndWithTheirClientAndWithTheServer() async throws {
-        let (ended, continuation) = AsyncStream<Void>.makeStream()
+        let (finished, continuation) = AsyncStream<Void>.makeStream()
         let stream = Operation("Stream", access: .open) { _ in
             HTTPResponse(
                 status: .ok, headers: [.contentType: "text/event-stream"],
@@ -312,11 +312,11 @@ struct ListenerTests {
             let text = try await RawClient.exchange(
                 port: server.port, [Self.get("/stream")], isComplete: { $0.contains("first") })
             #expect(text.contains("6\r\nfirst\n\r\n"))
-            _ = await ended.first { _ in true }
+            _ = await finished.first { _ in true }
             let old = try await RawClient.exchange(
                 port: server.port, ["GET /stream HTTP/1.0\r\n\r\n"], isComplete: { $0.contains("first") })
             #expect(old.hasSuffix("\r\n\r\nfirst\n"))
-            _ = await ended.first { _ in true }
+            _ = await finished.first { _ in true }
             // A third stream is open shortly before the server shuts down.
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask {
@@ -330,7 +330,7 @@ struct ListenerTests {
     }
 
     @Test func longPollsEndWithTheirClient() async throws {
-        let (ended, continuation) = AsyncStream<Void>.makeStream()
+        let (finished, continuation) = AsyncStream<Void>.makeStream()
         let poll = Operation("Poll", access: .open, dialect: nil) { invocation in
             .longPoll {
                 if invocation.call.path == "/wait" {
@@ -345,7 +345,7 @@ struct ListenerTests {
             { server in
                 // A half-close cancels a long poll, but a quick response still arrives.
                 let waited = try await RawClient.exchange(port: server.port, [Self.get("/wait")], halfClose: true)
-                _ = await ended.first { _ in true }
+                _ = await finished.first { _ in true }
                 #expect(waited.hasSuffix("door"))
                 let quick = try await RawClient.exchange(port: server.port, [Self.get("/quick")], halfClose: true)
                 #expect(quick.hasSuffix("door"))

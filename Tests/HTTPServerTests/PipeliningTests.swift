@@ -16,27 +16,27 @@ struct PipeliningTests {
 
         private(set) var flushes = 0
         private var isShut = false
-        private var kept: [(NIOAny, EventLoopPromise<Void>?)] = []
+        private var buffered: [(NIOAny, EventLoopPromise<Void>?)] = []
 
         /// The number of writes held back.
-        var waiting: Int { kept.count }
+        var waiting: Int { buffered.count }
 
         func shut() { isShut = true }
 
         func open(_ channel: EmbeddedChannel) throws {
             isShut = false
             let context = try channel.pipeline.syncOperations.context(handler: self)
-            for (data, promise) in kept { context.write(data, promise: promise) }
-            kept = []
+            for (data, promise) in buffered { context.write(data, promise: promise) }
+            buffered = []
             context.flush()
         }
 
         func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-            if isShut { kept.append((data, promise)) } else { context.write(data, promise: promise) }
+            if isShut { buffered.append((data, promise)) } else { context.write(data, promise: promise) }
         }
 
         func handlerRemoved(context: ChannelHandlerContext) {
-            for (_, promise) in kept { promise?.fail(ChannelError.ioOnClosedChannel) }
+            for (_, promise) in buffered { promise?.fail(ChannelError.ioOnClosedChannel) }
         }
 
         func flush(context: ChannelHandlerContext) {

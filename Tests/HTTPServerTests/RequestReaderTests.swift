@@ -17,7 +17,7 @@ struct RequestReaderTests {
                 while true {
                     if under == nil { under = try reader.nextHead().map { ($0, []) } }
                     guard let head = under?.head else { break }
-                    while let octets = try reader.nextBodyChunk() { under?.body += octets.readableBytesView }
+                    while let bytes = try reader.nextBodyChunk() { under?.body += bytes.readableBytesView }
                     guard reader.isBodyComplete else { break }
                     let body = String(decoding: under?.body ?? [], as: UTF8.self)
                     found.append("\(head.method) \(head.target) [\(body)]")
@@ -175,14 +175,14 @@ struct RequestReaderTests {
             "POST /c HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n6\r\n world\r\n0\r\n\r\n", "\r\n",
             "GET /d HTTP/1.0\r\nA: \(String(repeating: "b", count: 300))\r\n\r\n",
         ]
-        let octets = Array((0..<20).map { _ in requests[random.below(requests.count)] }.joined().utf8)
+        let bytes = Array((0..<20).map { _ in requests[random.below(requests.count)] }.joined().utf8)
         var pieces: [[UInt8]] = []
         var start = 0
-        while start < octets.count {
-            let end = min(octets.count, start + 1 + random.below(random.below(3) == 0 ? 400 : 12))
-            pieces.append(Array(octets[start..<end]))
+        while start < bytes.count {
+            let end = min(bytes.count, start + 1 + random.below(random.below(3) == 0 ? 400 : 12))
+            pieces.append(Array(bytes[start..<end]))
             start = end
         }
-        #expect(read(pieces) == read([octets]))
+        #expect(read(pieces) == read([bytes]))
     }
 }

@@ -32,7 +32,7 @@ import Testing
 
     /// A tracer that follows the sampling flag of `traceparent` and records the ended spans.
     private final class Recorder: RequestTracer {
-        let ended = Mutex<[TracedRequest]>([])
+        let finished = Mutex<[TracedRequest]>([])
 
         func begin(_ head: HTTPCall) -> RequestTrace {
             let parent = head.headers[.traceParent].flatMap(TraceParent.init)
@@ -41,7 +41,7 @@ import Testing
                 isSampled: parent?.isSampled ?? false)
         }
 
-        func end(_ request: TracedRequest) { ended.withLock { $0.append(request) } }
+        func end(_ request: TracedRequest) { finished.withLock { $0.append(request) } }
     }
 
     @Test("Synchronous and deferred handlers see their trace, and only sampled requests are exported")
@@ -67,8 +67,8 @@ import Testing
             }
         }
         #expect(seen.withLock { $0 } == [10, 10, 10, 10])
-        #expect(recorder.ended.withLock { $0.map(\.operation) } == ["Now", "Later", "NotFound"])
-        #expect(recorder.ended.withLock { $0.map(\.status) } == [200, 200, 404])
+        #expect(recorder.finished.withLock { $0.map(\.operation) } == ["Now", "Later", "NotFound"])
+        #expect(recorder.finished.withLock { $0.map(\.status) } == [200, 200, 404])
         #expect(RequestTrace.current == nil)
     }
 }

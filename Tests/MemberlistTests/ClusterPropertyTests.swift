@@ -56,7 +56,7 @@ import Testing
             let border = 1 + random.below(count - 1)
             network.split(0..<border, border..<count)
         case 6: network.heal()
-        default: network.give(.updateMeta(random.octets(upTo: 100)), to: number)
+        default: network.give(.updateMeta(random.bytes(upTo: 100)), to: number)
         }
     }
 
@@ -101,7 +101,7 @@ import Testing
         case 0: return .packet([.suspect(accusation)], from: CoreFixture.sender)
         case 1: return .packet([.dead(accusation)], from: CoreFixture.sender)
         case 2, 3:
-            let meta = random.octets(upTo: 600)
+            let meta = random.bytes(upTo: 600)
             return .packet([.alive(CoreFixture.alive(name, incarnation, meta: meta))], from: CoreFixture.sender)
         case 4: return .packet([WirePropertyTests.message(&random)], from: CoreFixture.sender)
         case 5:
@@ -110,7 +110,7 @@ import Testing
         case 6: return .pushPullResult(dial: UInt64(random.below(100)), state: WirePropertyTests.pushPull(&random))
         case 7: return .pingResult(dial: UInt64(random.below(100)), isAcked: random.oneIn(2))
         case 8: return .packet([.ack(Ack(sequence: UInt32(random.below(300))))], from: CoreFixture.sender)
-        case 9: return .broadcast(random.octets(upTo: 900))
+        case 9: return .broadcast(random.bytes(upTo: 900))
         case 10: return .join([CoreFixture.address(name)])
         default: return random.oneIn(60) ? .leave : .timer
         }

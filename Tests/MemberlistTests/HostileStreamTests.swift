@@ -203,9 +203,9 @@ import Testing
         var random = SeededRandom(seed: 5)
         let codec = PacketCodec(security: try security([Self.keys[0]], label: "lab"))
         let sealed = try codec.encode([HostileInputTests.clearPing], checksum: false, random: &random)
-        for place in sealed.indices {
+        for index in sealed.indices {
             var bytes = sealed
-            bytes[place] ^= 1 << UInt8(random.below(8))
+            bytes[index] ^= 1 << UInt8(random.below(8))
             #expect(throws: GossipWireError.self) { try codec.decode(bytes) }
         }
     }

@@ -18,7 +18,7 @@ import Testing
         var testDescription: String { input.map { "bytes \($0.prefix(40))" } ?? "rule \(seed ?? 0), \(count ?? 0)" }
 
         var plain: [UInt8] {
-            if let input { return octets(input) }
+            if let input { return bytesOrEmpty(hex: input) }
             var value = seed ?? 0
             return (0..<(count ?? 0)).map { _ in
                 value = (value * 1_103_515_245 + 12_345) % (1 << 31)
@@ -43,7 +43,7 @@ import Testing
         let plain = example.plain
         let compressed = LZW.encode(plain)
         if let output = example.output {
-            #expect(compressed == octets(output))
+            #expect(compressed == bytesOrEmpty(hex: output))
         } else {
             #expect(compressed.count == example.length)
             #expect(CRC32.of(compressed[...]) == example.crc)

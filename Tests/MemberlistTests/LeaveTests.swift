@@ -84,10 +84,10 @@ import Testing
         #expect(joined.contains(.joinCompleted(CoreFixture.address("a"), isMerged: true)))
         #expect(fixture.state("me") == .alive && fixture.state("a") == .alive && fixture.state("c") == .alive)
         #expect(fixture.core.incarnation == 2)
-        let told = fixture.gossip().compactMap { message -> UInt32? in
+        let gossiped = fixture.gossip().compactMap { message -> UInt32? in
             if case .alive(let alive) = message, alive.node == "me" { alive.incarnation } else { nil }
         }
-        #expect(told.first == 2)
+        #expect(gossiped.first == 2)
         let probes = fixture.core.counters.probes
         fixture.run(for: 5_000)
         #expect(fixture.core.counters.probes > probes)

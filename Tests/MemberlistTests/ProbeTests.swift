@@ -59,9 +59,9 @@ import Testing
         let start = fixture.now
         #expect(Self.indirect(fixture.run(for: 499)).isEmpty)
         let effects = fixture.run(for: 1)
-        let asked = Self.indirect(effects)
-        #expect(asked.count == 3)
-        for request in asked {
+        let requests = Self.indirect(effects)
+        #expect(requests.count == 3)
+        for request in requests {
             #expect(request.sequence == ping.sequence && request.node == ping.node && request.wantsNack)
             #expect(GossipAddress(ip: request.target, port: request.port) == CoreFixture.address(ping.node))
             #expect(request.source.replyAddress == CoreFixture.address("me"))
@@ -143,8 +143,8 @@ import Testing
             .indirectPing(IndirectPing(sequence: 9, target: [10, 1, 2, 3], port: 8, node: "t", wantsNack: true)))
         #expect(fixture.run(for: 399).messages.isEmpty)
         #expect(fixture.run(for: 1).messages.contains(.nack(Nack(sequence: 9))))
-        let asked = fixture.core.sequence
-        #expect(fixture.hear(.ack(Ack(sequence: asked))).messages.contains(.ack(Ack(sequence: 9))))
+        let sequence = fixture.core.sequence
+        #expect(fixture.hear(.ack(Ack(sequence: sequence))).messages.contains(.ack(Ack(sequence: 9))))
     }
 
     @Test("A late ack is ignored")

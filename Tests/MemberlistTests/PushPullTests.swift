@@ -152,8 +152,8 @@ import Testing
             ([3, 5, 3, 0, 0, 0], false), ([1, 1, 1, 0, 0, 0], false), ([1, 5, 2, 2, 5, 4], false),
             ([1, 5, 2, 0, 4, 0], true), ([1, 5, 2, 0, 4, 1], false), ([1, 5, 6, 0, 0, 0], false),
         ] as [([UInt8], Bool)])
-    func versions(octets: [UInt8], fits: Bool) throws {
-        let versions = try #require(ProtocolVersions(bytes: octets))
+    func versions(bytes: [UInt8], fits: Bool) throws {
+        let versions = try #require(ProtocolVersions(bytes: bytes))
         var fixture = CoreFixture()
         let view = Self.view(CoreFixture.node("a", 1, versions: versions), CoreFixture.node("b", 1), userState: [1])
         let effects = fixture.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))

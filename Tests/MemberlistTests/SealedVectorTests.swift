@@ -17,7 +17,7 @@ struct SealedVectorTests {
 
     /// Computed with Python's `cryptography` (AESGCM). The key bytes are 0, 1, 2 and so on. The version and nonce
     /// prefix is omitted.
-    static let vectors: [(octets: UInt8, version: Sealing.Version, plain: String, data: String, sealed: String)] = [
+    static let vectors: [(keyLength: UInt8, version: Sealing.Version, plain: String, data: String, sealed: String)] = [
         (16, .plain, "68656c6c6f", "626c7565", "c2e354d71193b32b30f024f3ecf9cb2d972d5fbf1c"),
         (24, .plain, "68656c6c6f", "626c7565", "5307d20e9641fa90ab03c79325cdaa296fdf75ef68"),
         (32, .plain, "68656c6c6f", "626c7565", "8e7d10412a771e5c20cd4b3c0199b17c4989aadc06"),
@@ -39,7 +39,7 @@ struct SealedVectorTests {
     @Test("Encrypted packets match independently computed vectors", arguments: vectors)
     func sealed(count: UInt8, version: Sealing.Version, plain: String, data: String, sealed: String) throws {
         let key = try #require(GossipKey(bytes: Array(0..<count)))
-        let (plain, data) = (try octets(hex: plain), try octets(hex: data))
+        let (plain, data) = (try bytes(hex: plain), try bytes(hex: data))
         var random = Counting()
         let packet = try Sealing.seal(plain, key: key, version: version, data: data, random: &random)
         #expect(hex(packet) == hex([version.rawValue]) + "a0a1a2a3a4a5a6a7a8a9aaab" + sealed)

@@ -33,8 +33,8 @@ struct Vector: CustomTestStringConvertible, @unchecked Sendable {
         self.name = name
         self.decoded = decoded
         isStream = json["transport"] as? String == "tcp"
-        bytes = octets(hex)
-        keys = (json["keys"] as? [String] ?? []).compactMap { GossipKey(bytes: octets($0)) }
+        bytes = bytesOrEmpty(hex: hex)
+        keys = (json["keys"] as? [String] ?? []).compactMap { GossipKey(bytes: bytesOrEmpty(hex: $0)) }
         let answered = json["stream_label"] as? String
         label = Array((answered ?? decoded["label"] as? String ?? "").utf8)
         side = answered == nil ? .dialler : .answerer
@@ -46,11 +46,11 @@ struct Vector: CustomTestStringConvertible, @unchecked Sendable {
     func message() throws -> [String: Any] { try #require(decoded["message"] as? [String: Any]) }
 
     /// Returns the bytes without the label and encryption.
-    func plainBytes() -> [UInt8] { (encryption?["plain_hex"] as? String).map { octets($0) } ?? bytes }
+    func plainBytes() -> [UInt8] { (encryption?["plain_hex"] as? String).map { bytesOrEmpty(hex: $0) } ?? bytes }
 }
 
 /// Decodes hexadecimal text, or returns an empty array if it is invalid.
-func octets(_ hex: String) -> [UInt8] { (try? octets(hex: hex)) ?? [] }
+func bytesOrEmpty(hex: String) -> [UInt8] { (try? bytes(hex: hex)) ?? [] }
 
 /// Converts the JSON fields of a vector to message types.
 struct VectorBody {
@@ -61,7 +61,7 @@ struct VectorBody {
     }
 
     func bytes(_ name: String) -> [UInt8]? {
-        ((fields[name] as? [String: Any])?["hex"] as? String).map { octets($0) }
+        ((fields[name] as? [String: Any])?["hex"] as? String).map { bytesOrEmpty(hex: $0) }
     }
 
     func name(_ name: String) -> NodeName { NodeName(fields[name] as? String ?? "") }

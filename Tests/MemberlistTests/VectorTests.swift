@@ -52,7 +52,7 @@ import Testing
         switch type {
         case .compound: return try #require(json["parts"] as? [[String: Any]]).flatMap(messages)
         case .compress: return try messages(try #require(json["inner"] as? [String: Any]))
-        case .user: return [.user(octets(try #require(json["payload_hex"] as? String)))]
+        case .user: return [.user(bytesOrEmpty(hex: try #require(json["payload_hex"] as? String)))]
         default: return [try VectorBody(fields: #require(json["body"] as? [String: Any])).message(type: type)]
         }
     }
@@ -112,14 +112,14 @@ import Testing
         case .ping: return .ping(try body.ping())
         case .ack: return .ack(try body.ack())
         case .error: return .error(Array(try #require(body.fields["Error"] as? String).utf8))
-        case .user: return .user(octets(try #require(json["payload_hex"] as? String)))
+        case .user: return .user(bytesOrEmpty(hex: try #require(json["payload_hex"] as? String)))
         case .pushPull:
             let header = try #require(json["header"] as? [String: Any])
             return .pushPull(
                 PushPull(
                     join: try #require(header["Join"] as? Bool),
                     nodes: try #require(json["nodes"] as? [[String: Any]]).map { try VectorBody(fields: $0).node() },
-                    userState: octets(try #require(json["user_state_hex"] as? String))))
+                    userState: bytesOrEmpty(hex: try #require(json["user_state_hex"] as? String))))
         default:
             Issue.record("no stream message")
             return .user([])

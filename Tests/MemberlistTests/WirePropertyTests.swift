@@ -6,7 +6,7 @@ import Testing
 @Suite struct WirePropertyTests {
     // MARK: Generators
 
-    static func name(_ random: inout SeededRandom) -> NodeName { NodeName(bytes: random.octets(upTo: 40)) }
+    static func name(_ random: inout SeededRandom) -> NodeName { NodeName(bytes: random.bytes(upTo: 40)) }
 
     static func source(_ random: inout SeededRandom) -> PingSource {
         random.oneIn(3)
@@ -37,17 +37,17 @@ import Testing
                 IndirectPing(
                     sequence: number(&random), target: random.bytes(4), port: UInt16(random.below(65_536)),
                     node: name(&random), wantsNack: random.oneIn(2), source: source(&random)))
-        case 2: .ack(Ack(sequence: number(&random), payload: random.oneIn(2) ? nil : random.octets(upTo: 300)))
+        case 2: .ack(Ack(sequence: number(&random), payload: random.oneIn(2) ? nil : random.bytes(upTo: 300)))
         case 3: .nack(Nack(sequence: number(&random)))
         case 4: .suspect(accusation(&random))
         case 5: .dead(accusation(&random))
         case 6:
             .alive(
                 Alive(
-                    incarnation: number(&random), node: name(&random), address: random.octets(upTo: 16),
-                    port: UInt16(random.below(65_536)), meta: random.oneIn(3) ? nil : random.octets(upTo: 512),
+                    incarnation: number(&random), node: name(&random), address: random.bytes(upTo: 16),
+                    port: UInt16(random.below(65_536)), meta: random.oneIn(3) ? nil : random.bytes(upTo: 512),
                     versions: versions(&random)))
-        default: .user(random.octets(upTo: 600))
+        default: .user(random.bytes(upTo: 600))
         }
     }
 
@@ -56,20 +56,20 @@ import Testing
             join: random.oneIn(2),
             nodes: (0..<random.below(40)).map { _ in
                 PushPullNode(
-                    incarnation: number(&random), name: name(&random), address: random.octets(upTo: 16),
-                    port: UInt16(random.below(65_536)), meta: random.oneIn(3) ? nil : random.octets(upTo: 512),
+                    incarnation: number(&random), name: name(&random), address: random.bytes(upTo: 16),
+                    port: UInt16(random.below(65_536)), meta: random.oneIn(3) ? nil : random.bytes(upTo: 512),
                     state: NodeState.allCases.randomElement(using: &random), versions: versions(&random))
             },
-            userState: random.octets(upTo: 2_000))
+            userState: random.bytes(upTo: 2_000))
     }
 
     static func streamMessage(_ random: inout SeededRandom) -> StreamMessage {
         switch random.below(6) {
         case 0: .ping(Ping(sequence: number(&random), node: name(&random), source: source(&random)))
         case 1: .ack(Ack(sequence: number(&random)))
-        case 2: .user(random.octets(upTo: 3_000))
-        case 3: .error(random.octets(upTo: 100))
-        case 4: .own(type: 208, body: random.octets(upTo: 3_000))
+        case 2: .user(random.bytes(upTo: 3_000))
+        case 3: .error(random.bytes(upTo: 100))
+        case 4: .own(type: 208, body: random.bytes(upTo: 3_000))
         default: .pushPull(pushPull(&random))
         }
     }
@@ -80,7 +80,7 @@ import Testing
         }
         return try #require(
             GossipSecurity(
-                keys: KeyRing(keys), label: random.oneIn(2) ? [] : random.octets(upTo: 20),
+                keys: KeyRing(keys), label: random.oneIn(2) ? [] : random.bytes(upTo: 20),
                 sealVersion: random.oneIn(3) ? .padded : .plain))
     }
 
@@ -118,9 +118,9 @@ import Testing
         for round in 0..<100 * SeededRandom.effort {
             let security = try Self.security(&random)
             let encoder = StreamEncoder(security: security, compresses: random.oneIn(2))
-            let message = StreamMessage.own(type: 208, body: random.octets(upTo: 2_000))
+            let message = StreamMessage.own(type: 208, body: random.bytes(upTo: 2_000))
             let bytes = try encoder.encode(message, side: .dialler, random: &random)
-            let next = random.octets(upTo: 100)
+            let next = random.bytes(upTo: 100)
             let split = random.below(bytes.count)
             var decoder = StreamDecoder(side: .dialler, security: security)
             #expect(try decoder.append(bytes[..<split]) == nil, "seed \(random.seed), \(round)")
@@ -166,7 +166,7 @@ import Testing
                 bytes[position] =
                     [0, 0x7f, 0x80, 0xc0, 0xc1, 0xdb, 0xdd, 0xdf, 0xff].randomElement(using: &random) ?? 0
             case 2: bytes.removeSubrange(position..<min(bytes.count, position + 1 + random.below(8)))
-            case 3: bytes.insert(contentsOf: random.octets(upTo: 8), at: position)
+            case 3: bytes.insert(contentsOf: random.bytes(upTo: 8), at: position)
             default: bytes.insert(contentsOf: bytes[position..<min(bytes.count, position + 16)], at: position)
             }
         }
@@ -219,7 +219,7 @@ import Testing
         let types: [UInt8] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 208, 244]
         let sealed = PacketCodec(security: try #require(GossipSecurity(keys: KeyRing(HostileStreamTests.keys))))
         for _ in 0..<5_000 * SeededRandom.effort {
-            let bytes = [types[random.below(types.count)]] + random.octets(upTo: 200)
+            let bytes = [types[random.below(types.count)]] + random.bytes(upTo: 200)
             _ = try? PacketCodec().decode(bytes)
             _ = try? sealed.decode(bytes)
             _ = try? Self.outcome(bytes, piece: 50)

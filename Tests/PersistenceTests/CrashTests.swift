@@ -15,13 +15,13 @@ struct CrashTests {
         /// The index of the latest state that was acknowledged to a client.
         var acknowledged = 0
 
-        mutating func step(_ kept: PersistedRegistry) async throws {
+        mutating func step(_ persisted: PersistedRegistry) async throws {
             let name = "k\(Int.random(in: 0..<12, using: &random))"
             let namespace = Bool.random(using: &random) ? Namespace.default : Namespace("t")
             switch Int.random(in: 0..<14, using: &random) {
             case 0..<4:
                 let id = "i\(Int.random(in: 0..<6, using: &random))"
-                _ = try kept.registry.apply([
+                _ = try persisted.registry.apply([
                     .put(
                         namespace: namespace, key: key("web/\(id)"),
                         value: .registration(registration("web", id, port: .random(in: 1..<9, using: &random))),
@@ -30,16 +30,16 @@ struct CrashTests {
                 ])
             case 4..<6:
                 let size = Int.random(in: 0..<9_000, using: &random)
-                _ = try kept.registry.apply([
+                _ = try persisted.registry.apply([
                     .put(
                         namespace: namespace, key: key(name), value: .bytes([UInt8](repeating: 7, count: size)),
                         lease: .keep),
                     .put(namespace: .default, key: key(name + "x"), value: .bytes([1]), lease: .permanent),
                 ])
-            case 6: _ = try kept.registry.apply([.delete(namespace: namespace, key: key(name))])
+            case 6: _ = try persisted.registry.apply([.delete(namespace: namespace, key: key(name))])
             case 7:
                 // A put then a delete, and a delete then a put, in one revision.
-                _ = try kept.registry.apply([
+                _ = try persisted.registry.apply([
                     .put(namespace: namespace, key: key(name), value: .bytes([2]), lease: .permanent),
                     .delete(namespace: namespace, key: key(name)),
                     .delete(namespace: namespace, key: key("y")),
@@ -47,41 +47,41 @@ struct CrashTests {
                 ])
             case 8:
                 let id = LeaseID(Int64.random(in: 1..<5, using: &random))
-                if let lease = kept.registry.lease(id) {
-                    _ = try kept.registry.revokeLease(id, in: lease.namespace)
+                if let lease = persisted.registry.lease(id) {
+                    _ = try persisted.registry.revokeLease(id, in: lease.namespace)
                 } else {
-                    _ = try kept.registry.grantLease(
+                    _ = try persisted.registry.grantLease(
                         id: id, milliseconds: .random(in: 50..<500, using: &random), in: namespace)
                 }
             case 9:
-                if let lease = kept.registry.leases().first.flatMap({ kept.registry.lease($0) }) {
-                    _ = try kept.registry.apply([
+                if let lease = persisted.registry.leases().first.flatMap({ persisted.registry.lease($0) }) {
+                    _ = try persisted.registry.apply([
                         .put(namespace: lease.namespace, key: key(name), value: .bytes([4]), lease: .shared(lease.id))
                     ])
                 }
             case 10:
-                kept.clock.advance(milliseconds: .random(in: 0..<100, using: &random))
-                _ = kept.registry.expireDue()
+                persisted.clock.advance(milliseconds: .random(in: 0..<100, using: &random))
+                _ = persisted.registry.expireDue()
             case 11, 12:
                 // Several keys claim the same instance ID, and the HTTP APIs show only one of them under it.
                 let id = "i\(Int.random(in: 0..<6, using: &random))"
                 let value = Array(#"{"host":"10.0.0.1","service":"web","id":"\#(id)"}"#.utf8)
-                _ = try kept.registry.apply([
+                _ = try persisted.registry.apply([
                     .put(namespace: namespace, key: key("etcd/\(name)"), value: .bytes(value), lease: .permanent)
                 ])
-            default: _ = try kept.registry.apply([.renew(namespace: namespace, key: key("nothing"))])
+            default: _ = try persisted.registry.apply([.renew(namespace: namespace, key: key("nothing"))])
             }
         }
 
-        mutating func run(_ kept: PersistedRegistry) async throws {
+        mutating func run(_ persisted: PersistedRegistry) async throws {
             do {
-                try await step(kept)
+                try await step(persisted)
             } catch let error as RegistryError {
                 guard case .notFound = error else { throw error }
             }
-            states.append(kept.content)
+            states.append(persisted.content)
             if Int.random(in: 0..<3, using: &random) == 0 {
-                try await kept.persister.settle()
+                try await persisted.persister.settle()
                 acknowledged = states.count - 1
             }
         }

@@ -27,7 +27,7 @@ struct DamageTests {
     }
 
     @Test("A damage report always lists at least one problem")
-    func told() {
+    func reportIsNeverEmpty() {
         #expect(DataDirectory.problemSummary(["page 7"], first: "malformed") == ["page 7"])
         #expect(DataDirectory.problemSummary([], first: "malformed") == ["malformed"])
         #expect(DataDirectory.problemSummary([], first: nil).allSatisfy { !$0.isEmpty })
@@ -138,12 +138,12 @@ struct DamageTests {
         arguments: [
             ("value BLOB, hlc", count), ("sequence INTEGER", count), ("namespace TEXT NOT NULL, key", 0), ("facts(", 0),
         ])
-    func schema(place: String, kept: Int) async throws {
+    func schema(text: String, survivors: Int) async throws {
         let directory = try await filled()
-        try change(directory) { data in data[try #require(data.firstRange(of: Data(place.utf8))).lowerBound] ^= 1 }
+        try change(directory) { data in data[try #require(data.firstRange(of: Data(text.utf8))).lowerBound] ^= 1 }
         let start = try PersistedRegistry(directory).start
-        #expect(start.entries == kept)
-        #expect(start.damage != nil || kept == Self.count)
+        #expect(start.entries == survivors)
+        #expect(start.damage != nil || survivors == Self.count)
     }
 
     @Test("A random bit flip never produces a wrong entry or a silent loss", arguments: 0..<(20 * SeededRandom.effort))

@@ -12,7 +12,7 @@ struct RevisionTests {
     }
 
     /// Returns the events that a watch on all keys receives after `revision`.
-    private static func told(_ registry: Registry, after revision: Int64) throws -> [String] {
+    private static func changeLog(_ registry: Registry, after revision: Int64) throws -> [String] {
         func text(_ entry: Entry?) -> String {
             guard let entry else { return "-" }
             return "\(registry.value(of: entry))@\(EntryRevisions(entry)) \(entry.lease?.rawValue ?? 0)"
@@ -37,7 +37,7 @@ struct RevisionTests {
             let persisted = try PersistedRegistry(directory, clock: clock)
             if life > 0 {
                 #expect(persisted.registry.revision == last, "seed \(random.seed)")
-                #expect(try Self.told(persisted.registry, after: start) == before, "seed \(random.seed)")
+                #expect(try Self.changeLog(persisted.registry, after: start) == before, "seed \(random.seed)")
                 #expect(persisted.registry.inconsistency == nil)
             } else {
                 start = persisted.registry.revision
@@ -63,7 +63,7 @@ struct RevisionTests {
                 default: _ = try? persisted.registry.apply([Self.put(name, UInt8(random.below(3)))])
                 }
             }
-            (before, last) = (try Self.told(persisted.registry, after: start), persisted.registry.revision)
+            (before, last) = (try Self.changeLog(persisted.registry, after: start), persisted.registry.revision)
             persisted.persister.close()
         }
     }
@@ -81,7 +81,7 @@ struct RevisionTests {
         let entry = try #require(again.entry(namespace: .default, key: key("a")))
         #expect(EntryRevisions(entry) == EntryRevisions(created: last - 1, modified: last, puts: 2))
         #expect(again.canFollow(fromRevision: last - 1) && again.canFollow(fromRevision: last + 1))
-        #expect(try Self.told(again, after: last - 1).count == 1)
+        #expect(try Self.changeLog(again, after: last - 1).count == 1)
         #expect(again.status(ofRevision: last) == .known && again.status(ofRevision: lost) == .unknown)
         #expect(!again.canFollow(fromRevision: lost + 1))
         #expect(again.revision > lost && again.canFollow(fromRevision: again.revision + 1))
@@ -140,7 +140,7 @@ struct RevisionTests {
             persisted.persister.close()
         }
         let (start, last): (Int64, Int64)
-        let told: [String]
+        let expected: [String]
         do {
             let store = try PersistedRegistry(directory, clock: clock)
             start = store.registry.revision
@@ -152,12 +152,12 @@ struct RevisionTests {
             store.persister.checkFile()
             try await store.persister.settle()
             try await store.writer.apply([Self.put("a", 2)])
-            told = try Self.told(store.registry, after: start)
+            expected = try Self.changeLog(store.registry, after: start)
             last = store.registry.revision
             store.persister.close()
         }
         let again = try PersistedRegistry(directory, clock: clock).registry
-        #expect(try Self.told(again, after: start) == told && again.revision == last)
+        #expect(try Self.changeLog(again, after: start) == expected && again.revision == last)
     }
 
     @Test("A cluster node keeps its revision marker after a restart", arguments: [false, true])

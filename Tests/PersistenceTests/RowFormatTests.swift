@@ -43,7 +43,7 @@ struct RowFormatTests {
         arguments: registrations.indices)
     func registration(index: Int) throws {
         let (hex, registration) = Self.registrations[index]
-        let bytes = try octets(hex: hex)
+        let bytes = try bytes(hex: hex)
         #expect(RegistrationBytes.encode(registration) == bytes)
         #expect(RegistrationBytes.decode(bytes) == registration)
         for count in bytes.indices { #expect(RegistrationBytes.decode(Array(bytes[..<count])) == nil, "\(count)") }
@@ -62,7 +62,7 @@ struct RowFormatTests {
             ("neither with nor without metadata", "01 00 00 00 00 00 00 02 00 00 00 00 00 00 00 00 00 02 00"),
         ])
     func refused(what: String, hex: String) throws {
-        let bytes = try octets(hex: hex)
+        let bytes = try bytes(hex: hex)
         #expect(RegistrationBytes.decode(bytes) == nil, "\(what)")
     }
 

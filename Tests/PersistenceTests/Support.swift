@@ -67,11 +67,11 @@ struct PersistedRegistry {
     var writer: DurableWriter { DurableWriter(registry: registry, durability: persister) }
 
     /// The registry's current content, in the form in which it is persisted.
-    var content: DurableContent { registry.keptContent() }
+    var content: DurableContent { registry.durableContent() }
 }
 
 extension Registry {
-    func keptContent() -> DurableContent {
+    func durableContent() -> DurableContent {
         state.withLock { state in
             var group = state.core.emptyCommitGroup(now: clock.now)
             state.core.content().fill(&group)

@@ -12,11 +12,11 @@ struct TablePages {
     let root: Int
 
     /// Returns the left child page of a cell.
-    func child(_ cell: Int, of page: Int) -> Int { integer(at: place(ofCell: cell, in: page), octets: 4) }
+    func child(_ cell: Int, of page: Int) -> Int { integer(at: offset(ofCell: cell, in: page), byteCount: 4) }
 
     mutating func setChild(_ cell: Int, of page: Int, to other: Int) {
-        let place = place(ofCell: cell, in: page)
-        for octet in 0..<4 { file[place + octet] = UInt8(truncatingIfNeeded: other >> (24 - 8 * octet)) }
+        let offset = offset(ofCell: cell, in: page)
+        for index in 0..<4 { file[offset + index] = UInt8(truncatingIfNeeded: other >> (24 - 8 * index)) }
     }
 
     /// The parent of the first leaf page. Unlike the root, it is sure to have several cells.
@@ -28,7 +28,7 @@ struct TablePages {
 
     var lastLeaf: Int {
         var page = root
-        while isInner(page) { page = integer(at: start(of: page) + Self.rightmost, octets: 4) }
+        while isInner(page) { page = integer(at: start(of: page) + Self.rightmost, byteCount: 4) }
         return page
     }
 
@@ -36,12 +36,12 @@ struct TablePages {
 
     private func start(of page: Int) -> Int { (page - 1) * Self.pageSize }
 
-    private func place(ofCell cell: Int, in page: Int) -> Int {
-        precondition(cell < integer(at: start(of: page) + Self.cellCount, octets: 2), "the page has fewer cells")
-        return start(of: page) + integer(at: start(of: page) + Self.cells + 2 * cell, octets: 2)
+    private func offset(ofCell cell: Int, in page: Int) -> Int {
+        precondition(cell < integer(at: start(of: page) + Self.cellCount, byteCount: 2), "the page has fewer cells")
+        return start(of: page) + integer(at: start(of: page) + Self.cells + 2 * cell, byteCount: 2)
     }
 
-    private func integer(at place: Int, octets: Int) -> Int {
-        file[place..<place + octets].reduce(0) { $0 << 8 | Int($1) }
+    private func integer(at offset: Int, byteCount: Int) -> Int {
+        file[offset..<offset + byteCount].reduce(0) { $0 << 8 | Int($1) }
     }
 }

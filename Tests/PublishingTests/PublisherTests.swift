@@ -64,9 +64,9 @@ struct PublisherCoreTests {
             (30, nil, nil, 10_000), (30, nil, 20_000, 20_000), (30, 9, 20_000, 3_000), (nil, nil, 5_000, nil),
             (nil, 9, nil, 3_000),
         ] as [(Int?, Int?, Int64?, Int64?)])
-    func refreshes(_ asked: Int?, _ given: Int?, _ renewal: Int64?, _ due: Int64?) {
+    func refreshes(_ requested: Int?, _ given: Int?, _ renewal: Int64?, _ due: Int64?) {
         var core = PublisherCore(hasGlobalIDs: true, renewal: renewal)
-        core.want([service("a", "1", lease: asked)])
+        core.want([service("a", "1", lease: requested)])
         #expect(settle(&core, lease: given, now: 100) == ["+a/1:80"])
         guard let due else { return #expect(settle(&core, now: .max).isEmpty) }
         #expect(settle(&core, now: 99 + due).isEmpty)

@@ -32,12 +32,12 @@ import Testing
 
     /// Parses bytes that arrive in pieces of the given size.
     private func read(
-        _ octets: [UInt8], pieces: Int = .max, _ limits: RESPLimits = RESPLimits()
+        _ bytes: [UInt8], pieces: Int = .max, _ limits: RESPLimits = RESPLimits()
     ) throws(RESPParseError) -> [RESPValue] {
         var reader = RESPReader(limits: limits)
         var buffer = ByteBuffer()
         var values: [RESPValue] = []
-        var rest = octets[...]
+        var rest = bytes[...]
         repeat {
             buffer.writeBytes(rest.prefix(pieces))
             rest = rest.dropFirst(pieces)
@@ -52,8 +52,8 @@ import Testing
     }
 
     @Test func repliesFollowEachOther() throws {
-        let octets = Self.replies.flatMap { Array($0.wire.utf8) }
-        for pieces in [1, 7, .max] { #expect(try read(octets, pieces: pieces) == Self.replies.map(\.value)) }
+        let bytes = Self.replies.flatMap { Array($0.wire.utf8) }
+        for pieces in [1, 7, .max] { #expect(try read(bytes, pieces: pieces) == Self.replies.map(\.value)) }
     }
 
     @Test(arguments: [
@@ -110,28 +110,28 @@ import Testing
         var random = SeededRandom(test: #function)
         var limits = RESPLimits()
         (limits.depth, limits.values, limits.maxBytes, limits.lineBytes) = (4, 50, 200, 40)
-        func outcome(_ octets: [UInt8], pieces: Int) -> Result<[RESPValue], RESPParseError> {
-            Result { () throws(RESPParseError) in try read(octets, pieces: pieces, limits) }
+        func outcome(_ bytes: [UInt8], pieces: Int) -> Result<[RESPValue], RESPParseError> {
+            Result { () throws(RESPParseError) in try read(bytes, pieces: pieces, limits) }
         }
         for _ in 0..<5_000 * SeededRandom.effort {
-            var octets: [UInt8] = []
+            var bytes: [UInt8] = []
             for _ in 0...random.below(4) {
-                octets += Array((Self.replies.randomElement(using: &random)?.wire ?? "").utf8)
+                bytes += Array((Self.replies.randomElement(using: &random)?.wire ?? "").utf8)
             }
-            for _ in 0...random.below(4) where !octets.isEmpty {
-                let position = random.below(octets.count)
+            for _ in 0...random.below(4) where !bytes.isEmpty {
+                let position = random.below(bytes.count)
                 switch random.below(4) {
-                case 0: octets.remove(at: position)
-                case 1: octets.insert(random.bytes(1)[0], at: position)
-                case 2: octets[position] = Array("$*%|>:-+0123456789\r\n".utf8)[random.below(20)]
+                case 0: bytes.remove(at: position)
+                case 1: bytes.insert(random.bytes(1)[0], at: position)
+                case 2: bytes[position] = Array("$*%|>:-+0123456789\r\n".utf8)[random.below(20)]
                 default: break
                 }
             }
-            let (whole, cut) = (outcome(octets, pieces: .max), outcome(octets, pieces: 1 + random.below(5)))
+            let (whole, cut) = (outcome(bytes, pieces: .max), outcome(bytes, pieces: 1 + random.below(5)))
             switch (whole, cut) {
-            case (.success(let a), .success(let b)): #expect("\(a)" == "\(b)", "seed \(random.seed): \(octets)")
+            case (.success(let a), .success(let b)): #expect("\(a)" == "\(b)", "seed \(random.seed): \(bytes)")
             case (.failure, .failure): break
-            default: Issue.record("seed \(random.seed): \(octets): \(whole) and \(cut)")
+            default: Issue.record("seed \(random.seed): \(bytes): \(whole) and \(cut)")
             }
         }
     }

@@ -77,9 +77,9 @@ import Testing
         let master = try await RedisProcess(["requirepass shared"])
         let sentinel = try await RedisProcess(
             ["sentinel monitor registry 127.0.0.1 \(master.port) 1", "requirepass shared"], isSentinel: true)
-        let place = RESPConfiguration.Topology.sentinels([sentinel.server], master: "registry")
-        try await RedisFixture(place) { $0.server.credentials = .init(password: "shared") }.untilLive()
-        let wrong = try RedisFixture(place) { $0.server.credentials = .init(password: "other") }
+        let topology = RESPConfiguration.Topology.sentinels([sentinel.server], master: "registry")
+        try await RedisFixture(topology) { $0.server.credentials = .init(password: "shared") }.untilLive()
+        let wrong = try RedisFixture(topology) { $0.server.credentials = .init(password: "other") }
         try await wrong.until("the refusal") {
             wrong.store.status.problem?.contains("no Sentinel password is configured") == true
         }

@@ -21,12 +21,13 @@ final class RedisFixture: Sendable {
     }
 
     init(
-        _ place: RESPConfiguration.Topology, limits: RegistryLimits = RegistryLimits(),
+        _ topology: RESPConfiguration.Topology, limits: RegistryLimits = RegistryLimits(),
         adjust: (inout RedisStoreConfiguration) -> Void = { _ in }
     ) throws {
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         registry = Registry(layout: layout, node: "n", origin: 1, limits: limits, isMirror: true)
-        var configuration = RedisStoreConfiguration(server: RESPConfiguration(topology: place), address: Self.address)
+        var configuration = RedisStoreConfiguration(
+            server: RESPConfiguration(topology: topology), address: Self.address)
         configuration.server.pauses.longest = 300
         adjust(&configuration)
         var logger = Logger(label: "test")

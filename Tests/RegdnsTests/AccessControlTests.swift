@@ -239,8 +239,8 @@ struct AccessControlTests {
         let added = try await server.run("add", "web", "10.0.0.1:80", "--token", token)
         #expect(added.status == 0, "\(added.errors)")
         #expect(try await server.run("get", "web", "--token", token).output.contains("10.0.0.1:80"))
-        let nobody = try await server.run("list")
-        #expect(nobody.status == 1 && nobody.errors.contains("Missing request Authorization header"))
+        let anonymous = try await server.run("list")
+        #expect(anonymous.status == 1 && anonymous.errors.contains("Missing request Authorization header"))
         #expect(try await server.run("status", "--token", token).errors.contains("Operator access required"))
 
         try folder.write("secret", "")

@@ -65,7 +65,7 @@ enum AllRoutes {
     }
 
     /// The source files that add routes, used to check that `table` omits none.
-    static let doors: Set<String> = [
+    static let sourceFiles: Set<String> = [
         "InstancesAPI.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",

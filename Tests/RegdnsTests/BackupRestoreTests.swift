@@ -179,7 +179,7 @@ struct BackupRestoreTests {
         #expect(try await server.call(.GET, "/api/v1/definitions/deep") == text)
     }
 
-    private func prompt(_ server: RunningServer, reply: String) async throws -> ChildProcess.Ended {
+    private func prompt(_ server: RunningServer, reply: String) async throws -> ChildProcess.Outcome {
         let script = TestFiles.tests.appending(path: "on-terminal.py").path()
         let steps = #"[["see","[y/N]"],["type","\#(reply)\n"]]"#
         let command = [RegdnsProcess.binary.path(), "restore", file, "--prune", "--server", server.http]

@@ -27,38 +27,38 @@ struct CatalogFilesTests {
         /// Replaced by a rename, as most editors do.
         case renamed
         /// Deleted and then recreated.
-        case anew
+        case recreated
         /// Updated like a Kubernetes ConfigMap: the file links through `..data`, which is replaced.
         case linked
         /// Written partially and then completely.
         case inParts
 
-        func prepare(_ place: TemporaryFolder) throws {
+        func prepare(_ directory: TemporaryFolder) throws {
             guard self == .linked else {
-                _ = try place.write("default.json", file("one", "two"))
+                _ = try directory.write("default.json", file("one", "two"))
                 return
             }
             for (folder, text) in [("..1", file("one", "two")), ("..2", file("two", "three"))] {
                 try FileManager.default.createDirectory(
-                    atPath: "\(place.path)/\(folder)", withIntermediateDirectories: false)
-                _ = try place.write("\(folder)/default.json", text)
+                    atPath: "\(directory.path)/\(folder)", withIntermediateDirectories: false)
+                _ = try directory.write("\(folder)/default.json", text)
             }
-            try link("..data", "..1", place)
-            try link("default.json", "..data/default.json", place)
+            try link("..data", "..1", directory)
+            try link("default.json", "..data/default.json", directory)
         }
 
-        func happen(_ place: TemporaryFolder) throws {
+        func happen(_ directory: TemporaryFolder) throws {
             let text = file("two", "three")
-            let target = "\(place.path)/default.json"
+            let target = "\(directory.path)/default.json"
             switch self {
             case .written: try write(text, to: target)
-            case .renamed: try move(try place.write(".default.json.swp", text), target)
-            case .anew:
+            case .renamed: try move(try directory.write(".default.json.swp", text), target)
+            case .recreated:
                 try FileManager.default.removeItem(atPath: target)
-                _ = try place.write("default.json", text)
+                _ = try directory.write("default.json", text)
             case .linked:
-                try link("..new", "..2", place)
-                try move("\(place.path)/..new", "\(place.path)/..data")
+                try link("..new", "..2", directory)
+                try move("\(directory.path)/..new", "\(directory.path)/..data")
             case .inParts:
                 try write(String(text.prefix(30)), to: target)
                 try write(text, to: target)
@@ -72,8 +72,8 @@ struct CatalogFilesTests {
             try handle.close()
         }
 
-        private func link(_ name: String, _ target: String, _ place: TemporaryFolder) throws {
-            try FileManager.default.createSymbolicLink(atPath: "\(place.path)/\(name)", withDestinationPath: target)
+        private func link(_ name: String, _ target: String, _ directory: TemporaryFolder) throws {
+            try FileManager.default.createSymbolicLink(atPath: "\(directory.path)/\(name)", withDestinationPath: target)
         }
 
         private func move(_ old: String, _ new: String) throws {
@@ -183,7 +183,7 @@ struct CatalogFilesTests {
     func checked() async throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("default.yaml", "instances: [{service_name: z}]")
-        func check() async throws -> ChildProcess.Ended {
+        func check() async throws -> ChildProcess.Outcome {
             try await RegdnsProcess.run(["check-config", "--catalog-files", folder.path])
         }
         let fine = try await check()

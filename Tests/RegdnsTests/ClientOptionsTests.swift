@@ -14,7 +14,7 @@ struct ClientOptionsTests {
         let folder = try TemporaryFolder()
         let tokenFile = try folder.write("operator.token", "\u{feff}secret\r\n")
         let server = try await RunningServer(["--auth", "trusted", "--operator-token-file", tokenFile])
-        func run(_ arguments: [String]) async throws -> ChildProcess.Ended {
+        func run(_ arguments: [String]) async throws -> ChildProcess.Outcome {
             try await RegdnsProcess.run(arguments + ["--server", server.http])
         }
         let asOperator = ["--token-file", tokenFile, "--namespace"]

@@ -92,7 +92,7 @@ struct ClusterKeyTests {
     }
 
     @Test("Key changes over HTTP are written to the key file and survive a restart")
-    func keptInFile() async throws {
+    func persistedInFile() async throws {
         let folder = try TemporaryFolder()
         let files = try ["n1", "n2"].map { try folder.write($0, "# ours\n\(Self.old)\n") }
         try FileManager.default.setAttributes([.posixPermissions: 0o640], ofItemAtPath: files[1])
@@ -158,12 +158,12 @@ struct ClusterKeyTests {
     func forgotten() async throws {
         let flag = try await ClusterNode("n1", ["--gossip-key", Self.old])
         let variable = try await ClusterNode("n2", environment: ["REGDNS_GOSSIP_KEY": Self.old])
-        for (node, place) in [(flag, "--gossip-key"), (variable, "REGDNS_GOSSIP_KEY")] {
+        for (node, origin) in [(flag, "--gossip-key"), (variable, "REGDNS_GOSSIP_KEY")] {
             #expect(try await node.json(.GET, "keys").member("kept")?.boolValue == true)
             let answer = try await node.json(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#)
             #expect(answer.member("kept")?.boolValue == false)
             let warning = answer.member("warning")?.stringValue ?? ""
-            #expect(warning.hasPrefix("a restart will revert to the keys in \(place);"), "\(warning)")
+            #expect(warning.hasPrefix("a restart will revert to the keys in \(origin);"), "\(warning)")
             try await node.postUntilAccepted("keys/remove", #"{"key":"\#(Self.new)"}"#)
             #expect(try await node.json(.GET, "keys").member("warning") == nil)
         }

@@ -355,9 +355,9 @@ struct ClusterTests {
             #expect(reply.status == 409)
             #expect(String(decoding: reply.body, as: UTF8.self).contains("--gossip IP:PORT"))
         }
-        let verb = try await server.run("members")
-        #expect(verb.status == 1)
-        #expect(verb.errors.contains("start it with --gossip IP:PORT"), "\(verb.errors)")
+        let members = try await server.run("members")
+        #expect(members.status == 1)
+        #expect(members.errors.contains("start it with --gossip IP:PORT"), "\(members.errors)")
     }
 
     @Test("Membership events are streamed as they happen")

@@ -17,12 +17,12 @@ struct CommandLineTests {
         }
         let help = try await RegdnsProcess.run(["serve", "--help"]).output
         for spec in SettingTable.server.all { #expect(help.contains("--\(spec.name)"), "\(spec.name)") }
-        let verbs = try await RegdnsProcess.run(["--help"]).output
-        for verb in [
+        let overview = try await RegdnsProcess.run(["--help"]).output
+        for command in [
             "serve", "check-config", "add", "get", "list", "delete", "watch", "lookup", "members", "status", "keygen",
             "export", "import", "run", "drain", "undrain", "policy", "cache",
         ] {
-            #expect(verbs.contains("  \(verb) "), "\(verb)")
+            #expect(overview.contains("  \(command) "), "\(command)")
         }
     }
 
@@ -130,9 +130,9 @@ struct CommandLineTests {
         #expect(checked.status == 2)
         #expect(checked.errors.contains("broken.zone:3"), "\(checked.errors)")
         let broken = try folder.write("ca.pem", "-----BEGIN CERTIFICATE-----\nno\n-----END CERTIFICATE-----\n")
-        for verb in ["check-config", "serve"] {
+        for command in ["check-config", "serve"] {
             let result = try await RegdnsProcess.run(
-                [verb, "--store", "etcd", "--store-address", "https://127.0.0.1:1", "--store-ca", broken])
+                [command, "--store", "etcd", "--store-address", "https://127.0.0.1:1", "--store-ca", broken])
             #expect(result.status == 2)
             #expect(
                 result.errors.hasPrefix("regdns: --store-ca \(broken): does not contain a valid certificate"),

@@ -26,7 +26,7 @@ struct DefinitionTests {
     }
 
     @Test("The define, describe, definitions and undefine commands manage definitions")
-    func verbs() async throws {
+    func commands() async throws {
         let server = try await RunningServer()
         let folder = try TemporaryFolder()
         let file = try folder.write("web.json", Self.text)
@@ -66,8 +66,8 @@ struct DefinitionTests {
         #expect(!keys.contains("QmHash") && !keys.contains("web"), "\(keys)")
 
         #expect(try await server.run("undefine", "web").output == #"{"deleted":["web"]}"# + "\n")
-        for verb in ["describe", "undefine"] {
-            let outcome = try await server.run(verb, "web")
+        for command in ["describe", "undefine"] {
+            let outcome = try await server.run(command, "web")
             #expect(outcome.status == 1 && outcome.output == "", "\(outcome)")
             let advice = "run 'regdns definitions' to list the defined services"
             #expect(outcome.errors == "regdns: web: has no definition; \(advice)\n")
@@ -95,8 +95,8 @@ struct DefinitionTests {
         let server = try await RunningServer(["--auth", "trusted"])
         #expect(try await server.run("define", "web", #"{"x":"red's"}"#, "--namespace", "red").status == 0)
         #expect(try await server.run("describe", "web", "--namespace", "red").output == #"{"x":"red's"}"# + "\n")
-        for verb in ["describe", "undefine"] {
-            #expect(try await server.run(verb, "web", "--namespace", "blue").status == 1)
+        for command in ["describe", "undefine"] {
+            #expect(try await server.run(command, "web", "--namespace", "blue").status == 1)
         }
         #expect(try await server.run("definitions", "--namespace", "blue").output == "{}\n")
         #expect(try await server.run("define", "web", "{}", "--namespace", "blue").output.contains("true"))

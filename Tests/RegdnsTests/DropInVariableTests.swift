@@ -219,11 +219,11 @@ struct DropInVariableTests {
     @Test("A member shortfall is reported only when the count changes")
     func size() {
         var watch = ClusterSizeMonitor(wanted: 3)
-        let steps: [(present: Int, news: ClusterSizeMonitor.Event?)] = [
+        let steps: [(present: Int, event: ClusterSizeMonitor.Event?)] = [
             (3, nil), (2, .missing(present: 2)), (2, nil), (1, .missing(present: 1)), (2, .missing(present: 2)),
             (3, .whole), (4, nil), (2, .missing(present: 2)),
         ]
-        for step in steps { #expect(watch.check(step.present) == step.news) }
+        for step in steps { #expect(watch.check(step.present) == step.event) }
         var any = ClusterSizeMonitor(wanted: 0)
         #expect(any.check(1) == nil)
     }

@@ -16,7 +16,7 @@ struct ExpiryLoopTests {
     }
 
     @Test("After a pause, leases get one more full period and then all expire within a few steps")
-    func standstill() throws {
+    func pauseExtendsLeases() throws {
         let clock = VirtualClock()
         let registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "a", origin: 1,

@@ -17,14 +17,14 @@ struct ExplainedLookupTests {
             let end = try await RegdnsProcess.run(["lookup"] + arguments + ["--explain", "--server", server.http])
             return (end.output, end.errors, end.status)
         }
-        let told = try await lookup("web.v1.skydns.local", "SRV")
-        #expect(told.status == 0)
+        let explained = try await lookup("web.v1.skydns.local", "SRV")
+        #expect(explained.status == 0)
         for part in [
             "web.v1.skydns.local. SRV: NOERROR (registry)\n", "\nadditional:\n",
             "\nexplanation:\n  web.v1.skydns.local is in",
             "matches as an instance of the service with the tag v1, with priority 10 (the server default) and weight",
         ] {
-            #expect(told.output.contains(part), "\(told.output)")
+            #expect(explained.output.contains(part), "\(explained.output)")
         }
         let json = try JSONValue.parse(Array(try await lookup("10.0.0.7", "--output", "json").output.utf8))
         #expect(json.member("type")?.stringValue == "PTR" && json.member("source")?.stringValue == "registry")

@@ -30,7 +30,7 @@ struct ExportImportTests {
     private static let whole = ([header] + lines).joined(separator: "\n") + "\n"
 
     private func load(_ server: RunningServer, _ text: String = whole, _ flags: [String] = []) async throws
-        -> (ended: ChildProcess.Ended, summary: JSONValue)
+        -> (outcome: ChildProcess.Outcome, summary: JSONValue)
     {
         let folder = try TemporaryFolder()
         let file = try folder.write("in", text)
@@ -68,7 +68,7 @@ struct ExportImportTests {
         #expect(counts(summary) == [0, 0, 2, 4, 0], "\(again)")
         #expect(again.errors.contains("imported entries with a lease: 2"), "\(again.errors)")
         let changed = Self.whole.replacing("10.0.0.1:80", with: "10.0.0.1:81").replacing("a=b", with: "a=c")
-        let dry = try await load(server, changed, ["--dry-run", "--output", "table"]).ended
+        let dry = try await load(server, changed, ["--dry-run", "--output", "table"]).outcome
         #expect(
             dry.output == "replaced web/i1\nreplaced /config/ü ?\nrenewed /skydns/local/skydns/east/db\n"
                 + "dry run: 2 replaced, 1 renewed, 3 unchanged\n", "\(dry.output)")
@@ -87,7 +87,7 @@ struct ExportImportTests {
         let (never, _) = try await load(server, Self.whole, ["--lease", "never"])
         #expect(never.errors == "")
         #expect(try await !server.run("export").output.contains(#""ttl":"#))
-        let wrong = try await load(server, Self.whole, ["--lease", "soon"]).ended
+        let wrong = try await load(server, Self.whole, ["--lease", "soon"]).outcome
         #expect(wrong.status == 2 && wrong.errors.contains("'soon' is not a valid lease"))
     }
 
@@ -109,12 +109,12 @@ struct ExportImportTests {
             (#"{"key":"/a","value":"","ttl":-1}"#, #"10: expected whole seconds in "ttl""#),
         ]
         let text = ([Self.header, ""] + cases.map(\.0) + [" ", Self.lines[3]]).joined(separator: "\n")
-        let (ended, summary) = try await load(server, text, isDry ? ["--dry-run"] : [])
-        #expect(ended.status == 1)
-        #expect(counts(summary) == [1, 0, 0, 0, Int64(cases.count)], "\(ended)")
-        let told = ended.errors.split(separator: "\n")
+        let (outcome, summary) = try await load(server, text, isDry ? ["--dry-run"] : [])
+        #expect(outcome.status == 1)
+        #expect(counts(summary) == [1, 0, 0, 0, Int64(cases.count)], "\(outcome)")
+        let reported = outcome.errors.split(separator: "\n")
         for (_, expected) in cases {
-            #expect(told.contains { $0.contains("/in:\(expected)") }, "\(expected): \(ended.errors)")
+            #expect(reported.contains { $0.contains("/in:\(expected)") }, "\(expected): \(outcome.errors)")
         }
         #expect(try await server.run("get", "web").status == (isDry ? 1 : 0))
     }
@@ -126,15 +126,15 @@ struct ExportImportTests {
             ("", ":1: expected"), ("{}\n", ":1: expected"),
             (#"{"format":"regdns registrations","version":9}"#, "version 9"),
         ] {
-            let (ended, _) = try await load(server, text)
-            #expect(ended.status == 2 && ended.errors.contains(words) && ended.output == "", "\(ended)")
+            let (outcome, _) = try await load(server, text)
+            #expect(outcome.status == 2 && outcome.errors.contains(words) && outcome.output == "", "\(outcome)")
         }
         #expect(try await server.run("import", "/nonexistent").errors.contains("No such file"))
         #expect(try await server.run("export", "/nonexistent/file").status == 1)
-        for verb in ["export", "import"] {
+        for command in ["export", "import"] {
             let folder = try TemporaryFolder()
             let file = try folder.write("in", Self.whole)
-            let result = try await RegdnsProcess.run([verb, file, "--server", "http://127.0.0.1:1"])
+            let result = try await RegdnsProcess.run([command, file, "--server", "http://127.0.0.1:1"])
             #expect(result.status == 3, "\(result)")
             #expect(try String(contentsOfFile: file, encoding: .utf8) == Self.whole)
         }

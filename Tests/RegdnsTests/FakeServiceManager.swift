@@ -53,7 +53,7 @@ final class FakeServiceManager: Sendable {
     /// The lines of all notifications received so far.
     let heard = OutputBuffer()
     /// The value of `NOTIFY_SOCKET`.
-    let place: String
+    let socketPath: String
     private let listener: Int32
     private let folder: TemporaryFolder
 
@@ -61,13 +61,13 @@ final class FakeServiceManager: Sendable {
     init(_ sockets: [Socket] = [], isAbstract: Bool = false) throws {
         self.sockets = sockets
         folder = try TemporaryFolder()
-        place = (isAbstract ? "@" : "") + folder.path + "/notify"
+        socketPath = (isAbstract ? "@" : "") + folder.path + "/notify"
         listener = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
         let path = (isAbstract ? [0] : []) + Array((folder.path + "/notify").utf8) + (isAbstract ? [] : [0])
         unsafe withUnsafeMutableBytes(of: &address) { bytes in
-            for (place, octet) in path.enumerated() { unsafe bytes[2 + place] = octet }
+            for (index, byte) in path.enumerated() { unsafe bytes[2 + index] = byte }
         }
         let bound = unsafe withUnsafePointer(to: &address) { pointer in
             unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
@@ -101,7 +101,7 @@ final class FakeServiceManager: Sendable {
 
     /// Starts the server with the sockets, which also stay open in this process.
     func start(_ arguments: [String], environment: [String: String] = [:]) throws -> ManagedProcess {
-        var variables = ["PATH": "/usr/bin:/bin", "HOME": "/nonexistent", "NOTIFY_SOCKET": place]
+        var variables = ["PATH": "/usr/bin:/bin", "HOME": "/nonexistent", "NOTIFY_SOCKET": socketPath]
         if !sockets.isEmpty {
             variables["LISTEN_FDS"] = "\(sockets.count)"
             variables["LISTEN_FDNAMES"] = sockets.map(\.name).joined(separator: ":")
@@ -163,7 +163,7 @@ final class ManagedProcess: Sendable {
 
     deinit { signal(SIGKILL) }
 
-    func signal(_ number: Int32) { if !status.hasEnded { kill(pid, number) } }
+    func signal(_ number: Int32) { if !status.isClosed { kill(pid, number) } }
 
     /// Waits for the ready line and returns each listener's `HOST:PORT` by name.
     func isReady() async throws -> [String: String] {

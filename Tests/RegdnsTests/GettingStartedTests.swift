@@ -41,7 +41,7 @@ struct GettingStartedTests {
     }
 
     @Test("An exposed etcd port causes a warning at startup and in the status")
-    func openDoor() async throws {
+    func exposedEtcdPort() async throws {
         let process = try await RegdnsProcess([
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "0.0.0.0:0", "--forward", "off",
         ])

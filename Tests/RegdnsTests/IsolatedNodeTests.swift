@@ -21,17 +21,17 @@ struct IsolatedNodeTests {
         var watch = IsolationMonitor(
             hasPeerDiscovery: hasPeerDiscovery, persistsPeers: persistsPeers, knewPeers: knewPeers)
         // Each problem is logged once and shown while it lasts. A member that dies later is reported separately.
-        var (told, shown): ([IsolationMonitor.Problem?], [IsolationMonitor.Problem?]) = ([], [])
+        var (logged, shown): ([IsolationMonitor.Problem?], [IsolationMonitor.Problem?]) = ([], [])
         for present in [1, 1, 3, 1] {
-            told.append(watch.check(present))
+            logged.append(watch.check(present))
             shown.append(watch.problem)
         }
-        #expect(told == [alone, nil, together, nil])
+        #expect(logged == [alone, nil, together, nil])
         #expect(shown == [alone, alone, together, together])
     }
 
     @Test("A node without seeds warns once peers have joined, and those peers do not")
-    func untold() async throws {
+    func withoutSeeds() async throws {
         let first = try await ClusterNode("n1")
         #expect(try await !first.status().contains("--join"))
         let second = try await ClusterNode("n2", join: [first])

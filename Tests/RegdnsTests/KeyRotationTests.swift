@@ -27,16 +27,16 @@ struct KeyRotationTests {
         ["--old", try folder.write("old", Self.old + "\n"), "--new", try folder.write("new", Self.new + "\n")]
     }
 
-    private func rotate(_ node: ClusterNode, _ flags: [String]) async throws -> ChildProcess.Ended {
+    private func rotate(_ node: ClusterNode, _ flags: [String]) async throws -> ChildProcess.Outcome {
         try await RegdnsProcess.run(["keys", "rotate", "--server", node.server.http] + flags)
     }
 
     /// Starts nodes n1, n2, …, each with its own key file.
     private func cluster(_ files: [String]) async throws -> [ClusterNode] {
         var nodes: [ClusterNode] = []
-        for (place, file) in files.enumerated() {
+        for (index, file) in files.enumerated() {
             let flags = ["--gossip-key-file", file]
-            nodes.append(try await ClusterNode("n\(place + 1)", join: Array(nodes.prefix(1)), flags))
+            nodes.append(try await ClusterNode("n\(index + 1)", join: Array(nodes.prefix(1)), flags))
         }
         for node in nodes { try await node.waitForMembers(nodes.map { ($0.name, "alive") }) }
         return nodes
@@ -73,19 +73,19 @@ struct KeyRotationTests {
         let (old, new) = (try GossipKey(base64: Self.old), try GossipKey(base64: Self.new))
         var rotation = try KeyRotation(new: [new], old: [old], servers: entry, onStep: { _ in })
         rotation.retryTimeout = .seconds(1)
-        for (place, content) in [
+        for (progress, content) in [
             ("the new key is installed on n1, n2 but not on n3", [old, new]),
             ("the new key is installed on all members, and the new key is in use on n1, n2 but not on n3", [new, old]),
             ("the new key is in use on all members, and the old key is removed on n1, n2 but not on n3", [new]),
         ] {
             let current = rotation
             // Members learn each other's keys by gossip, so a run may fail earlier than expected and must be retried.
-            let error = try await eventually(place) { () -> UserError? in
+            let error = try await eventually(progress) { () -> UserError? in
                 do throws(UserError) {
                     _ = try await current.run()
                     return nil
                 } catch {
-                    return error.why.contains(place) ? error : nil
+                    return error.why.contains(progress) ? error : nil
                 }
             }
             #expect(error.status == .refused && error.what.hasPrefix("n3 at http://"), "\(error)")

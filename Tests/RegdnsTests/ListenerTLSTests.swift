@@ -33,14 +33,14 @@ struct ListenerTLSTests {
             #expect(try await server.process.end().status == 0)
         }
 
-        func curl(_ arguments: String..., more: [String] = []) async throws -> ChildProcess.Ended {
+        func curl(_ arguments: String..., more: [String] = []) async throws -> ChildProcess.Outcome {
             try await Self.run(
                 "/usr/bin/curl", ["-sS", "--max-time", "20", "--cacert", authority.certificate] + arguments + more)
         }
 
         static func run(
             _ program: String, _ arguments: [String], _ environment: [String: String] = [:]
-        ) async throws -> ChildProcess.Ended {
+        ) async throws -> ChildProcess.Outcome {
             try await ChildProcess(
                 program, arguments,
                 environment: ["PATH": "/usr/bin:/bin", "HOME": "/nonexistent"].merging(environment) { $1 }
@@ -112,7 +112,7 @@ struct ListenerTLSTests {
         let secured = try await TLSServerFixture(requiresClientCertificate: true)
         let (authority, etcd) = (secured.authority, secured.server.etcd)
         let client = try await authority.issue("client", names: "DNS:client")
-        func run(_ version: String, _ arguments: [String]) async throws -> ChildProcess.Ended {
+        func run(_ version: String, _ arguments: [String]) async throws -> ChildProcess.Outcome {
             try await TLSServerFixture.run(
                 "/usr/bin/etcdctl", ["--endpoints", etcd] + arguments, ["ETCDCTL_API": version])
         }
@@ -146,10 +146,10 @@ struct ListenerTLSTests {
             ([], ["REGDNS_CACERT": authority, "REGDNS_CERT": client.certificate, "REGDNS_KEY": client.key]),
             (["--cert", both], ["SSL_CERT_FILE": authority]),
         ] {
-            for verb in [["add", "web", "10.0.0.7:80"], ["list"], ["status"], ["delete", "web"]] {
+            for command in [["add", "web", "10.0.0.7:80"], ["list"], ["status"], ["delete", "web"]] {
                 let result = try await RegdnsProcess.run(
-                    verb + ["--server", url] + flags, environment: environment)
-                #expect(result.status == 0, "\(verb) \(flags) \(result)")
+                    command + ["--server", url] + flags, environment: environment)
+                #expect(result.status == 0, "\(command) \(flags) \(result)")
             }
         }
         let server = try await secured.authority.issue("other", names: "DNS:other")
@@ -169,7 +169,7 @@ struct ListenerTLSTests {
     }
 
     @Test("Client commands trust the system's CAs by default")
-    func verbs() async throws {
+    func systemCAs() async throws {
         let secured = try await TLSServerFixture()
         let url = secured.server.http
         let trusting = ["SSL_CERT_FILE": secured.authority.certificate]
@@ -266,8 +266,8 @@ struct ListenerTLSTests {
     func settings(flags: [String], expected: String) async throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("file.pem", "nothing")
-        for verb in ["check-config", "serve"] {
-            let result = try await RegdnsProcess.run([verb] + flags.flatMap { [$0, file] })
+        for command in ["check-config", "serve"] {
+            let result = try await RegdnsProcess.run([command] + flags.flatMap { [$0, file] })
             #expect(result.status == 2)
             #expect(result.errors.contains(expected), "\(result.errors)")
         }

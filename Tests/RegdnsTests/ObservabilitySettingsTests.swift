@@ -17,8 +17,8 @@ import Testing
             ("dns.fstrm", .file(path: "dns.fstrm")), ("./a:1", .file(path: "./a:1")), ("", nil), ("unix:", nil),
             ("collector:", nil), (":6000", nil), ("collector:0", nil), ("collector:70000", nil), ("::1:6000", nil),
         ] as [(String, DnstapDestination?)])
-    func dnstap(text: String, place: DnstapDestination?) {
-        #expect(DnstapDestination.parse(text) == place)
+    func dnstap(text: String, destination: DnstapDestination?) {
+        #expect(DnstapDestination.parse(text) == destination)
     }
 
     private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws

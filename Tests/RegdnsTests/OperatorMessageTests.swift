@@ -20,13 +20,13 @@ struct OperatorMessageTests {
     private static let now = Date(timeIntervalSince1970: 1_700_000_000)
 
     private func notes(
-        endpoint: String = "10.0.0.8:80", text: Bool = false, out: Bool = false, kept: Bool = false,
-        asked: Int64? = nil, lease: Int64? = 30, names: [String] = [], dnsReason: String? = nil
+        endpoint: String = "10.0.0.8:80", text: Bool = false, out: Bool = false, sendsHeartbeats: Bool = false,
+        requested: Int64? = nil, lease: Int64? = 30, names: [String] = [], dnsReason: String? = nil
     ) -> [String] {
         RegistrationNotes(
             service: "web", id: "one", endpoint: endpoint, names: names, dnsReason: dnsReason, hasText: text,
-            isOutOfService: out, sendsHeartbeats: kept,
-            requestedSeconds: asked, leaseSeconds: lease
+            isOutOfService: out, sendsHeartbeats: sendsHeartbeats,
+            requestedSeconds: requested, leaseSeconds: lease
         ).lines(now: Self.now)
     }
 
@@ -42,12 +42,12 @@ struct OperatorMessageTests {
         let remedy = "); use --keep to renew it, or --lease never to make it permanent"
         let end = "regdns: web/one: expires at 2023-11-14T22:13:50Z without a heartbeat (the lease is 30s"
         #expect(notes() == [end + remedy])
-        #expect(notes(asked: 30) == [end + remedy])
-        #expect(notes(asked: 3_600) == [end + ", not the requested 1h" + remedy])
+        #expect(notes(requested: 30) == [end + remedy])
+        #expect(notes(requested: 3_600) == [end + ", not the requested 1h" + remedy])
         let stays = "regdns: web/one: does not expire"
         #expect(notes(lease: nil) == [stays + "; remove it with 'regdns delete web/one'"])
         #expect(notes(out: true).first?.hasPrefix(stays + " while it is out of service;") == true)
-        #expect(notes(kept: true).first?.contains("while this command runs") == true)
+        #expect(notes(sendsHeartbeats: true).first?.contains("while this command runs") == true)
     }
 
     @Test("The notice includes the server's DNS name or its reason for not resolving")
@@ -117,11 +117,11 @@ struct OperatorMessageTests {
             ),
             ([:], []), (["etcd": ["127.0.0.2:1", "[::1]:1", "localhost:1"]], []), (["etcd": ["off"]], []),
         ] as [([String: [String]], [String])])
-    func openListenerWarnings(flags: [String: [String]], places: [String]) throws {
+    func openListenerWarnings(flags: [String: [String]], listeners: [String]) throws {
         let settings = try ServeSettings(SettingValues(.server, flags: flags, environment: [:]), hostName: "host")
-        #expect(settings.warnings.count == places.count)
-        for (warning, place) in zip(settings.warnings, places) {
-            #expect(warning.hasPrefix(place + " has no authentication"), "\(warning)")
+        #expect(settings.warnings.count == listeners.count)
+        for (warning, listener) in zip(settings.warnings, listeners) {
+            #expect(warning.hasPrefix(listener + " has no authentication"), "\(warning)")
         }
     }
 

@@ -40,8 +40,8 @@ struct ReadyTests {
 
     @Test("The command exits with 0 when the server is ready, and validates --wait")
     func ready() async throws {
-        let asked = try await RegdnsProcess(["ready", "--server", "127.0.0.1:9", "--wait", "x"]).end()
-        #expect(asked.status == 2 && asked.errors.hasPrefix("regdns: --wait: 'x' is not a valid duration"))
+        let invalidWait = try await RegdnsProcess(["ready", "--server", "127.0.0.1:9", "--wait", "x"]).end()
+        #expect(invalidWait.status == 2 && invalidWait.errors.hasPrefix("regdns: --wait: 'x' is not a valid duration"))
         let server = try await RunningServer()
         let result = try await RegdnsProcess.run(["ready", "--server", server.http, "--wait", "10s"])
         #expect(result.status == 0 && result.output.contains(#""ready":true"#), "\(result)")

@@ -30,7 +30,7 @@ final class RegdnsProcess: Sendable {
     /// Runs the process until it exits.
     static func run(
         _ arguments: [String], environment: [String: String] = [:]
-    ) async throws -> ChildProcess.Ended {
+    ) async throws -> ChildProcess.Outcome {
         try await RegdnsProcess(arguments, environment: environment).end()
     }
 
@@ -45,7 +45,7 @@ final class RegdnsProcess: Sendable {
     func signal(_ number: Int32) { child.signal(number) }
 
     /// Waits for the process to exit.
-    func end() async throws -> ChildProcess.Ended { try await child.end() }
+    func end() async throws -> ChildProcess.Outcome { try await child.end() }
 
     /// Waits for the first line on standard output that begins with `start`.
     func line(beginning start: String) async throws -> String {
@@ -108,7 +108,7 @@ struct RunningServer: Sendable {
     }
 
     /// Runs a client command against this server.
-    func run(_ arguments: String...) async throws -> ChildProcess.Ended {
+    func run(_ arguments: String...) async throws -> ChildProcess.Outcome {
         let target = arguments.first == "lookup" ? ["--dns", dns] : ["--server", http]
         return try await RegdnsProcess.run(arguments + target)
     }

@@ -31,14 +31,14 @@ struct RegistryCLIProgramTests {
         let folder: TemporaryFolder
         let config: String
 
-        init(failsAt verb: String = "none") throws {
+        init(failsAt command: String = "none") throws {
             folder = try TemporaryFolder()
             config = folder.path + "/service-conf.json"
             try Data(RegistryCLIProgramTests.config.utf8).write(to: URL(filePath: config))
             let script = """
                 #!/bin/sh
                 echo "$*" >>'\(folder.path)/calls'
-                [ "$1" != \(verb) ] || exit 7
+                [ "$1" != \(command) ] || exit 7
                 case "$1" in
                 build) cat >'\(folder.path)/context.tar'; echo 'Successfully built' ;;
                 image) echo '[\(RegistryCLIProgramTests.record)]' ;;
@@ -56,15 +56,17 @@ struct RegistryCLIProgramTests {
 
         func run(
             _ arguments: [String], _ server: RunningServer, _ variables: [String: String] = [:]
-        ) async throws -> ChildProcess.Ended {
-            let own = ["PATH": folder.path + ":/usr/bin:/bin", "P2P_BOOTSTRAPS": RegistryCLIProgramTests.place(server)]
+        ) async throws -> ChildProcess.Outcome {
+            let own = [
+                "PATH": folder.path + ":/usr/bin:/bin", "P2P_BOOTSTRAPS": RegistryCLIProgramTests.address(server),
+            ]
             return try await RegdnsProcess.run(
                 ["registry-cli"] + arguments, environment: own.merging(variables) { $1 })
         }
     }
 
     /// Returns the server's address as a multiaddress.
-    private static func place(_ server: RunningServer) -> String {
+    private static func address(_ server: RunningServer) -> String {
         "/ip4/127.0.0.1/tcp/" + (server.addresses["http"]?.split(separator: ":").last ?? "")
     }
 
@@ -83,12 +85,12 @@ struct RegistryCLIProgramTests {
             let path = "/api/v1/definitions/\(PercentEncoding.part(name))"
             #expect(try await client(server).send(.PUT, path, json: Array(definition.utf8)).status == 201)
         }
-        func run(_ arguments: String...) async throws -> ChildProcess.Ended {
+        func run(_ arguments: String...) async throws -> ChildProcess.Outcome {
             // Nothing listens on the first address.
             let port = try await FreePorts.take(1)[0]
             return try await RegdnsProcess.run(
                 [
-                    "registry-cli", "-bootstrap", "/ip4/127.0.0.1/tcp/\(port)", "-bootstrap", Self.place(server),
+                    "registry-cli", "-bootstrap", "/ip4/127.0.0.1/tcp/\(port)", "-bootstrap", Self.address(server),
                     "-psk", "x",
                 ]
                     + arguments)
@@ -190,11 +192,11 @@ struct RegistryCLIProgramTests {
     }
 
     @Test("A failing docker command aborts add without storing a definition", arguments: ["build", "push", "image"])
-    func failure(_ verb: String) async throws {
+    func failure(_ command: String) async throws {
         let server = try await RunningServer()
-        let workspace = try FakeDockerWorkspace(failsAt: verb)
+        let workspace = try FakeDockerWorkspace(failsAt: command)
         let result = try await workspace.run(["add", workspace.config, "127.0.0.1:5000/team/web:1", "web"], server)
-        #expect(result.status == 1 && result.errors.contains("regdns: docker \(verb) "), "\(result)")
+        #expect(result.status == 1 && result.errors.contains("regdns: docker \(command) "), "\(result)")
         #expect(result.errors.contains("exited with status 7"))
         #expect(try await client(server).send(.GET, "/api/v1/definitions/web").status == 404)
     }
@@ -203,7 +205,7 @@ struct RegistryCLIProgramTests {
     func defining() async throws {
         let server = try await RunningServer()
         let workspace = try FakeDockerWorkspace()
-        func define(_ arguments: String...) async throws -> ChildProcess.Ended {
+        func define(_ arguments: String...) async throws -> ChildProcess.Outcome {
             try await RegdnsProcess.run(
                 ["define", "web", "--build", workspace.config, "--server", server.http] + arguments,
                 environment: ["PATH": workspace.folder.path + ":/usr/bin:/bin"])
@@ -263,7 +265,7 @@ struct RegistryCLIProgramTests {
         defer { running.cancel() }
         func add(
             _ image: String, _ flags: [String] = [], path: String = "/nonexistent"
-        ) async throws -> ChildProcess.Ended {
+        ) async throws -> ChildProcess.Outcome {
             try await workspace.run(
                 ["add", "-use-existing-image", "-content-id", "Qm7"] + flags + [workspace.config, image, "web"], server,
                 ["PATH": path, "DOCKER_HOST": "tcp://\(engine.addresses[0])"])

@@ -118,8 +118,8 @@ struct RegistrySourceTests {
             ).clientTLS())
         let body = #"{"ID":"a","Name":"web","Address":"10.0.0.1","Port":80}"#
         #expect(try await client.send(.PUT, "/v1/agent/service/register", json: Array(body.utf8)).status == 200)
-        let nobody = try await FreePorts.take(1)[0]
-        let flags = Kind.consul.flags("https://127.0.0.1:\(nobody)", there.http)
+        let unusedPort = try await FreePorts.take(1)[0]
+        let flags = Kind.consul.flags("https://127.0.0.1:\(unusedPort)", there.http)
         let here = try await RunningServer(flags + ["--catalog-consul-ca", authority.certificate])
         try await here.has(["10.0.0.1:80"])
         let stranger = try await RunningServer(flags)
@@ -165,12 +165,12 @@ struct RegistrySourceTests {
     func cluster() async throws {
         let there = try await RunningServer(["--auth", "trusted"])
         let body = #"{"ID":"a","Name":"web","Address":"10.0.0.1","Port":80}"#
-        func tell(_ path: String, _ body: String? = nil) async throws {
+        func callAgent(_ path: String, _ body: String? = nil) async throws {
             let client = ServerClient(server: try ServerURL(there.http), token: "t")
             let reply = try await client.send(.PUT, "/v1/agent/service/\(path)", json: body.map { Array($0.utf8) })
             #expect(reply.status == 200)
         }
-        try await tell("register", body)
+        try await callAgent("register", body)
         // All nodes use the same source, but n1 has no token and cannot read it.
         let known = Kind.consul.flags(there.http.replacing("http://", with: "http://t@"))
         let first = try await ClusterNode("n1", Kind.consul.flags(there.http))
@@ -198,9 +198,9 @@ struct RegistrySourceTests {
             return try await writers(of: rest).first
         }
         #expect(next != "n1")
-        try await tell("register", #"{"ID":"b","Name":"web","Address":"10.0.0.1","Port":81}"#)
+        try await callAgent("register", #"{"ID":"b","Name":"web","Address":"10.0.0.1","Port":81}"#)
         for node in rest { try await node.server.has(["10.0.0.1:80", "10.0.0.1:81"]) }
-        try await tell("deregister/a")
+        try await callAgent("deregister/a")
         for node in rest { try await node.server.has(["10.0.0.1:81"]) }
     }
 }

@@ -73,7 +73,7 @@ struct ServeTests {
     }
 
     @Test("The client commands register, list, resolve and delete instances")
-    func verbs() async throws {
+    func clientCommands() async throws {
         let server = try await RunningServer()
         let added = try await server.run(
             "add", "web", "10.0.0.7:8000", "--tag", "v1", "--lease", "60s", "--ttl", "20", "--metadata", #"{"a": 1}"#)

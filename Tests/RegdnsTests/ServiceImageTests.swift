@@ -145,7 +145,7 @@ struct ServiceImageTests {
             ServiceImage.Proxy(path: folder.path + "/proxy-1.0"), folder: folder.path)
         let archive = folder.path + "/context.tar"
         try Data(image.context()).write(to: URL(filePath: archive))
-        func tar(_ arguments: String...) async throws -> ChildProcess.Ended {
+        func tar(_ arguments: String...) async throws -> ChildProcess.Outcome {
             try await ChildProcess("/usr/bin/tar", arguments + ["--file", archive], environment: [:]).end()
         }
         let list = try await tar("--list", "--verbose", "--numeric-owner", "--utc", "--full-time")

@@ -23,9 +23,9 @@ struct ServiceManagerTests {
     func messages(isAbstract: Bool) async throws {
         let manager = try FakeServiceManager(isAbstract: isAbstract)
         let server = try manager.start(Self.listeners + Self.ports + ["--lame-duck", "100ms"])
-        let places = try await server.isReady()
+        let addresses = try await server.isReady()
         _ = try await manager.waitForNotification("READY=1")
-        #expect(try await manager.waitForNotification("STATUS=Ready: ").contains("dns=\(places["dns"] ?? "")"))
+        #expect(try await manager.waitForNotification("STATUS=Ready: ").contains("dns=\(addresses["dns"] ?? "")"))
 
         let before = NIODeadline.now().uptimeNanoseconds / 1_000
         server.signal(SIGHUP)
@@ -95,8 +95,8 @@ struct ServiceManagerTests {
             .init("dns", .datagram), .init("http", .stream), .init("etcd", .stream), .init("metrics", .stream),
         ])
         let server = try manager.start(Self.listeners)
-        let places = try await server.isReady()
-        for socket in manager.sockets { #expect(places[socket.name] == "127.0.0.1:\(socket.port)") }
+        let addresses = try await server.isReady()
+        for socket in manager.sockets { #expect(addresses[socket.name] == "127.0.0.1:\(socket.port)") }
         let environment = try String(contentsOfFile: "/proc/\(server.pid)/environ", encoding: .utf8)
         #expect(environment.contains("LISTEN_FDS"), "/proc shows the initial environment")
         // The server opens its own TCP socket on the same port.
@@ -136,7 +136,7 @@ struct ServiceManagerTests {
         _ = try await server.isReady()
 
         let clients = Clients()
-        async let questions: Void = clients.repeatedly("udp") {
+        async let queries: Void = clients.repeatedly("udp") {
             _ = try await Self.sendRequest(dns, over: .udp)
         }
         async let connections: Void = clients.repeatedly("tcp") {
@@ -156,7 +156,7 @@ struct ServiceManagerTests {
         }
         try await clients.waitForMore()
         clients.stop()
-        _ = await (questions, connections, requests)
+        _ = await (queries, connections, requests)
         #expect(clients.failures == [], "of \(clients.done)")
     }
 

@@ -259,11 +259,11 @@ struct TenantRoutesTests {
         }
 
         /// Returns a response's status and body. A stream is read until it delivers a new registration of `mine`.
-        func answer(to question: RouteRequest, _ method: RequestMethod) async throws -> String {
-            let path = question.path.replacing("ID", with: id)
-            let body = question.body?.replacing("id=ID", with: "id=\(id)").replacing("\"ID\"", with: "\"\(id)\"")
+        func answer(to request: RouteRequest, _ method: RequestMethod) async throws -> String {
+            let path = request.path.replacing("ID", with: id)
+            let body = request.body?.replacing("id=ID", with: "id=\(id)").replacing("\"ID\"", with: "\"\(id)\"")
             let answer = await Self.sendRequest(
-                router, method, path, body, token: "mine", type: question.type, after: start)
+                router, method, path, body, token: "mine", type: request.type, after: start)
             guard case .stream(let send) = answer.body else {
                 return "\(answer.status) \(String(decoding: answer.bytes, as: UTF8.self))"
             }
@@ -306,30 +306,30 @@ struct TenantRoutesTests {
     func isolation() async throws {
         let clock = VirtualClock()
         let probe = try await TenantFixture(others: "theirs", clock: clock)
-        var asked: Set<String> = []
+        var visited: Set<String> = []
         for (method, pattern, operation) in probe.routes
         where operation.access == .tenant && !operation.isForOperators {
             let route = "\(method?.text ?? "*") \(pattern)"
-            asked.insert(route)
+            visited.insert(route)
             let requests = try #require(Self.requests[route], "\(route) acts for a tenant and has no row here")
             let methods = method.map { [$0] } ?? [.get, .put, .post, .delete]
-            for question in requests {
+            for request in requests {
                 for method in methods {
                     let theirs = try await TenantFixture(others: "theirs", clock: clock)
                     let third = try await TenantFixture(others: "third", clock: clock)
                     clock.advance(milliseconds: 5_000)
                     let before = theirs.content(of: "theirs")
                     #expect(before.count == 6)
-                    let answer = try await theirs.answer(to: question, method)
-                    #expect(answer == (try await third.answer(to: question, method)), "\(method) \(question.path)")
+                    let answer = try await theirs.answer(to: request, method)
+                    #expect(answer == (try await third.answer(to: request, method)), "\(method) \(request.path)")
                     // Error responses may echo an address that the request itself contains.
-                    let isNamed = question.path.contains("10.0.0.1")
+                    let isNamed = request.path.contains("10.0.0.1")
                     #expect((isNamed || !answer.contains("10.0.0.1")) && !answer.contains("broken"), "\(answer)")
-                    #expect(theirs.content(of: "theirs") == before, "\(method) \(question.path)")
+                    #expect(theirs.content(of: "theirs") == before, "\(method) \(request.path)")
                 }
             }
         }
-        #expect(Set(Self.requests.keys) == asked, "rows without a route")
+        #expect(Set(Self.requests.keys) == visited, "rows without a route")
     }
 
     @Test("Operator routes reject tenants and anonymous clients")
@@ -386,15 +386,15 @@ struct TenantRoutesTests {
 
     /// Ensures that the isolation test omits no API.
     @Test("AllRoutes includes every source file that adds routes")
-    func doors() throws {
+    func allRoutesIsComplete() throws {
         let sources = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources")
         let walk = try #require(FileManager.default.enumerator(at: sources, includingPropertiesForKeys: nil))
-        var doors: Set<String> = []
+        var sourceFiles: Set<String> = []
         for case let file as URL in walk where file.pathExtension == "swift" {
             if try String(contentsOf: file, encoding: .utf8).contains("func addRoutes(to ") {
-                doors.insert(file.lastPathComponent)
+                sourceFiles.insert(file.lastPathComponent)
             }
         }
-        #expect(doors == AllRoutes.doors, "add its routes to AllRoutes")
+        #expect(sourceFiles == AllRoutes.sourceFiles, "add its routes to AllRoutes")
     }
 }

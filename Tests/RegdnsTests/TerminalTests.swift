@@ -12,7 +12,7 @@ struct TerminalTests {
     private func run(
         _ size: String, _ steps: [[any Sendable]] = [], _ arguments: [String], environment: [String: String] = [:],
         program: String? = nil
-    ) async throws -> ChildProcess.Ended {
+    ) async throws -> ChildProcess.Outcome {
         let script = TestFiles.tests.appending(path: "on-terminal.py").path()
         let plan = String(decoding: try JSONSerialization.data(withJSONObject: steps), as: UTF8.self)
         return try await ChildProcess(
@@ -22,8 +22,8 @@ struct TerminalTests {
         ).end()
     }
 
-    private func lines(_ ended: ChildProcess.Ended) -> [String] {
-        ended.output.split(separator: "\r\n").map(String.init)
+    private func lines(_ outcome: ChildProcess.Outcome) -> [String] {
+        outcome.output.split(separator: "\r\n").map(String.init)
     }
 
     private func filled() async throws -> RunningServer {
@@ -42,8 +42,9 @@ struct TerminalTests {
     func tables() async throws {
         let server = try await filled()
         for columns in [40, 80] {
-            for verb in [["get", "web"], ["list"], ["list", "--instances"], ["status"], ["definitions"]] {
-                let result = try await run("\(columns)x24", [], verb + ["--server", server.http, "--output", "table"])
+            for command in [["get", "web"], ["list"], ["list", "--instances"], ["status"], ["definitions"]] {
+                let result = try await run(
+                    "\(columns)x24", [], command + ["--server", server.http, "--output", "table"])
                 #expect(result.status == 0, "\(result)")
                 // Notices next to a table are allowed to wrap.
                 let table = lines(result).filter { !$0.hasPrefix("regdns: ") }
@@ -97,8 +98,8 @@ struct TerminalTests {
         let page = try await server.run("top")
         #expect(page.status == 0 && !page.output.contains("\u{1B}"), "\(page)")
         #expect(page.output.contains(#/web +2 +2 /#) && page.output.contains(#/registered +web +b +10\.0\.0\.2:80/#))
-        let nobody = try await RegdnsProcess.run(["top", "--server", "http://127.0.0.1:1"])
-        #expect(nobody.status == 3 && nobody.output == "", "\(nobody)")
+        let unreachable = try await RegdnsProcess.run(["top", "--server", "http://127.0.0.1:1"])
+        #expect(unreachable.status == 3 && unreachable.output == "", "\(unreachable)")
     }
 
     @Test("Progress is shown only on a terminal and never in the output")

@@ -67,38 +67,38 @@ struct ZoneFilesTests {
 
         var folder: String { self == .linkedFolder ? "current" : "zones" }
 
-        func prepare(_ place: TemporaryFolder) throws {
+        func prepare(_ directory: TemporaryFolder) throws {
             switch self {
             case .linkedData:
-                try ZoneFilesTests.make(["zones/..1": 11, "zones/..2": 22], in: place)
-                try ZoneFilesTests.link("zones/..data", to: "..1", in: place)
-                try ZoneFilesTests.link("zones/example.test.zone", to: "..data/example.test.zone", in: place)
+                try ZoneFilesTests.make(["zones/..1": 11, "zones/..2": 22], in: directory)
+                try ZoneFilesTests.link("zones/..data", to: "..1", in: directory)
+                try ZoneFilesTests.link("zones/example.test.zone", to: "..data/example.test.zone", in: directory)
             case .linkedFolder:
-                try ZoneFilesTests.make(["one": 11, "two": 22], in: place)
-                try ZoneFilesTests.link("current", to: "one", in: place)
-            case .renamedFolder: try ZoneFilesTests.make(["zones": 11, "new": 22], in: place)
-            case .sameTime: try ZoneFilesTests.make(["zones": 11], in: place)
+                try ZoneFilesTests.make(["one": 11, "two": 22], in: directory)
+                try ZoneFilesTests.link("current", to: "one", in: directory)
+            case .renamedFolder: try ZoneFilesTests.make(["zones": 11, "new": 22], in: directory)
+            case .sameTime: try ZoneFilesTests.make(["zones": 11], in: directory)
             case .linkedFile:
-                try ZoneFilesTests.make(["one": 11, "two": 22], in: place)
-                try ZoneFilesTests.makeFolder("zones", in: place)
-                try ZoneFilesTests.link("zones/db.example.test", to: "../one/example.test.zone", in: place)
+                try ZoneFilesTests.make(["one": 11, "two": 22], in: directory)
+                try ZoneFilesTests.makeFolder("zones", in: directory)
+                try ZoneFilesTests.link("zones/db.example.test", to: "../one/example.test.zone", in: directory)
             }
         }
 
-        func happen(_ place: TemporaryFolder) throws {
-            func move(_ old: String, _ new: String) throws { try ZoneFilesTests.move(old, to: new, in: place) }
+        func happen(_ directory: TemporaryFolder) throws {
+            func move(_ old: String, _ new: String) throws { try ZoneFilesTests.move(old, to: new, in: directory) }
             switch self {
             case .linkedData:
-                try ZoneFilesTests.link("zones/..new", to: "..2", in: place)
+                try ZoneFilesTests.link("zones/..new", to: "..2", in: directory)
                 try move("zones/..new", "zones/..data")
             case .linkedFolder:
-                try ZoneFilesTests.link("next", to: "two", in: place)
+                try ZoneFilesTests.link("next", to: "two", in: directory)
                 try move("next", "current")
             case .renamedFolder:
                 try move("zones", "old")
                 try move("new", "zones")
             case .sameTime:
-                let file = place.path + "/zones/example.test.zone"
+                let file = directory.path + "/zones/example.test.zone"
                 let time = try FileManager.default.attributesOfItem(atPath: file)[.modificationDate]
                 let handle = try #require(FileHandle(forWritingAtPath: file))
                 try handle.write(contentsOf: Data(ZoneFilesTests.zone(www: 22).utf8))
@@ -167,7 +167,7 @@ struct ZoneFilesTests {
     }
 
     @Test("Skipped files are reported", arguments: ["serve", "check-config"])
-    func leftOut(verb: String) async throws {
+    func skippedFiles(command: String) async throws {
         let folder = try TemporaryFolder()
         _ = try folder.write("example.test", Self.zone(www: 11))
         _ = try folder.write("README", "The SOA record of each zone begins it.\n")
@@ -177,7 +177,7 @@ struct ZoneFilesTests {
             "--zones \(folder.path): contains no zone files; name the files NAME.zone, db.NAME or NAME.db, or use "
                 + "--zone NAME=FILE",
         ]
-        if verb == "serve" {
+        if command == "serve" {
             let server = try await RunningServer(["--zones", folder.path])
             for line in expected { _ = try await server.process.error(containing: line) }
             let degraded = try await server.degraded()
@@ -186,7 +186,7 @@ struct ZoneFilesTests {
             _ = try folder.write("db.example.test", Self.zone(www: 22))
             try await server.answers("www.example.test", "192.0.2.22\n")
         } else {
-            let result = try await RegdnsProcess.run([verb, "--zones", folder.path])
+            let result = try await RegdnsProcess.run([command, "--zones", folder.path])
             #expect(result.status == 0)
             #expect(result.errors == expected.map { "regdns: warning: \($0)\n" }.joined())
         }

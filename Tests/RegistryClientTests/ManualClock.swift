@@ -19,9 +19,9 @@ final class ManualClock: Clock, Sendable {
     private let state = Mutex(State())
     /// The duration of each sleep, as it starts.
     let sleeps: AsyncStream<Duration>
-    private let told: AsyncStream<Duration>.Continuation
+    private let sleepContinuation: AsyncStream<Duration>.Continuation
 
-    init() { (sleeps, told) = AsyncStream.makeStream() }
+    init() { (sleeps, sleepContinuation) = AsyncStream.makeStream() }
 
     var now: Instant { state.withLock { $0.now } }
     var minimumResolution: Duration { .nanoseconds(1) }
@@ -54,7 +54,7 @@ final class ManualClock: Clock, Sendable {
                     waiter.resume(throwing: CancellationError())
                 } else {
                     if left <= .zero { waiter.resume() }
-                    told.yield(left)
+                    sleepContinuation.yield(left)
                 }
             }
         } onCancel: {

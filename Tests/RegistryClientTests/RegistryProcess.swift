@@ -36,13 +36,13 @@ final class RegistryProcess: Sendable {
 /// Collects a client's notices so that a test can wait for them.
 final class Notices: Sendable {
     let all: AsyncStream<RegdnsNotice>
-    private let told: AsyncStream<RegdnsNotice>.Continuation
+    private let continuation: AsyncStream<RegdnsNotice>.Continuation
 
-    init() { (all, told) = AsyncStream.makeStream() }
+    init() { (all, continuation) = AsyncStream.makeStream() }
 
     var settings: RegdnsClient.Settings {
         var settings = RegdnsClient.Settings()
-        settings.onNotice = { [told] in _ = told.yield($0) }
+        settings.onNotice = { [continuation] in _ = continuation.yield($0) }
         return settings
     }
 

@@ -25,7 +25,7 @@ final class ScriptedRegistry: Sendable {
 
     /// - Parameter answer: Returns the response, or nil to leave the client waiting.
     init(_ answer: @escaping @Sendable (Request) async -> Answer?) async throws {
-        let (requests, told) = AsyncStream<Request>.makeStream()
+        let (requests, continuation) = AsyncStream<Request>.makeStream()
         self.requests = requests
         listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
@@ -33,7 +33,7 @@ final class ScriptedRegistry: Sendable {
                     try channel.pipeline.syncOperations.configureHTTPServerPipeline()
                     try channel.pipeline.syncOperations.addHandler(
                         Handler {
-                            told.yield($0)
+                            continuation.yield($0)
                             return await answer($0)
                         })
                 }
@@ -65,12 +65,12 @@ final class ScriptedRegistry: Sendable {
                 let (answer, channel) = (answer, context.channel)
                 Task {
                     guard let reply = await answer(request) else { return }
-                    let octets = reply.json.serialized()
+                    let bytes = reply.json.serialized()
                     let head = HTTPResponseHead(
                         version: .http1_1, status: .init(statusCode: reply.status),
-                        headers: ["Content-Length": "\(octets.count)"])
+                        headers: ["Content-Length": "\(bytes.count)"])
                     channel.write(HTTPServerResponsePart.head(head), promise: nil)
-                    channel.write(HTTPServerResponsePart.body(.byteBuffer(ByteBuffer(bytes: octets))), promise: nil)
+                    channel.write(HTTPServerResponsePart.body(.byteBuffer(ByteBuffer(bytes: bytes))), promise: nil)
                     channel.writeAndFlush(HTTPServerResponsePart.end(nil), promise: nil)
                 }
             }

@@ -33,9 +33,9 @@ struct TutorialTests {
     @Test("The tutorial produces the output that the guide describes")
     func run() async throws {
         let server = try await RegistryProcess()
-        let told = Mutex<[String]>([])
-        try await Tutorial.run(server: server.url) { line in told.withLock { $0.append(line) } }
-        let lines = told.withLock { $0 }
+        let logged = Mutex<[String]>([])
+        try await Tutorial.run(server: server.url) { line in logged.withLock { $0.append(line) } }
+        let lines = logged.withLock { $0 }
         #expect(lines.first?.contains("is at http://10.0.0.7:8000, and resolves as [\"web.skydns.local\"") == true)
         #expect(lines.contains { $0.hasSuffix("is registered until this closure returns") })
         #expect(lines.contains("web has 0 instances"))
@@ -74,8 +74,8 @@ struct TutorialTests {
     @Test("The DNS example builds a query and parses the SRV response")
     func dns() async throws {
         let places = try await Tutorial.places(of: "web.skydns.local") { query in
-            let asked = try Message(reading: query)
-            var answer = ResponseWriter(limit: 512, id: asked.id, question: asked.questions.first)
+            let request = try Message(reading: query)
+            var answer = ResponseWriter(limit: 512, id: request.id, question: request.questions.first)
             let target = try DomainName("i1.web.skydns.local")
             let rdata = RDATA.srv(priority: 10, weight: 1, port: 8_000, target: target)
             let record = ResourceRecord(owner: try DomainName("web.skydns.local"), type: .srv, ttl: 60, rdata: rdata)

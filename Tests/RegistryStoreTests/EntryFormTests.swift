@@ -38,8 +38,8 @@ struct EntryFormTests {
     ]
 
     @Test("Registrations round-trip exactly for every combination of fields", arguments: hosts.indices)
-    func registration(place: Int) {
-        let (host, port) = Self.hosts[place]
+    func registration(index: Int) {
+        let (host, port) = Self.hosts[index]
         for change in Self.further {
             for endpoint in ["10.0.0.1:80", "10.0.0.1", "", "else"] {
                 var given = Registration(

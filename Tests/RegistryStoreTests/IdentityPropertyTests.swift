@@ -147,10 +147,10 @@ struct IdentityPropertyTests {
 
     @Test("In a mirror the latest put gets the ID, regardless of list order")
     func mirrors() throws {
-        let values = Self.names.enumerated().map { place, name in
+        let values = Self.names.enumerated().map { index, name in
             MirroredValue(
                 key: Self.key(name), value: Array(#"{"host":"10.0.0.1","service":"web","id":"a"}"#.utf8), lease: nil,
-                createRevision: 1, modRevision: Int64([7, 9, 9, 3][place]), putCount: 1)
+                createRevision: 1, modRevision: Int64([7, 9, 9, 3][index]), putCount: 1)
         }
         var random = SeededRandom(seed: 1)
         var seen: Set<String> = []

@@ -122,7 +122,7 @@ struct KeyLayoutTests {
     }
 
     @Test("A key with a zero byte has no identity")
-    func zeroOctet() throws {
+    func zeroByte() throws {
         #expect(try layout().identity(ofKey: Array("/skydns/local/skydns/a\0b/c".utf8)) == nil)
     }
 

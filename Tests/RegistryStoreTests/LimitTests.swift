@@ -184,13 +184,13 @@ struct LimitTests {
 
     @Test("Skipped values are reported once, listed up to the limit, and counted beyond it")
     func skippedValues() throws {
-        let told = Mutex<[SkippedValue]>([])
+        let reported = Mutex<[SkippedValue]>([])
         var limits = RegistryLimits()
         limits.maxSkippedValuesPerTenant = 3
-        let fixture = try Fixture(limits: limits) { value in told.withLock { $0.append(value) } }
+        let fixture = try Fixture(limits: limits) { value in reported.withLock { $0.append(value) } }
         for index in 0..<5 { try fixture.put(fixture.key("k\(index)"), #"{"host":5}"#) }
         try fixture.put(fixture.key("k0"), #"{"host":5}"#)
-        #expect(told.withLock { $0.count } == 5, "an equal put is not told again")
+        #expect(reported.withLock { $0.count } == 5, "an equal put is not reported again")
         #expect(fixture.registry.skippedValues().map(\.key) == (0..<3).map { fixture.key("k\($0)") })
         #expect(fixture.registry.skippedValues().first?.reason == "at byte 8: expected a string for host")
         #expect(fixture.registry.counts().skippedValuesTotal == 5)
@@ -202,7 +202,7 @@ struct LimitTests {
                 .delete(namespace: .default, key: fixture.key("x"), preconditions: [.absent]),
             ])
         }
-        #expect(told.withLock { $0.count } == 5, "what is taken back is not told")
+        #expect(reported.withLock { $0.count } == 5, "a rolled-back put is not reported")
     }
 
     @Test(

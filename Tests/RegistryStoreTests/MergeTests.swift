@@ -316,12 +316,12 @@ struct MergeTests {
                     namespace: .default, key: key, value: .bytes(Array("1".utf8)), lease: .shared(lease))
                 _ = try core.apply([put], now: Self.now)
             }
-            for (place, key) in keys.enumerated() {
+            for (index, key) in keys.enumerated() {
                 _ = try core.keepAlive(lease, in: .default, now: Self.now)
                 let end = RemoteOperation(
                     namespace: .default, key: key,
                     version: Version(
-                        hlc: UInt64(Self.now.unix + 60_000) << 16, kind: kind, origin: 1, sequence: UInt64(place + 1)),
+                        hlc: UInt64(Self.now.unix + 60_000) << 16, kind: kind, origin: 1, sequence: UInt64(index + 1)),
                     value: nil)
                 #expect(core.merge([end], now: Self.now).receipt.changes.map(\.kind) == [kind])
             }

@@ -37,7 +37,7 @@ struct RevisionSequenceTests {
         let nodes = try [3, 200, 255].map { try node(clock, marker: $0) }
         var givers: [Int64: Int] = [:]
         // Like confd, the client remembers the highest revision that it has seen and watches from the next one.
-        var (greatest, place) = (nodes[0].registry.revision, 0)
+        var (greatest, current) = (nodes[0].registry.revision, 0)
         for step in 0..<500 {
             let writer = random.below(nodes.count)
             for change in 0..<random.below(150) / 2 {
@@ -47,17 +47,17 @@ struct RevisionSequenceTests {
                 givers[given] = writer
             }
             clock.advance(milliseconds: Int64(random.below(1_500)))
-            let next = random.below(4) == 0 ? random.below(nodes.count) : place
+            let next = random.below(4) == 0 ? random.below(nodes.count) : current
             let registry = nodes[next].registry
             let canFollow = registry.canFollow(fromRevision: greatest + 1)
-            #expect(canFollow == (next == place), "seed \(random.seed), step \(step)")
+            #expect(canFollow == (next == current), "seed \(random.seed), step \(step)")
             if !canFollow {
-                let told = registry.revision(above: greatest + 1)
-                #expect(told > greatest + 1 && told < Self.exact && told == registry.revision)
-                #expect(registry.canFollow(fromRevision: told + 1))
-                greatest = told
+                let issued = registry.revision(above: greatest + 1)
+                #expect(issued > greatest + 1 && issued < Self.exact && issued == registry.revision)
+                #expect(registry.canFollow(fromRevision: issued + 1))
+                greatest = issued
             }
-            place = next
+            current = next
             greatest = max(greatest, registry.revision)
         }
     }

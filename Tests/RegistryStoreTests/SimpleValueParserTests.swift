@@ -35,13 +35,13 @@ struct SimpleValueParserTests {
     @Test("The fast parser agrees with the full parser on mutated values", arguments: 0..<200 * SeededRandom.effort)
     func changed(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
-        let octets = Array(#"{}":, 019ehostpr\#u{0}\#n"#.utf8)
+        let alphabet = Array(#"{}":, 019ehostpr\#u{0}\#n"#.utf8)
         for text in Self.plain {
             var bytes = Array(text.utf8)
             for _ in 0...random.below(2) {
                 let position = random.below(bytes.count)
                 bytes.remove(at: position)
-                if random.below(2) == 0 { bytes.insert(octets[random.below(octets.count)], at: position) }
+                if random.below(2) == 0 { bytes.insert(alphabet[random.below(alphabet.count)], at: position) }
             }
             guard let read = SimpleValueParser.read(bytes) else { continue }
             #expect(try read == SkyDNSMessage.decode(bytes), "\(String(decoding: bytes, as: UTF8.self))")

@@ -102,7 +102,7 @@ struct SoakTests {
         #"{"host":"10.0.0.3","service":"s2","id":"i2","tags":["t"]}"#, #"{"text":"t"}"#,
     ]
 
-    private func place(_ fixture: Fixture, _ random: inout SeededRandom) -> (Namespace, [UInt8]) {
+    private func randomKey(_ fixture: Fixture, _ random: inout SeededRandom) -> (Namespace, [UInt8]) {
         let namespace = random.below(4) == 0 ? Namespace("other") : .default
         switch random.below(3) {
         case 0: return (namespace, fixture.key("k\(random.below(12))"))
@@ -114,7 +114,7 @@ struct SoakTests {
     }
 
     private func intent(_ fixture: Fixture, _ random: inout SeededRandom) -> Intent {
-        let (namespace, key) = place(fixture, &random)
+        let (namespace, key) = randomKey(fixture, &random)
         let requests: [LeaseRequest] = [
             .permanent, .keep, .own(milliseconds: Int64(random.below(3000))), .suspended(milliseconds: 1000),
             .shared(LeaseID(Int64(1 + random.below(3)))),
@@ -135,7 +135,7 @@ struct SoakTests {
     }
 
     private func operation(_ fixture: Fixture, _ random: inout SeededRandom) -> RemoteOperation {
-        let (namespace, key) = place(fixture, &random)
+        let (namespace, key) = randomKey(fixture, &random)
         let kind = [OperationKind.write, .write, .expiry, .delete][random.below(4)]
         // Use timestamps near the local clock, so that each side sometimes wins.
         let time = UInt64(1_700_001_000_000 + fixture.clock.now - 1_000_000 + Int64(random.below(4000)) - 2000)

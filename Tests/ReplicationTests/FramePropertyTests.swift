@@ -36,7 +36,7 @@ struct FramePropertyTests {
     func noise() {
         var random = SeededRandom(test: "frames of noise")
         for _ in 0..<4000 * SeededRandom.effort {
-            let bytes = [0xd0, 0x10, UInt8(1 + random.below(9))] + random.octets(upTo: 80)
+            let bytes = [0xd0, 0x10, UInt8(1 + random.below(9))] + random.bytes(upTo: 80)
             guard let frame = try? Frame(decoding: bytes) else { continue }
             #expect(frame.encoded() == bytes, "seed \(random.seed)")
         }
@@ -100,13 +100,13 @@ extension SeededRandom {
                 ByeFrame(
                     reason: ByeFrame.Reason(rawValue: UInt8(below(256))),
                     retryMilliseconds: Int64(next() >> UInt64(1 + below(63)))))
-        default: return Frame(.unknown(kind: UInt8(10 + below(240)), octets(upTo: 20)))
+        default: return Frame(.unknown(kind: UInt8(10 + below(240)), bytes(upTo: 20)))
         }
         var extensions: [FrameExtension] = []
         var type: UInt64 = 0
         for _ in 0..<below(3) {
             type += UInt64(1 + below(200))
-            extensions.append(FrameExtension(type: type, bytes: octets(upTo: 9)))
+            extensions.append(FrameExtension(type: type, bytes: bytes(upTo: 9)))
         }
         return Frame(body, extensions: extensions)
     }
@@ -164,12 +164,12 @@ extension SeededRandom {
         return (0..<below(6)).map { _ in
             let kind: OperationKind = [.write, .write, .expiry, .delete][below(4)]
             var operation = RemoteOperation(
-                namespace: Namespace(text()), key: [0] + octets(upTo: 12),
+                namespace: Namespace(text()), key: [0] + bytes(upTo: 12),
                 version: Version(
                     hlc: next(), kind: kind, origin: origins[below(3)], sequence: 1 + next() >> UInt64(1 + below(63))),
                 value: nil, wasLeased: kind != .write && oneIn(2))
             guard kind == .write else { return operation }
-            operation.value = oneIn(2) ? .bytes(octets(upTo: 30)) : .registration(registration())
+            operation.value = oneIn(2) ? .bytes(bytes(upTo: 30)) : .registration(registration())
             if oneIn(2) {
                 operation.lease = RemoteOperation.RemoteLease(
                     id: leaseID(), milliseconds: Int64(next() >> UInt64(1 + below(63))), isShared: oneIn(2),
@@ -187,7 +187,7 @@ extension SeededRandom {
         if oneIn(4) { return registration }
         registration.instance = InstanceAttributes(
             service: text(), id: text(), tags: (0..<below(3)).map { _ in text() }, status: text(), endpointType: text(),
-            endpoint: text(), metadata: oneIn(2) ? octets(upTo: 9) : nil, extra: oneIn(2) ? octets(upTo: 9) : nil,
+            endpoint: text(), metadata: oneIn(2) ? bytes(upTo: 9) : nil, extra: oneIn(2) ? bytes(upTo: 9) : nil,
             origin: text())
         return registration
     }

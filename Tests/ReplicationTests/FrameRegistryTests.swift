@@ -59,15 +59,15 @@ struct FrameRegistryTests {
                     context: session.context.sorted.map {
                         SyncOrigin(origin: $0.origin, head: $0.known.head, gaps: $0.known.gaps, floor: 0)
                     })))
-        guard case .want(let asked) = try Frame(decoding: want.encoded()).body else {
+        guard case .want(let request) = try Frame(decoding: want.encoded()).body else {
             Issue.record("not a want")
             return
         }
-        let context = try #require(CausalContext(checking: asked.context, limits: a.limits))
+        let context = try #require(CausalContext(checking: request.context, limits: a.limits))
         var source = a.openSync(to: context)
         var state: SyncProgress.State?
         while let page = a.nextPage(of: &source, maxOperations: 2) {
-            let bytes = Frame(.page(session: asked.session, page)).encoded()
+            let bytes = Frame(.page(session: request.session, page)).encoded()
             guard case .page(5, let read) = try Frame(decoding: bytes).body else {
                 Issue.record("not a page")
                 return

@@ -121,7 +121,7 @@ struct FrameTests {
     @Test("Frames match their test vectors", arguments: vectors.indices)
     func vector(index: Int) throws {
         let (text, frame) = Self.vectors[index]
-        let bytes = try octets(hex: text)
+        let bytes = try bytes(hex: text)
         #expect(hex(frame.encoded()) == hex(bytes))
         #expect(try Frame(decoding: bytes) == frame)
     }
@@ -201,7 +201,7 @@ struct FrameTests {
             ("d01001 00 00 00 07 00 07 00", .malformed(.extensions, offset: 9)),
         ] as [(String, FrameError)])
     func refused(hex: String, error: FrameError) {
-        #expect(throws: error) { try Frame(decoding: octets(hex: hex)) }
+        #expect(throws: error) { try Frame(decoding: bytes(hex: hex)) }
     }
 
     @Test("A frame that declares a huge table is rejected cheaply")

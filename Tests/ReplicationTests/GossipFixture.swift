@@ -49,7 +49,7 @@ final class Inbox: GossipApplication {
     }
 
     let content = Mutex(Content())
-    private let (news, reader) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    private let (updates, reader) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     /// Records the message and rebroadcasts it if it is new.
     func receive(_ message: [UInt8], from sender: GossipAddress) -> Bool {
@@ -75,9 +75,9 @@ final class Inbox: GossipApplication {
     }
 
     func wait(_ what: String, until isThere: @escaping @Sendable (Content) -> Bool) async throws {
-        try await within(.seconds(25), what) { [self, news] in
+        try await within(.seconds(25), what) { [self, updates] in
             if content.withLock({ isThere($0) }) { return }
-            for await _ in news where content.withLock({ isThere($0) }) { return }
+            for await _ in updates where content.withLock({ isThere($0) }) { return }
         }
     }
 }

@@ -136,7 +136,7 @@ struct HostilePeerTests {
     }
 
     @Test("Incomplete streams share a byte limit")
-    func octets() async throws {
+    func sharedByteLimit() async throws {
         let node = try await TestNode.start("target") { $0.limits.streamBytes = 100_000 }
         // An application message that declares more than the limit.
         let head = [208, 0, 10, 0, 0] as [UInt8]
@@ -159,7 +159,7 @@ struct HostilePeerTests {
         let target = try SocketAddress(ipAddress: "127.0.0.1", port: Int(node.node.bound.port))
         let count = 300
         for _ in 0..<count {
-            let bytes = random.octets(upTo: 1_500)
+            let bytes = random.bytes(upTo: 1_500)
             let envelope = AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: bytes))
             try await socket.writeAndFlush(envelope)
         }

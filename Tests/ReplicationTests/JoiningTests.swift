@@ -115,16 +115,16 @@ struct JoiningTests {
     func names() async throws {
         let (first, second) = (try await TestNode.start("first"), try await TestNode.start("second"))
         let time = Time()
-        let asked = Mutex<[String]>([])
+        let lookups = Mutex<[String]>([])
         let port = Atomic<Int>(0)
         let lookup = NameLookup(
             services: { name in
-                asked.withLock { $0.append("SRV \(name)") }
+                lookups.withLock { $0.append("SRV \(name)") }
                 let known = port.load(ordering: .relaxed)
                 return known == 0 ? [] : [("target", UInt16(known))]
             },
             addresses: { host in
-                asked.withLock { $0.append(host) }
+                lookups.withLock { $0.append(host) }
                 return host == "target" ? [[127, 0, 0, 1]] : []
             })
         var settings = JoinSettings()
@@ -133,25 +133,25 @@ struct JoiningTests {
         let joiner = Self.joiner(second.node, settings, time, lookup)
         #expect(try await joiner.step() == 31_000)
         let round = ["SRV _regdns._tcp.example.org", "_regdns._tcp.example.org", "seed"]
-        #expect(asked.withLock { $0 } == round)
+        #expect(lookups.withLock { $0 } == round)
         time.pass(29_999)
         _ = try await joiner.step()
-        #expect(asked.withLock { $0 } == round)
+        #expect(lookups.withLock { $0 } == round)
         time.pass(1)
         port.store(Int(first.node.address.port), ordering: .relaxed)
         _ = try await joiner.step()
-        #expect(asked.withLock { $0 }.contains("target"))
+        #expect(lookups.withLock { $0 }.contains("target"))
         try await second.wait(forAlive: 2)
-        asked.withLock { $0 = [] }
+        lookups.withLock { $0 = [] }
         time.pass(30_000)
         _ = try await joiner.step()
-        let count = asked.withLock { $0 }.count
+        let count = lookups.withLock { $0 }.count
         time.pass(299_999)
         _ = try await joiner.step()
-        #expect(asked.withLock { $0 }.count == count)
+        #expect(lookups.withLock { $0 }.count == count)
         time.pass(1)
         _ = try await joiner.step()
-        #expect(asked.withLock { $0 }.count > count)
+        #expect(lookups.withLock { $0 }.count > count)
         for node in [first, second] { await node.node.shutdown() }
         await #expect(throws: GossipNodeError.stopped) { try await joiner.step() }
     }

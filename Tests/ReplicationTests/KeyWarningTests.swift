@@ -69,9 +69,9 @@ struct KeyWarningTests {
     func bound() {
         var warnings = KeyWarnings()
         let addresses = (0..<100).map { GossipAddress(10, 0, 0, UInt8($0), port: 0) }
-        let told = [0, KeyWarnings.interval - 1, KeyWarnings.interval, KeyWarnings.interval + 1].map { now in
+        let logged = [0, KeyWarnings.interval - 1, KeyWarnings.interval, KeyWarnings.interval + 1].map { now in
             addresses.count { warnings.isDue($0, now: now) }
         }
-        #expect(told == [KeyWarnings.maxAddresses, 0, KeyWarnings.maxAddresses, 0])
+        #expect(logged == [KeyWarnings.maxAddresses, 0, KeyWarnings.maxAddresses, 0])
     }
 }

@@ -71,18 +71,18 @@ struct LeaseManagerTests {
     }
 
     /// The state of a heartbeat when the process stalled.
-    enum Place: CaseIterable { case unsent, unanswered, refused }
+    enum HeartbeatState: CaseIterable { case unsent, unanswered, refused }
 
     @Test(
         "After a stall, a lease is adopted only if the earlier heartbeat would still keep it alive",
         arguments: [(4_000, 3_900, true), (4_000, 9_000, false), (2_000, 2_900, true), (30_000, 9_000, true)],
-        Place.allCases)
-    func heartbeatsBeforeStall(_ times: (length: Int64, stall: Int64, isAdopted: Bool), place: Place) throws {
+        HeartbeatState.allCases)
+    func heartbeatsBeforeStall(_ times: (length: Int64, stall: Int64, isAdopted: Bool), state: HeartbeatState) throws {
         var leaseManager = Self.makeManager(["a", "b"])
         let leases = [Self.lease(1, ownerNode: "b", length: times.length)]
         let later = Self.moment(times.stall)
         let effects: [LeaseEffect]
-        if place == .unsent {
+        if state == .unsent {
             // There is no other node to forward it to.
             _ = leaseManager.step(.members(["a"]), now: Self.moment(0), leases)
             effects = leaseManager.step(Self.heartbeat(1, ownerNode: "b"), now: later, leases)
@@ -90,9 +90,9 @@ struct LeaseManagerTests {
             _ = leaseManager.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0), leases)
             let (batch, _) = try #require(Self.batches(leaseManager.step(.tick, now: Self.moment(0), leases)).first)
             let refusal = LeaseEvent.answered(RenewResponseFrame(batch: batch.batch, refused: [LeaseID(1)]), from: "b")
-            effects = leaseManager.step(place == .refused ? refusal : .tick, now: later, leases)
+            effects = leaseManager.step(state == .refused ? refusal : .tick, now: later, leases)
         }
-        let adoption = LeaseEffect.adopt([LeaseID(1)], syncWith: place == .refused ? "b" : nil)
+        let adoption = LeaseEffect.adopt([LeaseID(1)], syncWith: state == .refused ? "b" : nil)
         #expect(effects.contains(adoption) == times.isAdopted)
     }
 
@@ -209,17 +209,17 @@ struct LeaseManagerTests {
             + [Self.lease(200, ownerNode: "d", isSuspended: true)]
         let effects = leaving.step(.leaving, now: Self.moment(0), leases)
         var leaseManager = Self.makeManager(others + ["d"], node: successor)
-        var told = 0
+        var transferred = 0
         for effect in effects {
-            guard case .send(let frame, to: successor) = effect, case .handover(let handed) = frame.body else {
+            guard case .send(let frame, to: successor) = effect, case .handover(let handovers) = frame.body else {
                 Issue.record("unexpected \(effect)")
                 continue
             }
-            told += handed.count
-            _ = leaseManager.step(.handover(handed, from: "d"), now: Self.moment(0))
+            transferred += handovers.count
+            _ = leaseManager.step(.handover(handovers, from: "d"), now: Self.moment(0))
         }
         #expect(effects.count == 2)
-        #expect(told == 150)
+        #expect(transferred == 150)
         // Use a duration that differs from the handover, to show which one applies.
         let longer = [Self.lease(1, ownerNode: "d", length: 8000)]
         _ = leaseManager.step(.members(others), now: Self.moment(500), longer)
@@ -232,8 +232,8 @@ struct LeaseManagerTests {
         let others = ["a", "b", "c"]
         let successor = try #require(Rendezvous.successor(of: "d", among: others))
         var leaseManager = Self.makeManager(others + ["d"], node: successor)
-        let handed = [Handover(id: LeaseID(1), remainingMilliseconds: 1000)]
-        _ = leaseManager.step(.handover(handed, from: "d"), now: Self.moment(0))
+        let handovers = [Handover(id: LeaseID(1), remainingMilliseconds: 1000)]
+        _ = leaseManager.step(.handover(handovers, from: "d"), now: Self.moment(0))
         let leases = [Self.lease(1, ownerNode: "d", length: 8000)]
         _ = leaseManager.step(.members(others), now: Self.moment(goneAt), leases)
         let end = goneAt <= 10_000 ? 11_000 : goneAt + 18_000
@@ -250,8 +250,8 @@ struct LeaseManagerTests {
         var leaseManager = LeaseManager(settings)
         _ = leaseManager.step(.members(others + ["d", "e"]), now: Self.moment(0))
         func feed(_ ids: ClosedRange<Int64>, from ownerNode: String) {
-            let handed = ids.map { Handover(id: LeaseID($0), remainingMilliseconds: 1000) }
-            _ = leaseManager.step(.handover(handed, from: ownerNode), now: Self.moment(0))
+            let handovers = ids.map { Handover(id: LeaseID($0), remainingMilliseconds: 1000) }
+            _ = leaseManager.step(.handover(handovers, from: ownerNode), now: Self.moment(0))
         }
         feed(100...102, from: "e")
         feed(1...4, from: "d")

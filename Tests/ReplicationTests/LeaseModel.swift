@@ -125,7 +125,7 @@ final class LeaseModel {
             try updateViews()
             for index in nodes.indices { nodes[index].clock.advance(milliseconds: Int64(Self.step)) }
             try deliver()
-            for _ in 0..<2 { try syncSomebody() }
+            for _ in 0..<2 { try syncRandomPair() }
             try heartbeats()
             for index in nodes.indices where nodes[index].isUp { try tick(index) }
             measure()
@@ -229,7 +229,7 @@ final class LeaseModel {
         }
     }
 
-    private func syncSomebody() throws {
+    private func syncRandomPair() throws {
         let a = random.below(nodes.count)
         let b = (a + 1 + random.below(nodes.count - 1)) % nodes.count
         try sync(from: a, to: b)

@@ -8,9 +8,9 @@ struct OwnStreamTests {
     @Test("A request receives its response", arguments: GossipNodeTests.Wrapping.allCases)
     func request(wrapping: GossipNodeTests.Wrapping) async throws {
         try await withCluster(of: 2, wrapping.apply) { nodes in
-            let question = [UInt8](0...255) + [UInt8](repeating: 3, count: 100_000)
-            let answer = try await nodes[0].node.request(question, to: nodes[1].node.address)
-            #expect(answer == question.reversed())
+            let request = [UInt8](0...255) + [UInt8](repeating: 3, count: 100_000)
+            let answer = try await nodes[0].node.request(request, to: nodes[1].node.address)
+            #expect(answer == request.reversed())
         }
     }
 

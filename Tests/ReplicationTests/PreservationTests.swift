@@ -16,7 +16,7 @@ struct PreservationTests {
     }
 
     /// Returns the leases that the effects expire.
-    private static func ended(_ effects: [LeaseEffect]) -> [LeaseID] {
+    private static func expired(_ effects: [LeaseEffect]) -> [LeaseID] {
         effects.flatMap { effect in if case .expire(let ids, _) = effect { ids } else { [LeaseID]() } }
     }
 
@@ -24,47 +24,47 @@ struct PreservationTests {
     func preservesOwn() {
         var leaseManager = Self.makeManager()
         let many = LeaseEvent.due(Self.due(1...16), ownCount: 100)
-        #expect(Self.ended(leaseManager.step(many, now: Self.moment(0))).isEmpty)
+        #expect(Self.expired(leaseManager.step(many, now: Self.moment(0))).isEmpty)
         #expect(leaseManager.counts.preserved == 16)
         // All but two clients are back. Those two may expire after a minute.
         let few = LeaseEvent.due(Self.due(1...2), ownCount: 100)
-        #expect(Self.ended(leaseManager.step(few, now: Self.moment(30_000))).isEmpty)
-        #expect(Self.ended(leaseManager.step(few, now: Self.moment(61_000))) == [LeaseID(1), LeaseID(2)])
+        #expect(Self.expired(leaseManager.step(few, now: Self.moment(30_000))).isEmpty)
+        #expect(Self.expired(leaseManager.step(few, now: Self.moment(61_000))) == [LeaseID(1), LeaseID(2)])
         var other = Self.makeManager()
         let share = LeaseEvent.due(Self.due(1...15), ownCount: 100)
-        #expect(Self.ended(other.step(share, now: Self.moment(0))) == (1...15).map { LeaseID($0) })
+        #expect(Self.expired(other.step(share, now: Self.moment(0))) == (1...15).map { LeaseID($0) })
         var small = Self.makeManager()
         let five = LeaseEvent.due(Self.due(1...5), ownCount: 5)
-        #expect(Self.ended(small.step(five, now: Self.moment(0))) == (1...5).map { LeaseID($0) })
+        #expect(Self.expired(small.step(five, now: Self.moment(0))) == (1...5).map { LeaseID($0) })
     }
 
     @Test("After an hour, preserved leases expire at the per-service rate, except the last of a service")
     func preservedForLong() {
         var leaseManager = Self.makeManager()
         let all = Self.due(1...1, service: "lonely", of: 1) + Self.due(2...41, service: "s", of: 40)
-        #expect(Self.ended(leaseManager.step(.due(all, ownCount: 41), now: Self.moment(0))).isEmpty)
-        #expect(Self.ended(leaseManager.step(.due(all, ownCount: 41), now: Self.moment(3_599_999))).isEmpty)
+        #expect(Self.expired(leaseManager.step(.due(all, ownCount: 41), now: Self.moment(0))).isEmpty)
+        #expect(Self.expired(leaseManager.step(.due(all, ownCount: 41), now: Self.moment(3_599_999))).isEmpty)
         let hour = leaseManager.step(.due(all, ownCount: 41), now: Self.moment(3_600_000))
-        #expect(Self.ended(hour) == (2...7).map { LeaseID($0) })
+        #expect(Self.expired(hour) == (2...7).map { LeaseID($0) })
         let rest = Self.due(1...1, service: "lonely", of: 1) + Self.due(8...41, service: "s", of: 34)
-        #expect(Self.ended(leaseManager.step(.due(rest, ownCount: 35), now: Self.moment(3_630_000))).isEmpty)
+        #expect(Self.expired(leaseManager.step(.due(rest, ownCount: 35), now: Self.moment(3_630_000))).isEmpty)
         let next = leaseManager.step(.due(rest, ownCount: 35), now: Self.moment(3_660_000))
-        #expect(Self.ended(next) == (8...12).map { LeaseID($0) })
+        #expect(Self.expired(next) == (8...12).map { LeaseID($0) })
         let last = Self.due(1...1, service: "lonely", of: 1) + Self.due(41...41, service: "s", of: 1)
         var small = Self.makeManager()
         _ = small.step(.due(all, ownCount: 41), now: Self.moment(0))
         _ = small.step(.due(all, ownCount: 41), now: Self.moment(3_600_000))
-        #expect(Self.ended(small.step(.due(last, ownCount: 2), now: Self.moment(3_600_001))).isEmpty)
+        #expect(Self.expired(small.step(.due(last, ownCount: 2), now: Self.moment(3_600_001))).isEmpty)
     }
 
     @Test("Only a percentage of a service's instances expires per minute")
     func serviceRate() {
         var leaseManager = Self.makeManager()
         let first = LeaseEvent.due(Self.due(1...60, service: "s", of: 100), ownCount: 1000)
-        #expect(Self.ended(leaseManager.step(first, now: Self.moment(0))) == (1...15).map { LeaseID($0) })
+        #expect(Self.expired(leaseManager.step(first, now: Self.moment(0))) == (1...15).map { LeaseID($0) })
         let second = LeaseEvent.due(Self.due(16...60, service: "s", of: 85), ownCount: 1000)
-        #expect(Self.ended(leaseManager.step(second, now: Self.moment(30_000))).isEmpty)
-        #expect(Self.ended(leaseManager.step(second, now: Self.moment(60_000))).count == 12)
+        #expect(Self.expired(leaseManager.step(second, now: Self.moment(30_000))).isEmpty)
+        #expect(Self.expired(leaseManager.step(second, now: Self.moment(60_000))).count == 12)
     }
 
     @Test("A lease with several instances expires as a whole, and all of them count towards the rate")
@@ -74,16 +74,16 @@ struct PreservationTests {
         for index in leases.indices { leases[index].instances = 3 }
         let event = LeaseEvent.due(leases, ownCount: 1000)
         #expect(
-            Self.ended(leaseManager.step(event, now: Self.moment(0))) == [LeaseID(1)],
+            Self.expired(leaseManager.step(event, now: Self.moment(0))) == [LeaseID(1)],
             "a second one would make six of five")
         for index in leases.indices { leases[index].instances = 9 }
         var other = Self.makeManager()
         let long = LeaseEvent.due(leases, ownCount: 1000)
-        #expect(Self.ended(other.step(long, now: Self.moment(0))) == [LeaseID(1)])
+        #expect(Self.expired(other.step(long, now: Self.moment(0))) == [LeaseID(1)])
     }
 
     @Test("A lease is marked and counted as preserved only once")
-    func keptOnce() {
+    func preservedOnce() {
         var leaseManager = Self.makeManager()
         var leases = Self.due(1...7)
         let retained = leaseManager.step(.due(leases, ownCount: 10), now: Self.moment(0))
@@ -107,7 +107,7 @@ struct PreservationTests {
         // Twenty leases become overdue within a second. The first five are below the threshold.
         for id in 1...20 as ClosedRange<Int64> {
             let event = LeaseEvent.due(Self.due(id...id), ownCount: 20, preservedCount: max(0, Int(id) - 6))
-            #expect(Self.ended(leaseManager.step(event, now: Self.moment(id * 50))).isEmpty == (id > 5), "\(id)")
+            #expect(Self.expired(leaseManager.step(event, now: Self.moment(id * 50))).isEmpty == (id > 5), "\(id)")
         }
         // Each one comes due again every second, separately.
         for second in 1...200 as ClosedRange<Int64> {
@@ -130,9 +130,9 @@ struct PreservationTests {
         _ = leaseManager.step(.due([], ownCount: 16), now: Self.moment(60_000))
         #expect(!leaseManager.preserves)
         let again = LeaseEvent.due(Self.due(1...16), ownCount: 16)
-        #expect(Self.ended(leaseManager.step(again, now: Self.moment(7_200_000))).isEmpty)
-        #expect(Self.ended(leaseManager.step(again, now: Self.moment(10_799_999))).isEmpty)
-        #expect(Self.ended(leaseManager.step(again, now: Self.moment(10_800_000))).count == 16)
+        #expect(Self.expired(leaseManager.step(again, now: Self.moment(7_200_000))).isEmpty)
+        #expect(Self.expired(leaseManager.step(again, now: Self.moment(10_799_999))).isEmpty)
+        #expect(Self.expired(leaseManager.step(again, now: Self.moment(10_800_000))).count == 16)
     }
 
     @Test("When many members disappear, their leases are preserved until members return or an hour passes")
@@ -143,7 +143,7 @@ struct PreservationTests {
         #expect(leaseManager.preserves)
         let due = Self.due(1...3)
         func end(_ leaseManager: inout LeaseManager, _ time: Int64) -> [LeaseID] {
-            Self.ended(leaseManager.expireOrPreserve([("n9", due)], own: nil, now: time))
+            Self.expired(leaseManager.expireOrPreserve([("n9", due)], own: nil, now: time))
         }
         let ids = (1...3).map { LeaseID($0) }
         // Long leases become overdue long after the members disappeared.

@@ -20,7 +20,7 @@ struct RawPeer: Sendable {
     }
 
     /// Sends the chunks, optionally half-closes, and returns everything received until the peer closes.
-    func say(_ pieces: [[UInt8]], closing: Bool = false, pause: Duration? = nil) async throws -> [UInt8] {
+    func exchange(_ pieces: [[UInt8]], closing: Bool = false, pause: Duration? = nil) async throws -> [UInt8] {
         try await within(.seconds(15), "the other side's end") {
             try await channel.executeThenClose { inbound, outbound in
                 for piece in pieces {
@@ -48,6 +48,6 @@ struct RawPeer: Sendable {
     static func sendRequest(
         _ address: GossipAddress, _ pieces: [[UInt8]], closing: Bool = false, pause: Duration? = nil
     ) async throws -> [UInt8] {
-        try await connect(to: address).say(pieces, closing: closing, pause: pause)
+        try await connect(to: address).exchange(pieces, closing: closing, pause: pause)
     }
 }

@@ -46,12 +46,12 @@ struct RegistrationFrameTests {
                     version: Version(hlc: 0xab_0001, kind: .write, origin: 7, sequence: 5),
                     value: .registration(registration))
             ]))
-        let bytes = try octets(hex: Self.head + hex)
-        #expect(frame.encoded() == bytes)
-        #expect(try Frame(decoding: bytes) == frame)
-        let headCount = try octets(hex: Self.head).count
-        for count in headCount..<bytes.count {
-            #expect(throws: FrameError.self) { try Frame(decoding: Array(bytes[..<count])) }
+        let encoded = try bytes(hex: Self.head + hex)
+        #expect(frame.encoded() == encoded)
+        #expect(try Frame(decoding: encoded) == frame)
+        let headCount = try bytes(hex: Self.head).count
+        for count in headCount..<encoded.count {
+            #expect(throws: FrameError.self) { try Frame(decoding: Array(encoded[..<count])) }
         }
     }
 
@@ -62,7 +62,7 @@ struct RegistrationFrameTests {
             "00 04 00 00 00 00 00 00 00", "00 00 00 00 00 00 8080808010 00 00",
         ])
     func refused(hex: String) throws {
-        let bytes = try octets(hex: Self.head + hex)
+        let bytes = try bytes(hex: Self.head + hex)
         let error = #expect(throws: FrameError.self) { try Frame(decoding: bytes) }
         guard case .malformed(.registration, _) = error else {
             Issue.record("\(String(describing: error))")

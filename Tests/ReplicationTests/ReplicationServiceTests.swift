@@ -64,7 +64,7 @@ private struct ReplicatedNode: Sendable {
 private final class SlowMerge: RegistryObserver {
     let clock = VirtualClock()
     /// Whether DNS could serve throughout the merge. Nil before the merge.
-    let keptServing = Mutex<Bool?>(nil)
+    let continuedServing = Mutex<Bool?>(nil)
     private let deadline = Atomic<Int64>(0)
     private let extended = DispatchSemaphore(value: 0)
 
@@ -82,7 +82,7 @@ private final class SlowMerge: RegistryObserver {
             }
             return true
         }
-        keptServing.withLock { $0 = result }
+        continuedServing.withLock { $0 = result }
     }
 }
 
@@ -102,7 +102,7 @@ struct ReplicationServiceTests {
         try second.put("remote")
         let key = second.registry.layout.primaryKey(service: "s", id: "remote")
         first.registry.merge([try #require(second.registry.operation(namespace: .default, key: key))])
-        #expect(merge.keptServing.withLock { $0 } == true)
+        #expect(merge.continuedServing.withLock { $0 } == true)
         // A tick sends the next digest.
         let digests = first.service.status.counters.digestsSent
         try await first.wait("ticks again") { node in

@@ -41,7 +41,7 @@ final class SerfAgent: Sendable {
 
     /// Runs a serf subcommand against this agent.
     @discardableResult
-    func run(_ command: String, _ arguments: String...) async throws -> ChildProcess.Ended {
+    func run(_ command: String, _ arguments: String...) async throws -> ChildProcess.Outcome {
         try await ChildProcess(
             Self.program, [command, rpc] + arguments, environment: Self.environment
         ).end()

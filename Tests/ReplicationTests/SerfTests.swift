@@ -135,9 +135,10 @@ private struct Scenario: Sendable {
         for (number, step) in steps.enumerated() {
             // regdns nodes do not respond to serf queries, so the command reports only three responses. The agents
             // still apply the change.
-            let said = try await cluster.agents[0].run("keys", step.flag)
+            let outcome = try await cluster.agents[0].run("keys", step.flag)
             for node in cluster.nodes { try await node.node.change(step.change) }
-            #expect(said.output.contains("3/6") || said.errors.contains("3/6"), "\(said.output)\(said.errors)")
+            #expect(
+                outcome.output.contains("3/6") || outcome.errors.contains("3/6"), "\(outcome.output)\(outcome.errors)")
             try await cluster.nodes[0].node.update(meta: tags([("step", "\(number)")]))
             for agent in cluster.agents {
                 try await agent.wait("step \(number)") {
@@ -187,14 +188,14 @@ private struct Scenario: Sendable {
         for name in gone { try await cluster.all(see: name, .dead, but: gone) }
         // Force-leave from both implementations, each of which the other must honour. Repeat it, because gossip may
         // miss a member.
-        let told = Task {
+        let forceLeaves = Task {
             while !Task.isCancelled {
                 try await cluster.agents[0].run("force-leave", "s2")
                 try await cluster.nodes[0].node.forceLeave("r2")
                 try await Task.sleep(for: .seconds(3))
             }
         }
-        defer { told.cancel() }
+        defer { forceLeaves.cancel() }
         for name in gone { try await cluster.all(see: name, .left, but: gone) }
     }
 

@@ -40,9 +40,9 @@ struct SyncCipherTests {
         let second = try answerer.agree(with: dialler.bytes, isDialler: false, label: label)
         var (sends, receives) = isDialler ? (first.sends, second.receives) : (second.sends, first.receives)
         for record in records {
-            let octets = try octets(hex: record)
-            #expect(try sends.seal(Array("hello".utf8)) == octets)
-            #expect(try receives.open(octets) == Array("hello".utf8))
+            let sealed = try bytes(hex: record)
+            #expect(try sends.seal(Array("hello".utf8)) == sealed)
+            #expect(try receives.open(sealed) == Array("hello".utf8))
         }
     }
 

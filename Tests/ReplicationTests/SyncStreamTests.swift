@@ -55,17 +55,17 @@ struct SyncStreamTests {
     @Test("Three nodes that write and sync concurrently converge")
     func three() async throws {
         try await withSyncNodes(3, Wrapping.sealed.apply) { nodes in
-            for (place, node) in nodes.enumerated() { try node.put(place * 300..<place * 300 + 600, "n\(place)") }
+            for (index, node) in nodes.enumerated() { try node.put(index * 300..<index * 300 + 600, "n\(index)") }
             try await withThrowingTaskGroup(of: Void.self) { group in
-                for (place, node) in nodes.enumerated() {
-                    let (left, right) = (nodes[(place + 1) % 3], nodes[(place + 2) % 3])
+                for (index, node) in nodes.enumerated() {
+                    let (left, right) = (nodes[(index + 1) % 3], nodes[(index + 2) % 3])
                     group.addTask { try await node.pull(from: left) }
                     group.addTask { try await node.pull(from: right) }
-                    group.addTask { try node.put(place * 10..<place * 10 + 25, "later") }
+                    group.addTask { try node.put(index * 10..<index * 10 + 25, "later") }
                 }
                 try await group.waitForAll()
             }
-            for _ in 0..<2 { for place in 0..<3 { try await nodes[place].pull(from: nodes[(place + 1) % 3]) } }
+            for _ in 0..<2 { for index in 0..<3 { try await nodes[index].pull(from: nodes[(index + 1) % 3]) } }
             #expect(nodes[0].content.count == 1_200)
             for node in nodes[1...] {
                 #expect(node.content == nodes[0].content)

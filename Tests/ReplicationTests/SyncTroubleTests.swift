@@ -221,11 +221,11 @@ struct SyncTroubleTests {
             $0.sync.maxPulls = 1
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
-            let (wanted, told) = AsyncStream<Void>.makeStream()
+            let (wanted, wantedContinuation) = AsyncStream<Void>.makeStream()
             a.application.set { sync, stream in
                 var end = try await SyncEnd.answering(stream, sync)
                 _ = try await end.want(of: sync)
-                told.finish()
+                wantedContinuation.finish()
                 try await end.untilClosed()
             }
             let pull = Task { try await b.sync.pull(from: a.address) }
@@ -275,13 +275,13 @@ struct SyncTroubleTests {
             var tail: [UInt8] = []
             var cipher = SyncCipher(checking: .fromDialler)
             for _ in 0..<1 + random.below(4) {
-                var record = random.octets(upTo: 300)
+                var record = random.bytes(upTo: 300)
                 // Give some records a valid checksum, so that the random frame reaches the decoder.
                 if round % 2 == 0 { record = try cipher.seal([UInt8(random.below(3))] + random.frame().encoded()) }
                 let length = record.count
                 tail += [UInt8(length >> 16 & 255), UInt8(length >> 8 & 255), UInt8(length & 255)] + record
             }
-            if random.oneIn(3) { tail += random.octets(upTo: 9) }
+            if random.oneIn(3) { tail += random.bytes(upTo: 9) }
             let heard = try await RawPeer.sendRequest(a.address, [head, tail], closing: true)
             #expect(heard.first == 208)
             // The stream has ended and the node still works.

@@ -81,7 +81,7 @@ struct ClusterSimulationTests {
     private func replay(_ text: String) async throws {
         let scenario = try #require(ClusterScenario(text: text), "REGDNS_SCENARIO is not a valid scenario")
         var hooks = Self.hooks
-        hooks.tell = { line in print(line) }
+        hooks.log = { line in print(line) }
         let bug = Self.variable("REGDNS_BUG").flatMap { ClusterBug(rawValue: $0) }
         print("simulator: replaying REGDNS_SCENARIO")
         let result = try await ClusterRunner.run(scenario, bug: bug, hooks: hooks)
@@ -159,11 +159,11 @@ struct ClusterSimulationTests {
             for thread in 0..<2 {
                 group.addTask {
                     var rows: [(Int, String, Bool)] = []
-                    for (place, bug) in bugs.enumerated() where place % 2 == thread {
+                    for (index, bug) in bugs.enumerated() where index % 2 == thread {
                         let found = try await Self.find(bug)
                         let name = bug.rawValue.padding(toLength: 20, withPad: " ", startingAt: 0)
                         let text = found.map { "\($0.seeds)  \($0.result.violation?.description ?? "")" }
-                        rows.append((place, "\(name) \(text ?? "not found in \(Self.maxSeeds) seeds")", found != nil))
+                        rows.append((index, "\(name) \(text ?? "not found in \(Self.maxSeeds) seeds")", found != nil))
                     }
                     return rows
                 }

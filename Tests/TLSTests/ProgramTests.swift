@@ -28,7 +28,7 @@ struct ProgramTests {
         func errorCaught(context: ChannelHandlerContext, error: any Error) {}
     }
 
-    private func run(_ command: String) async throws -> ChildProcess.Ended {
+    private func run(_ command: String) async throws -> ChildProcess.Outcome {
         try await ChildProcess("/bin/sh", ["-c", command], environment: ["PATH": "/usr/bin:/bin"]).end()
     }
 

@@ -82,11 +82,11 @@ final class TLSPair {
     @discardableResult
     func move(from: Side, to: Side, pieces count: Int = .max) throws -> Bool {
         var hasMoved = false
-        while var octets = try from.channel.readOutbound(as: ByteBuffer.self) {
+        while var bytes = try from.channel.readOutbound(as: ByteBuffer.self) {
             hasMoved = true
-            from.sent += octets.readableBytes
-            while to.channel.isActive, octets.readableBytes > 0,
-                let piece = octets.readSlice(length: min(count, octets.readableBytes))
+            from.sent += bytes.readableBytes
+            while to.channel.isActive, bytes.readableBytes > 0,
+                let piece = bytes.readSlice(length: min(count, bytes.readableBytes))
             {
                 try to.channel.writeInbound(piece)
             }

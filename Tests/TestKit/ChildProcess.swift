@@ -5,7 +5,7 @@ import SystemPackage
 /// A child process whose output a test can read while it runs.
 package final class ChildProcess: Sendable {
     /// The exit status and output of a finished process.
-    package struct Ended: Sendable {
+    package struct Outcome: Sendable {
         /// The exit status, or 128 plus the signal number if a signal killed the process, as in shells.
         package let status: Int32
         package let output: String
@@ -79,13 +79,13 @@ package final class ChildProcess: Sendable {
 
     /// Sends a signal, unless the process has exited.
     package func signal(_ number: Int32) {
-        if !status.hasEnded { kill(pid, number) }
+        if !status.isClosed { kill(pid, number) }
     }
 
     /// Waits for the process to exit and for all of its output.
-    package func end() async throws -> Ended {
+    package func end() async throws -> Outcome {
         let status = Int32(try await status.whole(within: timeLimit)) ?? -1
-        return Ended(
+        return Outcome(
             status: status, output: try await output.whole(within: timeLimit),
             errors: try await errors.whole(within: timeLimit))
     }

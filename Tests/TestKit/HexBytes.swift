@@ -8,9 +8,9 @@ package struct HexError: Error, CustomStringConvertible {
 }
 
 /// Decodes pairs of hexadecimal digits, ignoring spaces.
-package func octets(hex: String) throws(HexError) -> [UInt8] {
-    guard let octets = HexText.decode(hex.utf8.filter { $0 != UInt8(ascii: " ") }) else { throw HexError(text: hex) }
-    return octets
+package func bytes(hex: String) throws(HexError) -> [UInt8] {
+    guard let bytes = HexText.decode(hex.utf8.filter { $0 != UInt8(ascii: " ") }) else { throw HexError(text: hex) }
+    return bytes
 }
 
-package func hex(_ octets: some Sequence<UInt8>) -> String { HexText.lower(octets) }
+package func hex(_ bytes: some Sequence<UInt8>) -> String { HexText.lower(bytes) }

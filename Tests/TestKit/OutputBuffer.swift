@@ -10,7 +10,7 @@ package final class OutputBuffer: Sendable {
 
     private struct State {
         var bytes = Data()
-        var isEnded = false
+        var isClosed = false
         var waiters: [Int: CheckedContinuation<Void, Never>] = [:]
         var lastWaiter = 0
 
@@ -25,8 +25,8 @@ package final class OutputBuffer: Sendable {
     /// Creates an empty buffer.
     package init() {}
 
-    /// Whether the stream has ended.
-    package var hasEnded: Bool { state.withLock { $0.isEnded } }
+    /// Whether the stream is closed.
+    package var isClosed: Bool { state.withLock { $0.isClosed } }
 
     /// The text received so far.
     package var text: String { String(decoding: state.withLock { $0.bytes }, as: UTF8.self) }
@@ -41,7 +41,7 @@ package final class OutputBuffer: Sendable {
 
     package func end() {
         let waiters = state.withLock { state in
-            state.isEnded = true
+            state.isClosed = true
             return state.takeWaiters()
         }
         for waiter in waiters { waiter.resume() }
@@ -68,7 +68,7 @@ package final class OutputBuffer: Sendable {
 
     /// Waits for the stream to close and returns all of its text.
     package func whole(within timeLimit: Duration) async throws -> String {
-        try await first(within: timeLimit, "its end") { text, isEnded in isEnded ? text : nil }
+        try await first(within: timeLimit, "its end") { text, isClosed in isClosed ? text : nil }
     }
 
     /// Calls `find` each time the text grows, until it returns a value.
@@ -78,9 +78,9 @@ package final class OutputBuffer: Sendable {
         let found = await withTaskGroup(of: String?.self) { group in
             group.addTask {
                 while !Task.isCancelled {
-                    let (bytes, isEnded) = self.state.withLock { ($0.bytes, $0.isEnded) }
-                    if let found = find(String(decoding: bytes, as: UTF8.self), isEnded) { return found }
-                    if isEnded { return nil }
+                    let (bytes, isClosed) = self.state.withLock { ($0.bytes, $0.isClosed) }
+                    if let found = find(String(decoding: bytes, as: UTF8.self), isClosed) { return found }
+                    if isClosed { return nil }
                     await self.waitForMore(than: bytes.count)
                 }
                 return nil
@@ -93,7 +93,7 @@ package final class OutputBuffer: Sendable {
             return await group.next() ?? nil
         }
         guard let found else {
-            let why = hasEnded ? "did not come before the end" : "did not come within \(timeLimit)"
+            let why = isClosed ? "did not come before the end" : "did not come within \(timeLimit)"
             throw Missing(description: "\(what) \(why); there is: \(text)")
         }
         return found
@@ -108,7 +108,7 @@ package final class OutputBuffer: Sendable {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 let isThere = state.withLock { state in
-                    if state.bytes.count > count || state.isEnded || Task.isCancelled { return true }
+                    if state.bytes.count > count || state.isClosed || Task.isCancelled { return true }
                     state.waiters[number] = continuation
                     return false
                 }

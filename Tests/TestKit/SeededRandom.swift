@@ -47,7 +47,7 @@ package struct SeededRandom: RandomNumberGenerator {
     package mutating func bytes(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8(truncatingIfNeeded: next()) } }
 
     /// Returns between 0 and `count` random bytes.
-    package mutating func octets(upTo count: Int) -> [UInt8] { bytes(Int.random(in: 0...count, using: &self)) }
+    package mutating func bytes(upTo count: Int) -> [UInt8] { bytes(Int.random(in: 0...count, using: &self)) }
 
     /// Returns true with a probability of 1 in `times`.
     package mutating func oneIn(_ times: Int) -> Bool { Int.random(in: 0..<times, using: &self) == 0 }

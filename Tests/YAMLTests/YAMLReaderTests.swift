@@ -111,14 +111,14 @@ struct YAMLReaderTests {
             "'", "\"", "\\", "\\x4", "#", "!!str ", "!", "%YAML 1.1\n", "---\n", "...\n", "\u{FEFF}", "\u{0}", "é", "~",
         ].map { Array($0.utf8) }
         for _ in 0..<20_000 * SeededRandom.effort {
-            var octets = (0..<random.below(24)).flatMap { _ in pieces[random.below(pieces.count)] }
-            if random.oneIn(8) { octets += random.octets(upTo: 8) }
-            if random.oneIn(16) { octets = [0xFF, 0xFE] + octets }
+            var bytes = (0..<random.below(24)).flatMap { _ in pieces[random.below(pieces.count)] }
+            if random.oneIn(8) { bytes += random.bytes(upTo: 8) }
+            if random.oneIn(16) { bytes = [0xFF, 0xFE] + bytes }
             do throws(YAMLError) {
-                _ = try YAMLReader.read(octets)
+                _ = try YAMLReader.read(bytes)
             } catch {
-                #expect(error.location.line >= 1 && error.location.column >= 1, "\(random.seed): \(octets)")
-                #expect(error.location.line <= octets.count + 1, "\(random.seed): \(octets)")
+                #expect(error.location.line >= 1 && error.location.column >= 1, "\(random.seed): \(bytes)")
+                #expect(error.location.line <= bytes.count + 1, "\(random.seed): \(bytes)")
             }
         }
     }

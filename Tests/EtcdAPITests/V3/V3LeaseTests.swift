@@ -37,8 +37,8 @@ struct V3LeaseTests {
     @Test(
         "The granted TTL is the requested one, raised to the minimum",
         arguments: [(-9, 2), (0, 2), (1, 2), (2, 2), (60, 60), (9_000_000_000, 9_000_000_000)] as [(Int64, Int64)])
-    func grant(asked: Int64, granted: Int64) throws {
-        let lease = try self.granted(asked)
+    func grant(requested: Int64, granted: Int64) throws {
+        let lease = try self.granted(requested)
         #expect(lease.ttl == granted && lease.id > 0)
         #expect(try api.timeToLive(lease.id).grantedTtl == granted)
     }

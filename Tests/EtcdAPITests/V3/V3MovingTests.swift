@@ -13,13 +13,13 @@ struct V3MovingTests {
         let loop = EmbeddedEventLoop()
         let (here, there) = (try V3Fixture(marker: 200), try V3Fixture(marker: 3))
         for _ in 0..<changes { try here.put("k", "1") }
-        let asked = here.registry.revision + 1
+        let requested = here.registry.revision + 1
         let client = WatchClient(there.v3, on: loop)
-        try client.create("k", start: asked)
+        try client.create("k", start: requested)
         let refusal = try client.responses()
         #expect(refusal.map(\.canceled) == [false, true])
-        #expect(refusal.allSatisfy { $0.header.revision > asked })
-        #expect(refusal[1].compactRevision > asked)
+        #expect(refusal.allSatisfy { $0.header.revision > requested })
+        #expect(refusal[1].compactRevision > requested)
         let greatest = refusal.map { max($0.header.revision, $0.compactRevision) }.max() ?? 0
         try client.create("k", start: greatest + 1)
         try there.put("k", "2")

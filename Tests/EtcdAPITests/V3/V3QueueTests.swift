@@ -177,7 +177,7 @@ struct V3QueueTests {
         let observer = ObserveStream(stream: stream, queue: v3.election.queue) {
             WatchStream(stream: $0, hub: v3.watch.hub(on: loop), context: context)
         }
-        func told() throws -> [String] {
+        func received() throws -> [String] {
             loop.run()
             return try stream.takeBytes().map {
                 let response: EtcdLeaderResponse = try Messages.read($0)
@@ -187,25 +187,25 @@ struct V3QueueTests {
         var request = EtcdLeaderRequest()
         request.name = "q".data
         observer.received(try Messages.write(request))
-        #expect(try told() == [])
+        #expect(try received() == [])
         let first = try await campaign("q", 1, "a")
         try api.put("q/2", "b", lease: 2)
         try await proclaim(first, "c")
         try await proclaim(first, "d")
-        #expect(try told() == ["q/1=a", "q/1=c", "q/1=d"])
+        #expect(try received() == ["q/1=a", "q/1=c", "q/1=d"])
         try await resign(first)
-        #expect(try told() == ["q/2=b"])
+        #expect(try received() == ["q/2=b"])
         try api.delete("q/2")
-        #expect(try told() == [])
+        #expect(try received() == [])
         try api.put("q/1", "e")
-        #expect(try told() == ["q/1=e"])
+        #expect(try received() == ["q/1=e"])
         // A slow client gets the current state when it resumes reading.
         stream.isWritable = false
         for value in 0..<200 { try api.put("q/1", "\(value)") }
-        #expect(try told() == [])
+        #expect(try received() == [])
         stream.isWritable = true
         observer.becameWritable()
-        #expect(try told().last == "q/1=199")
+        #expect(try received().last == "q/1=199")
         observer.closed()
         #expect(stream.status == nil && api.v3.counters.watchers == 0)
     }

@@ -165,20 +165,20 @@ struct V3RoutesTests {
     @Test("The key space hash depends on the content at a revision")
     func hashes() async throws {
         let hash = KeyspaceHash(context: api.v3.context)
-        func kept(_ revision: Int64) async throws -> UInt32 {
+        func hashAt(_ revision: Int64) async throws -> UInt32 {
             var request = EtcdHashKVRequest()
             request.revision = revision
             return try await hash.upToRevision(request).hash
         }
         for number in 0..<1200 { try api.put("k\(number)", "value") }
         let revision = api.v3.context.header().revision
-        let whole = try await kept(0)
-        #expect(try await kept(revision) == whole)
+        let whole = try await hashAt(0)
+        #expect(try await hashAt(revision) == whole)
         #expect(try await hash.ofAll(EtcdEmptyRequest()).hash == whole)
         try api.put("k1100", "other")
-        #expect(try await kept(0) != whole)
-        #expect(try await kept(revision) == whole)
-        await #expect(throws: GRPCStatus.futureRevision) { _ = try await kept(revision + 2) }
+        #expect(try await hashAt(0) != whole)
+        #expect(try await hashAt(revision) == whole)
+        await #expect(throws: GRPCStatus.futureRevision) { _ = try await hashAt(revision + 2) }
     }
 
     @Test("Unsupported calls fail with an explanation, and never with Unavailable, which clients retry forever")

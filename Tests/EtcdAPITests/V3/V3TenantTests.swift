@@ -162,16 +162,16 @@ struct V3TenantTests {
         }
         #expect(Set(Self.requests.keys) == Set(methods), "each method that tenants may call has its row, and no other")
         for (path, requests) in Self.requests {
-            for question in requests {
+            for request in requests {
                 let (theirs, third) = (try await World(others: "theirs"), try await World(others: "third"))
                 let before = try theirs.content()
                 #expect(before.count == 7, "\(before)")
-                let answer = try await theirs.sendRequest(path, question, of: "mine")
-                #expect(answer == (try await third.sendRequest(path, question, of: "mine")), "\(path) \(question)")
-                #expect(!answer.contains("secret") || path.hasSuffix("Campaign"), "\(path) \(question)")
+                let answer = try await theirs.sendRequest(path, request, of: "mine")
+                #expect(answer == (try await third.sendRequest(path, request, of: "mine")), "\(path) \(request)")
+                #expect(!answer.contains("secret") || path.hasSuffix("Campaign"), "\(path) \(request)")
                 guard !Self.listening.contains(path) else { continue }
                 let after = try theirs.content()
-                #expect(after == before, "\(path) \(question)")
+                #expect(after == before, "\(path) \(request)")
             }
         }
     }

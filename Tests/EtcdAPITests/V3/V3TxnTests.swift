@@ -94,9 +94,9 @@ struct V3TxnTests {
         try api.put("k", "")
         try api.put("k", "m")
         let (target, values) = Self.values[target]
-        for (place, value) in values.enumerated() {
+        for (index, value) in values.enumerated() {
             let expected: [(EtcdCompare.CompareResult, Bool)] = [
-                (.equal, place == 1), (.notEqual, place != 1), (.greater, place == 0), (.less, place == 2),
+                (.equal, index == 1), (.notEqual, index != 1), (.greater, index == 0), (.less, index == 2),
             ]
             for (result, holds) in expected {
                 let response = try api.txn(if: [.compare("k", target, result, value)])

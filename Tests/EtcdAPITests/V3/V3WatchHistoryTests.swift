@@ -78,11 +78,11 @@ struct V3WatchHistoryTests {
             default: try change()
             }
         }
-        for (place, client) in clients.enumerated() {
+        for (index, client) in clients.enumerated() {
             client.stream.room = nil
             client.stream.isWritable = true
             client.handler.becameWritable()
-            try collect(place)
+            try collect(index)
         }
         for one in watched {
             let expected = history.filter { $0.revision >= one.start && one.keys.contains(Array($0.key.utf8)) }

@@ -274,8 +274,8 @@ struct V3WatchTests {
         _ = try client.responses()
         try api.put("other", "1")
         loop.advanceTime(by: .minutes(10))
-        let told = try client.responses()
-        #expect(told.map(\.watchID) == [1] && told[0].header.revision == 2 && told[0].events.isEmpty)
+        let received = try client.responses()
+        #expect(received.map(\.watchID) == [1] && received[0].header.revision == 2 && received[0].events.isEmpty)
         try api.put("k", "1")
         _ = try client.responses()
         loop.advanceTime(by: .minutes(10))
@@ -294,7 +294,7 @@ struct V3WatchTests {
         try client.create("k", "l", id: 2) { $0.fragment = true }
         _ = try client.responses()
         let value = String(repeating: "v", count: 700_000)
-        for place in 0..<3 { try api.put("k\(place)", value) }
+        for index in 0..<3 { try api.put("k\(index)", value) }
         var responses = try client.responses()
         for id in [1, 2] as [Int64] {
             let sizes = responses.filter { $0.watchID == id }.map(\.events.count)

@@ -108,13 +108,13 @@ struct V3WriteTests {
         var random = SeededRandom(test: "puts")
         for _ in 0..<(500 * SeededRandom.effort) {
             var request = EtcdPutRequest()
-            if random.oneIn(2) { request.key = Data(random.octets(upTo: 200)) }
-            if random.oneIn(2) { request.value = Data(random.octets(upTo: 200)) }
+            if random.oneIn(2) { request.key = Data(random.bytes(upTo: 200)) }
+            if random.oneIn(2) { request.value = Data(random.bytes(upTo: 200)) }
             if random.oneIn(2) { request.lease = random.oneIn(2) ? -7 : Int64(random.below(1 << 40)) }
             (request.prevKv, request.ignoreLease) = (random.oneIn(2), random.oneIn(2))
             var bytes = Array(try Messages.write(request).readableBytesView)
             if random.oneIn(2), !bytes.isEmpty { bytes[random.below(bytes.count)] = UInt8(random.below(256)) }
-            if random.oneIn(4) { bytes += random.octets(upTo: 5) }
+            if random.oneIn(4) { bytes += random.bytes(upTo: 5) }
             let expected = Result { WirePut(try Messages.read(ByteBuffer(bytes: bytes))) }
             let found = Result { try WirePut.read(ByteBuffer(bytes: bytes)) }
             #expect(String(describing: found) == String(describing: expected), "seed \(random.seed)")

@@ -18,17 +18,17 @@ struct BulkLoadTests {
     /// Makes a random change, covering tenants, contested IDs, both kinds of lease, removals and opaque values.
     private static func change(_ node: Fixture, _ random: inout SeededRandom) throws {
         let namespace = random.oneIn(4) ? Namespace("blue") : .default
-        let (place, id) = (random.below(20), "i\(random.below(12))")
-        let key = node.key("s\(place % 3)/k\(place)")
+        let (number, id) = (random.below(20), "i\(random.below(12))")
+        let key = node.key("s\(number % 3)/k\(number)")
         switch random.below(9) {
-        case 0, 1: try node.put(key, #"{"host":"10.0.0.\#(place)","port":80}"#, namespace: namespace)
-        case 2: try node.put(key, #"{"host":"10.0.0.1","port":80}"#, lease: .own(milliseconds: 9000 + Int64(place)))
+        case 0, 1: try node.put(key, #"{"host":"10.0.0.\#(number)","port":80}"#, namespace: namespace)
+        case 2: try node.put(key, #"{"host":"10.0.0.1","port":80}"#, lease: .own(milliseconds: 9000 + Int64(number)))
         case 3: try node.put(key, random.oneIn(2) ? "{" : "no service", namespace: namespace)
         case 4:
             try put(node, key, naming: id, namespace: namespace)
         case 5, 6:
             try node.register(
-                "s\(place % 3)", id, tags: ["t\(place)"],
+                "s\(number % 3)", id, tags: ["t\(number)"],
                 lease: random.oneIn(3) ? .suspended(milliseconds: 7000) : .own(milliseconds: 8000), namespace: namespace
             )
         case 7:
@@ -81,8 +81,8 @@ struct BulkLoadTests {
             if meanwhile == .ownWrite, page.number == 1 {
                 for node in nodes { try node.put(node.key("own"), "1") }
             }
-            for place in nodes.indices {
-                states[place] = try nodes[place].registry.receive(page, in: &sessions[place]).state
+            for index in nodes.indices {
+                states[index] = try nodes[index].registry.receive(page, in: &sessions[index]).state
             }
             if meanwhile == .writes, page.end == nil, page.number < 5 {
                 for _ in 0..<4 { try Self.change(pair.a, &random) }

@@ -74,7 +74,7 @@ struct RepairTests {
             }
         }
         // Make both contexts cover every operation.
-        for (place, node) in nodes.enumerated() { try Self.claim(node.registry, at: nodes[1 - place].registry) }
+        for (index, node) in nodes.enumerated() { try Self.claim(node.registry, at: nodes[1 - index].registry) }
         // A repair must leave alone operations that the other node has not seen.
         if random.oneIn(2) { try pair.b.put(pair.b.key("unheard"), "b") }
         if random.oneIn(2) { try pair.a.put(pair.a.key("news"), "a") }
@@ -185,8 +185,8 @@ struct RepairTests {
         var source = pair.a.registry.openSync(to: pair.b.registry.context(), isRepair: true)
         var pages: [SyncPage] = []
         while let page = pair.a.registry.nextPage(of: &source, maxOperations: 2) { pages.append(page) }
-        var unasked = pair.b.registry.beginSession()
-        #expect(throws: SyncError.malformed) { try pair.b.registry.receive(pages[0], in: &unasked) }
+        var unsolicited = pair.b.registry.beginSession()
+        #expect(throws: SyncError.malformed) { try pair.b.registry.receive(pages[0], in: &unsolicited) }
         var session = pair.b.registry.beginSession(isRepair: true)
         #expect(throws: SyncError.pageTooFarAhead) { try pair.b.registry.receive(pages[1], in: &session) }
         for page in pages { try pair.b.registry.receive(page, in: &session) }

@@ -333,8 +333,8 @@ final class ReplicaModel {
             let key = number(ofKey: operation.key)
             let isGone = self.entry(index, key) == nil
             let hasDelete = operations.contains { $0.key == operation.key && $0.version.kind == .delete }
-            if let entry, isGone, !hasDelete, let ended = expired[operation.version.dot],
-                entry.version.hlc > ended.hlc
+            if let entry, isGone, !hasDelete, let expiredVersion = expired[operation.version.dot],
+                entry.version.hlc > expiredVersion.hlc
             {
                 throw ModelFailure("tick \(now): an expiry of key \(key) removed a later write at node \(index)")
             }

@@ -52,12 +52,12 @@ struct SyncTests {
         }
         // A syncs from B first, then B from A. With equal numbers of gaps, the digest cannot show which node is behind.
         let all = Set(ofA + ofB)
-        for (asker, giver, lacks) in [
+        for (puller, source, lacks) in [
             (pair.a, pair.b, ofA.count == ofB.count || all.count > ofA.count), (pair.b, pair.a, all.count > ofB.count),
         ] {
-            #expect(asker.registry.compare(with: giver.registry.digest()) == (lacks ? .lacking : .covered))
-            try SyncPair.sync(giver.registry, to: asker.registry)
-            #expect(asker.registry.compare(with: giver.registry.digest()) == .covered)
+            #expect(puller.registry.compare(with: source.registry.digest()) == (lacks ? .lacking : .covered))
+            try SyncPair.sync(source.registry, to: puller.registry)
+            #expect(puller.registry.compare(with: source.registry.digest()) == .covered)
         }
         #expect(pair.a.registry.digest() == pair.b.registry.digest())
     }

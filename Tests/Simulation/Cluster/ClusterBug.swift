@@ -182,14 +182,14 @@ package enum ClusterBug: String, CaseIterable, Sendable {
 package struct ClusterHooks: Sendable {
     package var made: @Sendable (Registry, ClusterBug?) -> Void
     /// Receives the event log line by line, if set.
-    package var tell: (@Sendable (String) -> Void)?
+    package var log: (@Sendable (String) -> Void)?
 
     package init(
         made: @escaping @Sendable (Registry, ClusterBug?) -> Void = { _, _ in },
-        tell: (@Sendable (String) -> Void)? = nil
+        log: (@Sendable (String) -> Void)? = nil
     ) {
         self.made = made
-        self.tell = tell
+        self.log = log
     }
 }
 
@@ -302,13 +302,13 @@ struct BugInjector {
             world.heap.insert(.message(node: node.number, boot: node.boots, answer.encoded()), at: world.now + 1)
             return []
         case .want(let want) where bug == .gapsForgotten:
-            frame.body = .want(WantFrame(session: want.session, context: asked(want.context)))
+            frame.body = .want(WantFrame(session: want.session, context: requested(want.context)))
             return [frame.encoded()]
         default: return [bytes]
         }
     }
 
-    func asked(_ rows: [SyncOrigin]) -> [SyncOrigin] {
+    func requested(_ rows: [SyncOrigin]) -> [SyncOrigin] {
         guard bug == .gapsForgotten else { return rows }
         return rows.map { SyncOrigin(origin: $0.origin, head: $0.head, gaps: [], floor: $0.floor) }
     }
@@ -403,7 +403,7 @@ struct BugInjector {
         case .removalsLeftOut: page.operations.removeAll { $0.value == nil }
         case .contextAhead:
             if case .complete(var rows) = page.end {
-                for place in rows.indices where rows[place].head < .max { rows[place].head += 1 }
+                for index in rows.indices where rows[index].head < .max { rows[index].head += 1 }
                 page.end = .complete(rows)
             }
         default: break

@@ -126,8 +126,8 @@ extension ClusterWorld {
 
     /// Returns whether a `silence` fault cuts off the clients on a machine.
     private func isSilent(_ location: Int) -> Bool {
-        active.contains { place in
-            let fault = scenario.faults[place]
+        active.contains { index in
+            let fault = scenario.faults[index]
             return fault.kind == .silence && (fault.amount == 1 || fault.node == location)
         }
     }
@@ -152,7 +152,7 @@ extension ClusterWorld {
             try body(process.registry)
             return .done
         } catch {
-            tell("n\(node.number) answers \(error)")
+            log("n\(node.number) answers \(error)")
             switch error {
             case .notFound, .unknownLease: return .notFound
             case .unavailable: return .refused
@@ -172,7 +172,7 @@ extension ClusterWorld {
         flush(node)
         if (200..<300).contains(status) { return .done }
         let text = "n\(node.number) returns \(status) for \(request.method) \(request.target)"
-        tell(text)
+        log(text)
         if status == 404 || status == 410 { return .notFound }
         if !process.isFenced { fail(.bounds, "\(text): \(String(decoding: body, as: UTF8.self))") }
         return .refused
@@ -288,7 +288,7 @@ extension ClusterWorld {
         }
         let index = clientRandom.below(clients.count)
         let client = clients[index]
-        tell("\(client.name) of n\(client.location) acts")
+        log("\(client.name) of n\(client.location) acts")
         if client.kind == .contested { return await contest(index) }
         if scenario.preservation > 0, client.isLeased, !client.isOn || isSilent(client.location), clientRandom.oneIn(3)
         {

@@ -14,11 +14,11 @@ extension ClusterWorld {
         }
     }
 
-    func begin(_ place: Int) {
-        let fault = scenario.faults[place]
-        tell("begins \(fault.text)")
+    func begin(_ faultIndex: Int) {
+        let fault = scenario.faults[faultIndex]
+        log("begins \(fault.text)")
         figures.faults[fault.kind, default: 0] += 1
-        active.insert(place)
+        active.insert(faultIndex)
         let node = nodes[fault.node]
         switch fault.kind {
         case .loss: network.lossPercent = Int(clamping: fault.amount)
@@ -26,24 +26,24 @@ extension ClusterWorld {
         case .flip: network.flipPercent = Int(clamping: fault.amount)
         case .cut, .split, .ring, .isolate: cut(fault, 1)
         case .slow: network.slow(fault.node, fault.other, by: fault.amount)
-        case .pause: if node.process != nil, !node.isPaused { pause(node, place) }
-        case .crash, .stop, .gone: if node.process != nil { crash(node, fault, place) }
-        case .oldDisk: if node.process != nil { stopWithOldDisk(node, fault, place) }
-        case .outage: stopForMonth(fault, place)
-        case .leave: if node.running != nil, !node.isLeaving { leave(node, place) }
+        case .pause: if node.process != nil, !node.isPaused { pause(node, faultIndex) }
+        case .crash, .stop, .gone: if node.process != nil { crash(node, fault, faultIndex) }
+        case .oldDisk: if node.process != nil { stopWithOldDisk(node, fault, faultIndex) }
+        case .outage: stopForMonth(fault, faultIndex)
+        case .leave: if node.running != nil, !node.isLeaving { leave(node, faultIndex) }
         case .late: node.late = fault.amount
         case .jump: node.clock.shiftWallClock(milliseconds: fault.amount)
         case .babble:
             network.isRecording = true
-            heap.insert(.babble(place), at: now)
+            heap.insert(.babble(faultIndex), at: now)
         case .offset, .drift, .silence: break
         }
     }
 
-    func end(_ place: Int) {
-        let fault = scenario.faults[place]
-        active.remove(place)
-        tell("ends \(fault.text)")
+    func end(_ faultIndex: Int) {
+        let fault = scenario.faults[faultIndex]
+        active.remove(faultIndex)
+        log("ends \(fault.text)")
         let node = nodes[fault.node]
         switch fault.kind {
         case .loss: network.lossPercent = 0
@@ -51,14 +51,16 @@ extension ClusterWorld {
         case .flip: network.flipPercent = 0
         case .cut, .split, .ring, .isolate: cut(fault, -1)
         case .slow: network.slow(fault.node, fault.other, by: -fault.amount)
-        case .pause: if node.trouble == place, node.isPaused { resume(node) }
-        case .outage: for node in nodes where node.trouble == place { boot(node, from: node.kept) }
+        case .pause: if node.trouble == faultIndex, node.isPaused { resume(node) }
+        case .outage: for node in nodes where node.trouble == faultIndex { boot(node, from: node.persisted) }
         case .crash, .stop, .leave, .oldDisk:
-            guard node.trouble == place else { return }
+            guard node.trouble == faultIndex else { return }
             if node.process != nil { endProcess(node, gracefully: true) }
-            if fault.kind == .leave { node.kept = scenario.hasDisk ? node.disk.read(losesPower: false, now: now) : nil }
+            if fault.kind == .leave {
+                node.persisted = scenario.hasDisk ? node.disk.read(losesPower: false, now: now) : nil
+            }
             if fault.kind == .leave, !scenario.hasDisk { noteDataLoss(on: node, since: .min) }
-            boot(node, from: node.kept)
+            boot(node, from: node.persisted)
         case .gone: break
         case .late: node.late = 0
         case .jump: node.clock.shiftWallClock(milliseconds: -fault.amount)
@@ -92,10 +94,10 @@ extension ClusterWorld {
 
     // MARK: Processes
 
-    private func pause(_ node: ClusterNode, _ place: Int) {
+    private func pause(_ node: ClusterNode, _ faultIndex: Int) {
         node.isPaused = true
         node.hasMissedTick = false
-        node.trouble = place
+        node.trouble = faultIndex
     }
 
     private func resume(_ node: ClusterNode) {
@@ -112,13 +114,13 @@ extension ClusterWorld {
         for event in waiting { heap.insert(event, at: now) }
     }
 
-    private func crash(_ node: ClusterNode, _ fault: ClusterFault, _ place: Int) {
+    private func crash(_ node: ClusterNode, _ fault: ClusterFault, _ faultIndex: Int) {
         endProcess(node, gracefully: false)
-        node.trouble = place
-        node.kept = nil
+        node.trouble = faultIndex
+        node.persisted = nil
         if fault.kind == .gone { stopClients(of: node) }
         if fault.kind != .crash, fault.kind != .gone, scenario.hasDisk {
-            node.kept = node.disk.read(losesPower: fault.amount == 1, now: now)
+            node.persisted = node.disk.read(losesPower: fault.amount == 1, now: now)
             if fault.amount == 1 { noteDataLoss(on: node, since: now - ClusterDisk.syncInterval - Self.flushInterval) }
         } else {
             node.disk = ClusterDisk()
@@ -130,22 +132,22 @@ extension ClusterWorld {
     /// Longer than any tombstone is retained, in milliseconds.
     static let month: Int64 = 31 * 24 * 3_600_000
 
-    private func stopWithOldDisk(_ node: ClusterNode, _ fault: ClusterFault, _ place: Int) {
+    private func stopWithOldDisk(_ node: ClusterNode, _ fault: ClusterFault, _ faultIndex: Int) {
         flush(node)
-        crash(node, fault, place)
-        if var content = node.kept {
+        crash(node, fault, faultIndex)
+        if var content = node.persisted {
             content.clock?.syncedAt? -= Self.month
             for index in content.tombstones.indices { content.tombstones[index].removedAt -= Self.month }
-            node.kept = content
+            node.persisted = content
         }
         ledger.age(at: now)
         noteTombstonesExpired(before: now)
     }
 
-    private func stopForMonth(_ fault: ClusterFault, _ place: Int) {
+    private func stopForMonth(_ fault: ClusterFault, _ faultIndex: Int) {
         for node in nodes {
             flush(node)
-            if node.process != nil { crash(node, fault, place) }
+            if node.process != nil { crash(node, fault, faultIndex) }
             node.clock.shiftWallClock(milliseconds: Self.month)
         }
         ledger.age(at: now)
@@ -159,11 +161,11 @@ extension ClusterWorld {
         }
     }
 
-    private func leave(_ node: ClusterNode, _ place: Int) {
+    private func leave(_ node: ClusterNode, _ faultIndex: Int) {
         guard let process = node.process else { return }
         stopBackend(probedBy: process)
         node.isLeaving = true
-        node.trouble = place
+        node.trouble = faultIndex
         give(.leaving, to: node)
         give(.leave, to: node)
         heap.insert(.left(node: node.number, boot: process.boot), at: now + 6_000_000)
@@ -175,20 +177,20 @@ extension ClusterWorld {
     private func noteRevived(_ operations: [RemoteOperation], at node: ClusterNode) {
         guard let registry = node.running?.registry else { return }
         let context = registry.context()
-        let isNews = operations.contains {
+        let hasUnseenOperation = operations.contains {
             $0.version.origin != registry.origin
                 && !context.contains(origin: $0.version.origin, sequence: $0.version.sequence)
         }
-        if isNews { ledger.noteRevived(at: now) }
+        if hasUnseenOperation { ledger.noteRevived(at: now) }
     }
 
     /// Injects a recorded or malformed message.
-    func babble(_ place: Int) {
-        guard active.contains(place) else { return }
-        heap.insert(.babble(place), at: now + 1_000_000 / max(1, scenario.faults[place].amount))
+    func babble(_ faultIndex: Int) {
+        guard active.contains(faultIndex) else { return }
+        heap.insert(.babble(faultIndex), at: now + 1_000_000 / max(1, scenario.faults[faultIndex].amount))
         figures.babbled += 1
         if networkRandom.oneIn(3) {
-            var bytes: [UInt8] = [0xd0, 0x10, UInt8(networkRandom.below(12))] + networkRandom.octets(upTo: 60)
+            var bytes: [UInt8] = [0xd0, 0x10, UInt8(networkRandom.below(12))] + networkRandom.bytes(upTo: 60)
             if networkRandom.oneIn(4) { bytes[1] = UInt8(networkRandom.below(256)) }
             let node = nodes[networkRandom.below(nodes.count)]
             // Send it only if it is malformed, because a valid frame would change the expected state.

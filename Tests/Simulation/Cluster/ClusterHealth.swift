@@ -111,7 +111,7 @@ extension ClusterWorld {
             if backend.state == .down, scenario.hasVariedBackends, healthRandom.oneIn(2) { backend.state = .hung }
             backend.stateChangedAt = now
         }
-        tell("h\(number) is \(backend.state), and has no route from \(backend.blindNodes.sorted())")
+        log("h\(number) is \(backend.state), and has no route from \(backend.blindNodes.sorted())")
         (health.backends[number], health.causedAt) = (backend, now)
     }
 
@@ -124,7 +124,7 @@ extension ClusterWorld {
         guard let number = probed.randomElement(using: &healthRandom) else { return }
         var backend = health.backends[number]
         (backend.state, backend.stateChangedAt, backend.heldUntil) = (.down, now, now + 60_000_000)
-        tell("h\(number) is down")
+        log("h\(number) is down")
         (health.backends[number], health.causedAt) = (backend, now)
     }
 
@@ -172,7 +172,7 @@ extension ClusterWorld {
                 return resource.value(in: process.registry).map { (index, $0, stored?.localRegistrant) }
             }
         case 16:
-            tell("n\(node.number) restores a backup")
+            log("n\(node.number) restores a backup")
             for item in health.backup where item.pinnedTo ?? node.name == node.name {
                 await write(item.value, as: item.writer, at: node)
             }

@@ -58,7 +58,7 @@ struct ClusterLedger {
         let version: Version
         let value: PutValue?
         /// For an expiry, the version that it removed.
-        let ended: Version?
+        let expired: Version?
         let node: Int
         let boot: Int
         /// Microseconds.
@@ -128,7 +128,7 @@ struct ClusterLedger {
         if version.origin == origin { try noteMade(change, key, node, boot, now) }
         noteSilentExpiry(version, of: key, now: now)
         if change.kind == .expiry, let previous = change.previous {
-            guard let finished = made[version.dot]?.ended else {
+            guard let finished = made[version.dot]?.expired else {
                 throw violation(
                     .expiry, now, "n\(node) took an expiry of \(name(key)) that no node made: \(version.brief)")
             }
@@ -194,7 +194,7 @@ struct ClusterLedger {
         }
         if change.isRenewal, change.previous?.lease != nil { reasserted += 1 }
         let made = Made(
-            key: key, version: version, value: change.current?.putValue, ended: change.previous?.version, node: node,
+            key: key, version: version, value: change.current?.putValue, expired: change.previous?.version, node: node,
             boot: boot, at: now)
         record(made)
     }
@@ -204,7 +204,7 @@ struct ClusterLedger {
         guard version.kind == .expiry, made[version.dot] == nil, let (maker, boot) = processes[version.origin],
             let write = byKey[key].last(where: { $0.version.kind == .write && $0.version.hlc == version.hlc })
         else { return }
-        record(Made(key: key, version: version, value: nil, ended: write.version, node: maker, boot: boot, at: now))
+        record(Made(key: key, version: version, value: nil, expired: write.version, node: maker, boot: boot, at: now))
     }
 
     private mutating func record(_ operation: Made) {
@@ -223,7 +223,7 @@ struct ClusterLedger {
             noteSilentExpiry(version, of: key, now: now)
             // Observers do not see the tombstone of a key that the node did not have.
             if version.kind == .delete, made[version.dot] == nil, let (maker, boot) = processes[version.origin] {
-                record(Made(key: key, version: version, value: nil, ended: nil, node: maker, boot: boot, at: now))
+                record(Made(key: key, version: version, value: nil, expired: nil, node: maker, boot: boot, at: now))
             }
             if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now) {
                 throw violation(

@@ -31,7 +31,7 @@ final class ClusterNode {
     /// The index of the last fault that stopped or paused the process.
     var trouble: Int?
     /// The persisted state of a stopped process.
-    var kept: DurableContent?
+    var persisted: DurableContent?
     /// The boot numbers of the processes that crashed.
     var crashedBoots: Set<Int> = []
 

@@ -40,8 +40,10 @@ extension ClusterWorld {
             id: id, to: node.number, boot: process.boot, from: source.number, isRepair: isRepair, session: session,
             since: now)
         figures.pulls += 1
-        let want = Frame(.want(WantFrame(session: lastStream, context: planted.asked(Self.rows(of: session.context)))))
-            .encoded()
+        let want = Frame(
+            .want(WantFrame(session: lastStream, context: planted.requested(Self.rows(of: session.context))))
+        )
+        .encoded()
         figures.streamBytes += want.count
         let time = latency(node.number, source.number) * 2 + streamLatency(node.number, source.number)
         heap.insert(.want(pull: lastStream, want), at: now + time)
@@ -81,7 +83,7 @@ extension ClusterWorld {
         node.setClock(now)
         pulls[id]?.source = process.registry.openSync(to: context, isRepair: pull.isRepair)
         pulls[id]?.sourceBoot = process.boot
-        if let asker = nodes[pull.to].process, asker.boot == pull.boot { asker.note(process, of: node) }
+        if let puller = nodes[pull.to].process, puller.boot == pull.boot { puller.note(process, of: node) }
         sendPage(id)
     }
 

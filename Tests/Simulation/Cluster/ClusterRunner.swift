@@ -78,8 +78,8 @@ package struct ClusterShrinker {
             for kind in ClusterFault.Kind.allCases {
                 hasShrunk = try await attempt { $0.faults.removeAll { $0.kind == kind } } || hasShrunk
             }
-            for place in scenario.faults.indices.reversed() {
-                hasShrunk = try await attempt { $0.faults.remove(at: place) } || hasShrunk
+            for index in scenario.faults.indices.reversed() {
+                hasShrunk = try await attempt { $0.faults.remove(at: index) } || hasShrunk
             }
             hasShrunk = try await attempt { $0.dropNode() } || hasShrunk
             hasShrunk = try await attempt { $0.shorten() } || hasShrunk
@@ -120,15 +120,15 @@ extension ClusterScenario {
         nodes -= 1
         let nodes = nodes
         faults.removeAll { $0.node >= nodes || $0.other >= nodes }
-        for place in faults.indices where faults[place].kind == .split { faults[place].amount &= (1 << nodes) - 1 }
+        for index in faults.indices where faults[index].kind == .split { faults[index].amount &= (1 << nodes) - 1 }
     }
 
     fileprivate mutating func shorten() {
         chaos = chaos * 2 / 3
         let calmAt = calmAt
         faults.removeAll { $0.at >= calmAt }
-        for place in faults.indices where faults[place].end > calmAt && faults[place].kind != .babble {
-            faults[place].length = calmAt - faults[place].at
+        for index in faults.indices where faults[index].end > calmAt && faults[index].kind != .babble {
+            faults[index].length = calmAt - faults[index].at
         }
     }
 }

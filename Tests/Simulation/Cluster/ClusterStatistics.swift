@@ -81,7 +81,7 @@ package struct ClusterStatistics: Sendable {
         for path in Self.sums { self[keyPath: path] += other[keyPath: path] }
         virtualSeconds += other.virtualSeconds
         for (kind, count) in other.faults { faults[kind, default: 0] += count }
-        for place in delays.indices { delays[place] += other.delays[place] }
+        for index in delays.indices { delays[index] += other.delays[index] }
         for path in Self.worsts { self[keyPath: path] = max(self[keyPath: path], other[keyPath: path]) }
         maxQueued = max(maxQueued, other.maxQueued)
         maxGaps = max(maxGaps, other.maxGaps)
@@ -105,9 +105,9 @@ package struct ClusterStatistics: Sendable {
     private func delay(share: Double) -> Int64? {
         let wanted = Double(delays.reduce(0, +)) * share
         var sum = 0
-        for (place, count) in delays.enumerated() {
+        for (index, count) in delays.enumerated() {
             sum += count
-            if Double(sum) >= wanted { return place < Self.delayBounds.count ? Self.delayBounds[place] : nil }
+            if Double(sum) >= wanted { return index < Self.delayBounds.count ? Self.delayBounds[index] : nil }
         }
         return nil
     }
@@ -126,11 +126,11 @@ package struct ClusterStatistics: Sendable {
             \(lostRegistrations) registered again, \(stickChecks) checks of clients that stay with one node
             APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
             health: \(amendments) writes, \(healthChecks) comparisons
-            preservation: \(preservingRuns) runs, \(preserved) leases kept, \(preservationChecks) ends looked at
+            preservation: \(preservingRuns) runs, \(preserved) leases preserved, \(preservationChecks) expiries checked
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \
             \(lateKeys)
             worst: heal \(healMilliseconds) ms, equal after \(convergenceMilliseconds) ms (I3), stopped and there \
-            \(staleMilliseconds) ms (I7), ready after \(readyMilliseconds) ms (I12), queue \(maxQueued) octets, gaps \
+            \(staleMilliseconds) ms (I7), ready after \(readyMilliseconds) ms (I12), queue \(maxQueued) bytes, gaps \
             \(maxGaps) (I10)
             """
     }

@@ -116,12 +116,12 @@ package final class ClusterWorld {
     ///
     /// - Returns: The first violation, if any.
     package func run() async -> ClusterViolation? {
-        for (place, fault) in scenario.faults.enumerated() {
+        for (index, fault) in scenario.faults.enumerated() {
             if fault.kind == .offset || fault.kind == .drift {
                 set(fault)
             } else {
-                heap.insert(.fault(place), at: fault.at * 1_000)
-                heap.insert(.faultEnds(place), at: fault.end * 1_000)
+                heap.insert(.fault(index), at: fault.at * 1_000)
+                heap.insert(.faultEnds(index), at: fault.end * 1_000)
             }
         }
         for node in nodes { boot(node, from: nil) }
@@ -147,7 +147,7 @@ package final class ClusterWorld {
     }
 
     /// Writes a line to the event log, if there is one.
-    func tell(_ text: @autoclosure () -> String) { hooks.tell?("\(now / 1_000) \(text())") }
+    func log(_ text: @autoclosure () -> String) { hooks.log?("\(now / 1_000) \(text())") }
 
     func check(_ body: () throws(ClusterViolation) -> Void) {
         do throws(ClusterViolation) { try body() } catch { if violation == nil { violation = error } }
@@ -167,8 +167,8 @@ package final class ClusterWorld {
         case .page(let pull, let bytes): deliverPage(pull, bytes)
         case .pullEnds(let pull, let outcome): deliverEnd(pull, outcome)
         case .pullStalls(let pull, let since): stall(pull, since)
-        case .fault(let place): begin(place)
-        case .faultEnds(let place): end(place)
+        case .fault(let index): begin(index)
+        case .faultEnds(let index): end(index)
         case .left(let number, let boot):
             if nodes[number].process?.boot == boot { endProcess(nodes[number], gracefully: true) }
         case .heartbeat(let client): await heartbeat(client)
@@ -176,7 +176,7 @@ package final class ClusterWorld {
         case .startWrites: await startWrites()
         case .write(let writer, let value): await write(value, as: writer)
         case .health: await stepHealth()
-        case .babble(let place): babble(place)
+        case .babble(let index): babble(index)
         case .sample:
             sample()
             await checkAcknowledgedWrites()
@@ -353,7 +353,7 @@ package final class ClusterWorld {
         for name in removed { process.removedAt[name] = now }
         planted.left(removed, process)
         process.peers = names
-        tell("n\(node.number) sees \(names)")
+        log("n\(node.number) sees \(names)")
         let heard = planted.peers(names, of: node, process)
         if let rules = scenario.rules {
             node.setClock(now)
@@ -376,7 +376,7 @@ package final class ClusterWorld {
                     give(.send(bytes, to: NodeName(name)), to: node)
                 }
             case .pull(let id, let peer, let isRepair):
-                tell("n\(node.number) pulls from \(peer)")
+                log("n\(node.number) pulls from \(peer)")
                 beginPull(id, at: node, from: peer, isRepair: isRepair)
             }
         }
@@ -399,14 +399,14 @@ package final class ClusterWorld {
         for batch in batches {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
                 let key = String(decoding: change.key, as: UTF8.self)
-                tell("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
+                log("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
                 checkHealth(after: change, at: node, process, newDrains: newDrains)
                 checkHealing(after: change, at: node, process)
                 if change.kind == .expiry {
                     noteExpiry(of: change.previous)
                     if change.version.origin == process.origin {
-                        if scenario.preservation > 0, let ended = change.previous, ended.lease != nil {
-                            process.keeping.ended.append(ended)
+                        if scenario.preservation > 0, let expired = change.previous, expired.lease != nil {
+                            process.keeping.expired.append(expired)
                         }
                         checkExpiry(of: change.key, change.previous?.version, by: node, process)
                     } else {

@@ -83,7 +83,7 @@ extension ClusterWorld {
                 health.backends[index - scenario.writers].confusedAt = now
             }
         }
-        tell("n\(node.number) acknowledges \(writers[index].name) = \(value.map { "\($0)" } ?? "deleted")")
+        log("n\(node.number) acknowledges \(writers[index].name) = \(value.map { "\($0)" } ?? "deleted")")
         writers[index].history.acknowledge(value, by: node.number, at: now)
         figures.acknowledgedWrites += 1
     }

@@ -37,7 +37,7 @@ extension ClusterWorld {
         let failures: [ConsulClients.Program] = [.failing, .failing, .silent, .silent, .stopped]
         consul.program = consul.program == .passing ? failures[healthRandom.below(failures.count)] : .passing
         (consul.changedAt, consul.passingSince, health.causedAt) = (now, .max, now)
-        tell("the program is \(consul.program)")
+        log("the program is \(consul.program)")
     }
 
     /// Sends a heartbeat, and registers again if the agent does not know the check.
@@ -73,7 +73,7 @@ extension ClusterWorld {
         let service = isRegistered ? "" : #","Service":{"Service":"hosted","Port":80}"#
         let check = #"{"CheckID":"ping","Name":"ping","Status":"\#(consul.isHostUp ? "passing" : "critical")"}"#
         let body = #"{"Node":"host","Address":"10.0.2.2","Check":\#(check)\#(service)}"#
-        tell("n\(node.number) hears that the host is \(consul.isHostUp ? "up" : "down")")
+        log("n\(node.number) hears that the host is \(consul.isHostUp ? "up" : "down")")
         _ = await send(ClusterResource.request(.put, "/v1/catalog/register", body), to: node)
         health.causedAt = now
     }

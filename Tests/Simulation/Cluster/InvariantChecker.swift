@@ -86,8 +86,8 @@ extension ClusterWorld {
 
     private func updateCalmState() {
         let live = live
-        let isTroubled = active.contains { place in
-            let kind = scenario.faults[place].kind
+        let isTroubled = active.contains { index in
+            let kind = scenario.faults[index].kind
             return !kind.isQuiet && kind != .loss && kind != .offset && kind != .gone
         }
         let names = Set(live.map(\.node.name))
@@ -163,11 +163,11 @@ extension ClusterWorld {
 
     /// Checks that a node does not expire a lease within one duration of acknowledging a heartbeat. If only processes
     /// fail, no other node may either, because successors wait longer.
-    func checkExpiry(of key: [UInt8], _ ended: Version?, by node: ClusterNode, _ process: ClusterProcess) {
+    func checkExpiry(of key: [UInt8], _ expired: Version?, by node: ClusterNode, _ process: ClusterProcess) {
         // Looking up a key that the ledger has not seen extends `byKey`, so this must come first.
         let number = ledger.number(of: key)
         // Skip this if a newer write exists, because the heartbeat may have been for that one.
-        guard let ended, !ledger.byKey[number].contains(where: { $0.version > ended }) else { return }
+        guard let expired, !ledger.byKey[number].contains(where: { $0.version > expired }) else { return }
         guard let client = clients.first(where: { $0.isOn && $0.isLeased && $0.keys.contains(key) }) else { return }
         // A first heartbeat at another node may arrive too late if it is sent just before the expiry.
         let mindsOthers = hasReliableNetwork && client.steadySince < now - lease
@@ -327,8 +327,8 @@ extension ClusterWorld {
         figures.readyMilliseconds = max(figures.readyMilliseconds, (now - process.startedAt) / 1_000)
         guard !process.peers.isEmpty else { return }
         // A peer that restarted meanwhile may have lost its data.
-        let isSame = process.snapshots.allSatisfy { asked in
-            nodes.first { $0.name == asked.node }?.process.map { $0.boot == asked.boot } ?? true
+        let isSame = process.snapshots.allSatisfy { snapshot in
+            nodes.first { $0.name == snapshot.node }?.process.map { $0.boot == snapshot.boot } ?? true
         }
         guard isSame else { return }
         let own = process.registry.context()

@@ -5,7 +5,7 @@ import Replication
 /// machine.
 struct PreservationModel {
     /// The entries whose leases expired since the last tick began.
-    var ended: [Entry] = []
+    var expired: [Entry] = []
     /// The leases that the process owned before the tick, and those of them that were overdue.
     private(set) var own: Set<LeaseID> = []
     private(set) var over: Set<LeaseID> = []
@@ -30,7 +30,7 @@ struct PreservationModel {
         let leases = registry.leases(ownedBy: registry.node)
         own = Set(leases.map(\.id))
         over = Set(leases.filter { $0.remainingMilliseconds == 0 }.map(\.id))
-        ended = []
+        expired = []
     }
 
     /// Updates the model after a tick.
@@ -106,7 +106,7 @@ extension ClusterWorld {
                 "n\(node.number) neither ends nor preserves the lease of \(name(of: entry)), which is over")
         }
         var byLease: [(lease: LeaseID, entries: [Entry])] = []
-        for entry in process.keeping.ended {
+        for entry in process.keeping.expired {
             guard let lease = entry.lease else { continue }
             if byLease.last?.lease == lease {
                 byLease[byLease.count - 1].entries.append(entry)
@@ -115,7 +115,7 @@ extension ClusterWorld {
             }
         }
         for (lease, entries) in byLease { checkEnd(of: lease, entries, by: node, process, rules, now: time) }
-        process.keeping.ended = []
+        process.keeping.expired = []
     }
 
     private func checkEnd(
