@@ -1,7 +1,8 @@
-import DNSWire
 import Memberlist
 import RegdnsTestKit
 import Testing
+
+import struct DNSWire.IPNetwork
 
 /// Tests each merge rule.
 @Suite struct MergeTests {

@@ -1,10 +1,11 @@
-import DNSWire
 import Memberlist
 import NIOCore
 import NIOPosix
 import RegdnsTestKit
 import Replication
 import Testing
+
+import struct DNSWire.IPNetwork
 
 @Suite("Misbehaving peers")
 struct HostilePeerTests {
