@@ -30,8 +30,9 @@ final class AgentHealingTests {
     private subscript(number: Int) -> ConsulFixture { nodes[number - 1] }
 
     /// Lets the nodes of a group see each other, and no other node.
-    private func show(_ group: [Int]) {
+    private func show(_ group: [Int], withoutAPI: Set<String> = []) {
         var list = MemberList(successors: group.map { "n\($0)" })
+        if !withoutAPI.isEmpty { list.nodesWithoutAPI[.consul] = withoutAPI }
         for number in 1...3 { list.nodes["n\(number)"] = group.contains(number) ? .alive : .failed }
         for number in group { list.origins["n\(number)"] = UInt64(number) }
         for number in group {
@@ -121,6 +122,16 @@ final class AgentHealingTests {
         try await self[1].put("/v1/agent/check/fail/service:web")
         try self[1].merge(from: self[3])
         #expect(self[1].entry()?.isAnswered == false)
+    }
+
+    @Test("A live node that lacks the Consul API accepts the failure of its former agent")
+    func formerAgent() async throws {
+        try await self[1].register(#"{"Name":"web","Check":{"TTL":"1h","Status":"passing"}}"#)
+        try self[2].merge(from: self[1])
+        show([1, 2], withoutAPI: ["n1"])
+        await step(2)
+        try self[1].merge(from: self[2])
+        #expect(self[2].entry()?.isAnswered == false && self[1].entry()?.isAnswered == false)
     }
 
     @Test("The cut-off node accepts a correction, whichever peer it sees first")

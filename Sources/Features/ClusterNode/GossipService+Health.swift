@@ -27,6 +27,7 @@ extension GossipService {
         case .left: return list
         case .joined: break
         }
+        for kind in localTags.current.unmanagedKinds { list.nodesWithoutAPI[kind] = [nodeMembership.localNode] }
         for member in view.members where member.name != node.name {
             let name = String(decoding: member.name.bytes, as: UTF8.self)
             guard !member.state.isDeadOrLeft else {

@@ -5,6 +5,8 @@ package struct NodeSeniority: Hashable, Sendable {
     package var byName: [String: Int64] = [:]
     /// By the origin of the node's writes.
     package var byOrigin: [UInt64: Int64] = [:]
+    /// The live nodes, possibly including this one, whose build lacks an API and therefore that API's agent.
+    package var withoutAgent: Set<String> = []
 
     /// Creates the value of a node that does not know the cluster yet, and trusts every write.
     package init() {}

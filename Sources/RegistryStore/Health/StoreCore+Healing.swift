@@ -84,6 +84,8 @@ extension StoreCore {
             return isHealthyHere == result.state.isHealthy ? nil : (known, result)
         }
         guard !disputes.isEmpty, !own.hasNodeFailure else { return false }
+        // That the node is alive does not show that its agent is.
+        if theirs.hasAgentFailure, seniority.withoutAgent.contains(theirs.node) { return false }
         let sawRunnerWithoutWriter: Bool = seniority.hasSeen(own.node, without: origin)
         // Each side of a partition had its own runner, so compare what the two could see.
         guard own.node == theirs.node else {
@@ -107,4 +109,9 @@ extension StoreCore {
 
 extension InstanceHealth {
     fileprivate var hasNodeFailure: Bool { results.contains { $0.type == CheckResult.nodeType } }
+
+    /// Whether an API has reported a node failure, which it does under a check ID of its own.
+    fileprivate var hasAgentFailure: Bool {
+        results.contains { $0.type == CheckResult.nodeType && $0.id != CheckResult.nodeType }
+    }
 }

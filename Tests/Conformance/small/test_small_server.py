@@ -97,8 +97,8 @@ class MixedCluster(ServerTest):
     def test_a_full_node_acts_for_every_failed_consul_agent(self):
         with full_build():
             full, *agents = self.cluster(7)
-        for agent in agents:
-            agent.call("PUT", "/v1/agent/service/register", {"Name": "web", "Address": f"10.0.0.{agents.index(agent)}"})
+        for number, agent in enumerate(agents, 1):
+            agent.call("PUT", "/v1/agent/service/register", {"Name": "web", "Address": f"10.0.0.{number}"})
         small = self.server("--gossip", "127.0.0.1:0", "--gossip-profile", "local", "--join", full.gossip, node="small")
         wait_for(lambda: len(small.addresses("web")) == 6, "the small node has the services")
         for agent in agents:
@@ -113,9 +113,9 @@ class MixedCluster(ServerTest):
         agent.call("PUT", "/v1/agent/service/register", service)
         wait_for(lambda: full.addresses("web") == ["10.0.0.1"], "the service has replicated")
         agent.kill()
+        agent.flags[agent.flags.index("--gossip") + 1] = agent.gossip
         agent.start("--node", "n2")
         self.assertIn("this build lacks the Consul API", agent.log())
-        wait_for(lambda: agent.request("GET", "/readyz")[0] == 200, "the small node has joined", 60)
         wait_for(lambda: full.addresses("web") == agent.addresses("web") == [], "the service is critical")
         agent.kill()
         with full_build():

@@ -9,7 +9,7 @@ package struct MemberList: Hashable, Sendable {
     package var successors: [String] = []
     /// See `MembershipView.legacyNodes`.
     package var legacyNodes: Set<String> = []
-    /// The live nodes whose build lacks the API that manages a kind of record.
+    /// The live nodes, possibly including this one, whose build lacks the API that manages a kind of record.
     package var nodesWithoutAPI: [Namespace.Kind: Set<String>] = [:]
     /// The live nodes that can confirm a failure.
     package var witnesses: [String] = []
@@ -119,6 +119,7 @@ struct MembershipTracker {
             seniority.byOrigin[origin] = returnedAt[node] ?? 0
         }
         seniority.byName[view.localNode] = 0
+        seniority.withoutAgent = Set(list.nodesWithoutAPI.values.joined())
         view.seniority = seniority
     }
 
