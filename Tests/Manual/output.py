@@ -3,6 +3,7 @@
 import re
 
 UNIT = r"(?:ns|[uµ]s|ms|s|m|h|d)"
+DURATION = rf"\b(?:\d+(?:\.\d+)? ?{UNIT} ?)*\d+(?:\.\d+)? ?{UNIT}\b"
 # What may differ between runs, as (form on the page, form in the output). The first form that fits applies.
 VARIABLE = [
     (r"\.\.\.|…", r".*"),
@@ -14,7 +15,8 @@ VARIABLE = [
     (r"\beyJ[\w-]+\.[\w-]+\.[\w-]+",) * 2,  # a JWT
     (r"\b(?=[a-f]*\d)[0-9a-f]{8,}\b", r"[0-9a-f]+"),
     (r"(?=[\w+/-]*\d)(?=[\w+/-]*[A-Z])[\w+/-]{32,}=*", r"[\w+/-]{32,}=*"),  # a key in base64
-    (rf"\b(?:\d+(?:\.\d+)? ?{UNIT} ?)*\d+(?:\.\d+)? ?{UNIT}\b",) * 2,
+    (rf"\b(?:\d+ ?{UNIT} ?)*\d+\.\d+ ?{UNIT}\b", DURATION),  # a duration with a fraction is a measurement
+    (DURATION, None),  # any other one follows from a setting, and must be equal
     (r"\b\d+(?:\.\d+)? ?(?:[KMGT]i?B|kB|B)\b",) * 2,
     (r"\b\d+(?:,\d{3})*(?:\.\d+)*\b", r"\d+(?:,\d{3})*(?:\.\d+)*(?:e-?\d+)?"),
 ]

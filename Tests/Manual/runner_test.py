@@ -12,7 +12,12 @@ import run
 import shell
 
 OUTPUTS = [
-    ("web 34fb7708039c7b99 29s", "web  0000111122223333  1m30s", True),
+    ("web 34fb7708039c7b99 1m30s", "web  0000111122223333  1m30s", True),
+    ("alive 8.71 ms", "alive 950 µs", True),
+    ("took 1m2.5s", "took 3s", True),
+    ("cached for 1h;", "cached for 5s;", False),
+    ("cached for 1s;", "cached for 5s;", False),
+    ("lease 1m30s", "lease 1m", False),
     ("at 2026-01-01T00:00:00Z: 1.5 MiB", "at 2027-02-03T04:05:06.7Z: 900 KiB", True),
     ("a\n...\nd", "a\nb\nc\nd", True),
     ("wrote ... to disk", "wrote /tmp/x to disk", True),
