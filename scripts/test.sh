@@ -28,6 +28,7 @@ run() {
         stage resume 2 scripts/resume-test.sh "$stage_counts" || true
         stage gate 5 scripts/gate_test.py "$stage_counts" || true
         stage services 2 scripts/install-packages-test.sh "$stage_counts" || true
+        stage tag 1 scripts/check-tag-test.sh "$stage_counts" || true
         stage harness 1 Benchmarks/harness_test.py "$stage_counts" || true
     fi
     # The remaining stages need the build.

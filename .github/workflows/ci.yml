@@ -7,6 +7,8 @@ on:
   schedule:
     - cron: "17 2 * * 0"
   workflow_dispatch:
+  # release.yml calls this workflow for a tag.
+  workflow_call:
 
 permissions:
   contents: read

@@ -8,7 +8,19 @@ permissions:
   contents: read
 
 jobs:
+  tag:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v4
+      - run: scripts/check-tag.sh "$GITHUB_REF_NAME"
+
+  ci:
+    needs: tag
+    uses: ./.github/workflows/ci.yml
+
   build:
+    needs: tag
     runs-on: ubuntu-24.04
     container:
       image: swift:6.3-bookworm
@@ -19,13 +31,6 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/install-packages.sh make
       - run: make release
-      - name: Check that the tag names this version
-        run: |
-          version=$(.build/release/regdns --version)
-          if [ "$version" != "regdns ${GITHUB_REF_NAME#v}" ]; then
-            echo "::error::the tag is $GITHUB_REF_NAME, but the binary is $version"
-            exit 1
-          fi
       - name: Test the binary
         run: TIER=quick REGDNS=$PWD/.build/release/regdns scripts/conformance.sh - released skydns archive
       - name: Build the package, the tarball and the image
@@ -42,7 +47,7 @@ jobs:
 
   # A separate job, so that the build and its dependencies never hold a token that can write to the repository.
   publish:
-    needs: build
+    needs: [ci, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
