@@ -4,7 +4,10 @@
 # root. The Debians are in $BARE_ROOT (.build/bare) and made when they are missing. $REGDNS is a binary to package in the
 # place of a fresh release build, and $BARE_OPTIONS what systemd-nspawn needs for it. Writes "passed failed skipped" to
 # the file COUNTS.
+# If $BARE_PACKAGE names a .deb file, the script builds nothing: it installs that file, registers an instance and
+# resolves it. Releases depend on that result, so it then fails instead of skipping.
 set -euo pipefail
+package=${BARE_PACKAGE:+$(realpath --canonicalize-existing "$BARE_PACKAGE")}
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 counts=${1:-/dev/null}
 roots=$(realpath --canonicalize-missing "${BARE_ROOT:-.build/bare}")
@@ -18,9 +21,20 @@ trap 'halt; rm -rf "$work"' EXIT
 read -ra options <<<"${BARE_OPTIONS:-}"
 
 skip() {
+    if [ -n "$package" ]; then
+        echo "FAIL $1"
+        failed=1
+        finish
+    fi
     echo "skipped: bare: $1"
     echo 0 0 1 >"$counts"
     exit 0
+}
+
+finish() {
+    echo "$passed passed, $failed failed"
+    echo "$passed $failed 0" >"$counts"
+    exit $((failed > 0))
 }
 
 # check NAME COMMAND…
@@ -97,13 +111,18 @@ leaves() {
     [ -z "$left" ] || { echo "$left" | head -n 20 && return 1; }
 }
 
-plain() {
-    files >"$work/before"
-    check 'it is installed' install_package "$older"
-    check "it is smaller than $megabytes_max MB" is_small
+# first_use FILE: installs a package, registers an instance and resolves it.
+first_use() {
+    check 'it is installed' install_package "$1"
     check 'it runs' is active systemctl is-active regdns
     check 'it registers' quietly regdns add web 10.0.0.7:8000 --lease never
     check 'it answers at port 53' answers_at 127.0.0.1:53
+}
+
+plain() {
+    files >"$work/before"
+    first_use "$older"
+    check "it is smaller than $megabytes_max MB" is_small
     check 'its user may do nothing else' is_confined
     check 'it reloads' reloads
     check 'systemd knows how it is' says_how_it_is
@@ -150,7 +169,16 @@ beside() {
 [ "$(id -u)" -eq 0 ] || skip 'a Debian of its own can only be made by root'
 scripts/install-packages.sh debootstrap systemd-container procps iproute2 ||
     skip 'debootstrap or systemd-nspawn cannot be installed'
-make_root "$roots/plain" "$libraries" && make_root "$roots/others" "$libraries,dnsmasq,bind9,dbus,systemd-resolved" ||
+make_root "$roots/plain" "$libraries" || skip 'debootstrap cannot make a Debian here'
+if [ -n "$package" ]; then
+    install -D --mode=644 "$package" "$work/packages/regdns.deb"
+    boot "$roots/plain" "${options[@]}" "--bind-ro=$work/packages:/packages" ||
+        skip 'systemd-nspawn cannot boot a Debian here'
+    first_use regdns.deb
+    check "the binary has the package's version" is "regdns $(dpkg-deb --field "$package" Version)" regdns --version
+    finish
+fi
+make_root "$roots/others" "$libraries,dnsmasq,bind9,dbus,systemd-resolved" ||
     skip 'debootstrap cannot make a Debian here'
 for unit in dnsmasq named systemd-resolved; do systemctl --quiet --root="$roots/others" disable "$unit"; done
 
@@ -175,7 +203,4 @@ afresh plain 'the commands of README.md do what they say, within five minutes' b
 afresh others 'dnsmasq keeps port 53 and asks regdns' beside dnsmasq 127.0.0.1:53
 afresh others 'BIND keeps port 53 and asks regdns' beside named 127.0.0.1:53
 afresh others 'systemd-resolved asks regdns' beside systemd-resolved 127.0.0.53:53
-
-echo "$passed passed, $failed failed"
-echo "$passed $failed 0" >"$counts"
-[ "$failed" -eq 0 ]
+finish

@@ -45,9 +45,25 @@ jobs:
           include-hidden-files: true
           if-no-files-found: error
 
+  install:
+    needs: build
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      # The script boots a Debian without Swift in systemd-nspawn, as in the long tests of ci.yml.
+      options: --privileged --init --volume /tmp
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+          path: .build/package
+      - run: BARE_PACKAGE=$(echo .build/package/*.deb) scripts/bare.sh
+
   # A separate job, so that the build and its dependencies never hold a token that can write to the repository.
   publish:
-    needs: [ci, build]
+    needs: [ci, install]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
