@@ -23,7 +23,7 @@ jobs:
     container: swift:6.3-bookworm
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: scripts/install-packages.sh make
       - run: make check
 
@@ -44,12 +44,12 @@ jobs:
       options: --privileged --init
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/install-packages.sh make
       - run: ${{ matrix.command }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.tier }}-logs
           include-hidden-files: true
@@ -75,7 +75,7 @@ jobs:
       options: --privileged --init --volume /tmp
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The chaos test builds an earlier release.
           fetch-depth: 0
@@ -83,7 +83,7 @@ jobs:
       - run: scripts/install-packages.sh make
       - run: make test-long RUN_MINUTES=350 STAGES='${{ matrix.stages }}'
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: long-results-${{ strategy.job-index }}
           include-hidden-files: true
