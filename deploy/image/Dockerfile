@@ -1,6 +1,6 @@
 # The regdns container image. Build it with 'make image'; see docs/guides/docker.md.
 # scripts/image.py also reads the instructions after the last COPY when it builds the image without Docker.
-FROM swift:6.2-bookworm AS build
+FROM swift:6.3-bookworm AS build
 WORKDIR /source
 COPY . .
 RUN scripts/install-packages.sh python3 binutils && scripts/install-build.sh \
