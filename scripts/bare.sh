@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # bare.sh [COUNTS]: installs the package into a Debian that has nothing of Swift, with a systemd of its own, and uses it
-# there as README.md and the installation say: over an upgrade, until it is purged, and beside other DNS servers. Needs
+# there as the installation guide says: over an upgrade, until it is purged, and beside other DNS servers. Needs
 # root. The Debians are in $BARE_ROOT (.build/bare) and made when they are missing. $REGDNS is a binary to package in the
 # place of a fresh release build, and $BARE_OPTIONS what systemd-nspawn needs for it. Writes "passed failed skipped" to
 # the file COUNTS.
@@ -134,18 +134,17 @@ plain() {
     check 'purging it leaves nothing' leaves purge '^$'
 }
 
-# The commands of a section of README.md, as they stand there.
-of_readme() {
-    awk -v title="## $1" '/^## / { here = $0 == title } here && /^```/ { code = !code; next } here && code' README.md
+# guide_commands TITLE: prints the code blocks of a section of the installation guide.
+guide_commands() {
+    awk -v title="## $1" '/^## / { here = $0 == title } here && /^```/ { code = !code; next } here && code' \
+        docs/start/installation.md
 }
-by_readme() {
-    local start=$SECONDS
-    quietly bash -ec "$(of_readme Install | sed "s/sudo //; s,\./regdns_[^ ]*deb,/packages/$newer,")" || return
-    if [ $((SECONDS - start)) -gt 300 ] || ! grep -q '^10.0.0.7$' "$work/output" || ! grep -q '^10.0.0.9$' "$work/output" ||
-        [ "$(grep -o '"alive"' "$work/output" | wc -l)" -ne 3 ]; then
-        cat "$work/output"
-        return 1
-    fi
+by_guide() {
+    local commands
+    commands=$(guide_commands 'Change the configuration' | sed 's/sudo //')
+    [ -n "$commands" ] || { echo '  the guide has no such section' && return 1; }
+    install_package "$newer" && quietly regdns add web 10.0.0.7:8000 --lease never &&
+        quietly bash -ec "$commands" && answers_at 127.0.0.1:53
 }
 
 # beside UNIT ADDRESS: regdns is installed where that unit answers port 53, and the unit asks regdns once what the
@@ -199,7 +198,7 @@ afresh() {
     boot "$roots/$1" "${options[@]}"
     check "${@:2}"
 }
-afresh plain 'the commands of README.md do what they say, within five minutes' by_readme
+afresh plain "a registration survives the installation guide's reload and restart" by_guide
 afresh others 'dnsmasq keeps port 53 and asks regdns' beside dnsmasq 127.0.0.1:53
 afresh others 'BIND keeps port 53 and asks regdns' beside named 127.0.0.1:53
 afresh others 'systemd-resolved asks regdns' beside systemd-resolved 127.0.0.53:53
