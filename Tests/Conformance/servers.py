@@ -142,6 +142,11 @@ class Server:
         """Returns the IPv4 addresses that a service resolves to, in the order of the response."""
         return [socket.inet_ntoa(record[4]) for record in self.records(service) if record[1] == 1]
 
+    def table(self, *arguments):
+        """Returns what a client command that must succeed prints as a table."""
+        command = [os.environ["REGDNS"], *arguments, "--server", f"http://{self.http}", "--output", "table"]
+        return subprocess.run(command, capture_output=True, text=True, timeout=60, check=True).stdout
+
     def metric(self, sample):
         """Returns the value of a sample such as `regdns_health_instances{state="passing"}`."""
         samples = dict(line.rsplit(" ", 1) for line in self.call("GET", "/metrics").splitlines() if " " in line)

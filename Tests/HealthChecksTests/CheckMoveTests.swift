@@ -27,6 +27,7 @@ struct CheckMoveTests {
         try await cluster.sync([2])
         try await cluster.probe([2: .refused], times: 3, among: [2])
         #expect(try cluster.summary(at: 2) == (state == .left ? "passing n2" : "critical n2"))
+        #expect(try cluster[2].health().moveReason == (state == .left ? "n1 left the cluster" : "n1 failed"))
         cluster.clock.advance(milliseconds: MembershipTracker.graceMilliseconds)
         cluster.show([1: state])
         try await cluster.sync([2])

@@ -99,6 +99,8 @@ struct ConfirmationTests {
             #expect(try !cluster[2].health().isFailing)
         }
         #expect(try cluster.summary(at: 2) == "passing n\(qualified)")
+        let reasons = ["n1 failed", "n\(5 - qualified) was not allowed to probe the address"]
+        #expect(try reasons.contains(cluster[2].health().moveReason ?? ""))
         #expect((2...3).allSatisfy { cluster[$0].service.degradations.isEmpty })
     }
 
@@ -133,8 +135,11 @@ struct ConfirmationTests {
         try cluster[2].register("a", [MonitorFixture.tcp])
         try await cluster.sync()
         #expect(try cluster.summary(at: 2) == "passing n3" && cluster[2].health().home == "n1")
+        #expect(try cluster[2].health().moveReason == "n1 got no response")
+        #expect(cluster[1].service.degradations.map(\.code) == [.checksMoved])
         try await cluster.probe([1: .success])
         #expect(try cluster.summary() == "passing n1" && cluster[1].health().home == nil)
+        #expect(try cluster[1].health().moveReason == nil)
         #expect(cluster[1].service.degradations.isEmpty && cluster.nodes.map(\.probes.count) == [1, 0, 0])
     }
 
@@ -145,7 +150,7 @@ struct ConfirmationTests {
         try await cluster.probe([2: .success])
         #expect(try cluster.summary() == "critical n1")
         try await cluster.probe([2: .success])
-        #expect(try cluster.summary() == "passing n2")
+        #expect(try cluster.summary() == "passing n2" && cluster[1].health().moveReason == "n1 got no response")
     }
 
     @Test("Beyond 4,096 open requests in a namespace, failures wait unconfirmed and are counted")

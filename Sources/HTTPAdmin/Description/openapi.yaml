@@ -1249,6 +1249,7 @@ components:
         key: {type: string, description: 'The key of the instance in the etcd API'}
         source: {type: string, description: 'The API or source that registered the instance; returned only if requested in fields'}
         dns: {type: boolean, description: 'Whether the instance resolves'}
+        standby: {type: boolean, description: 'Present with dns while failover omits the instance from the responses for its service'}
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
         checks: {type: array, items: {$ref: '#/components/schemas/Check'}, description: 'The check definitions. Header values of checks from a source are redacted'}
@@ -1292,6 +1293,8 @@ components:
         checks: {type: array, items: {$ref: '#/components/schemas/CheckResult'}}
         since: {type: string, description: 'RFC 3339 time when the state began'}
         node: {type: string, description: 'The node that runs the checks'}
+        home: {type: string, description: 'The node that received the registration; present while the checks run on another one'}
+        move_reason: {type: string, description: 'Why the checks last moved; present only with home'}
         drain:
           type: object
           description: The drain that applies to the instance
@@ -1486,7 +1489,14 @@ components:
         figures: {type: object, additionalProperties: {type: [number, 'null']}, description: 'Other metrics, such as queries per second and the number of members'}
         degraded:
           type: array
-          items: {type: object, additionalProperties: false, required: [what, why], properties: {what: {type: string}, why: {type: string}}}
+          items:
+            type: object
+            additionalProperties: false
+            required: [what, why]
+            properties:
+              what: {type: string}
+              why: {type: string}
+              code: {type: string, description: 'A stable identifier of some problems, such as checks_moved'}
         warnings: {type: array, items: {type: string}, description: 'Settings that are risky or have no effect'}
         upstreams: {type: array, items: {$ref: '#/components/schemas/Upstream'}}
     Upstream:

@@ -15,6 +15,8 @@ extension JSONWriter {
             json.endArray()
             json.since(health.since)
             if !health.node.isEmpty, !health.results.isEmpty { json.member("node", health.node) }
+            if let home = health.home { json.member("home", home) }
+            if let reason = health.moveReason { json.member("move_reason", reason) }
             guard let drain = health.drain else { return }
             json.name("drain")
             json.object { json in

@@ -12,6 +12,9 @@ package struct DNSNames: Sendable {
     let ofService: @Sendable (String, Namespace) -> [String]
     /// Returns whether this node omits an entry from DNS because of a failure that is not stored.
     let isWithheld: @Sendable (Entry) -> Bool
+    /// Returns the keys of the instances that failover holds in reserve in the service of an entry. O(instances of the
+    /// service) if that has failover.
+    let standbyKeys: @Sendable (Entry) -> Set<[UInt8]>
     /// Changes whenever any name may have changed. It takes no lock.
     private let version: @Sendable () -> UInt64
     /// Returns true only if each entry resolves under its service's name, or its namespace has no domain. Unless it may
@@ -26,6 +29,7 @@ package struct DNSNames: Sendable {
         ofEntry: @escaping @Sendable (Entry) -> [String],
         ofService: @escaping @Sendable (String, Namespace) -> [String],
         isWithheld: @escaping @Sendable (Entry) -> Bool = { _ in false },
+        standbyKeys: @escaping @Sendable (Entry) -> Set<[UInt8]> = { _ in [] },
         version: @escaping @Sendable () -> UInt64 = { 0 },
         areUsual: @escaping @Sendable ([Entry], _ mayWait: Bool) -> Bool = { _, _ in false }
     ) {
@@ -33,6 +37,7 @@ package struct DNSNames: Sendable {
         self.ofEntry = ofEntry
         self.ofService = ofService
         self.isWithheld = isWithheld
+        self.standbyKeys = standbyKeys
         self.version = version
         self.areUsual = areUsual
     }

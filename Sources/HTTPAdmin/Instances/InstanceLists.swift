@@ -97,10 +97,18 @@ struct InstanceLists: Sendable {
                 if let service { json.member("service_name", service) }
                 json.name("instances")
                 json.beginArray()
+                var standbys: (service: String, keys: Set<[UInt8]>)?
                 for (index, entry) in entries.enumerated() {
                     if Self.shouldYield(index) { await Task.yield() }
                     guard var view = InstanceView(entry, in: registry, names: names), isWanted(view) else { continue }
                     view.hasUsualNames = isUsual
+                    if fields.needsStandby, let names {
+                        // The entries are sorted by service.
+                        if standbys?.service.isExactly(view.service) != true {
+                            standbys = (view.service, names.standbyKeys(entry))
+                        }
+                        view.isStandby = standbys?.keys.contains(entry.key) == true
+                    }
                     tag.add(writingTo: &json) { view.write(fields, omitsEmptyHealth: true, into: &$0) }
                     try await meter.flush(json.count) { json.takeBytes() }
                 }

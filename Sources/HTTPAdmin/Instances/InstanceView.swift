@@ -20,6 +20,8 @@ struct InstanceView {
     private let names: DNSNames?
     /// Whether it is already known that the default fields need no DNS names. See `DNSNames.add(to:listing:)`.
     var hasUsualNames: Bool = false
+    /// Whether failover holds the instance in reserve. Set it if the fields `needsStandby`.
+    var isStandby: Bool = false
 
     /// Returns nil if the entry's value or key does not describe a service instance.
     init?(_ entry: Entry, in registry: Registry, names: DNSNames?) {
@@ -117,7 +119,7 @@ struct InstanceView {
         isWrittenByEtcd ? SkyDNSMessage.etcdOrigin : registration.instance?.origin ?? SkyDNSMessage.etcdOrigin
     }
 
-    /// Appends the `dns`, `dns_reason` and `dns_names` fields.
+    /// Appends the `dns`, `standby`, `dns_reason` and `dns_names` fields.
     private func writeDNS(_ fields: InstanceFields, into json: inout JSONWriter) {
         guard fields.wants(.dns) || fields.wants(.dnsReason) || fields.wants(.dnsNames) else { return }
         if fields.selected == nil, omitsDNSFields { return }
@@ -137,6 +139,7 @@ struct InstanceView {
         if fields.wants(.dns) {
             json.name("dns")
             json.bool(unresolvedReason == nil)
+            if isStandby { json.member("standby", json: .bool(true)) }
         }
         if fields.wants(.dns) || fields.wants(.dnsReason), let unresolvedReason {
             json.member("dns_reason", unresolvedReason)
@@ -172,9 +175,4 @@ struct InstanceView {
         if let lease { return CivilTime(unixMilliseconds: lease.renewedAt).rfc3339 }
         return isStatic ? GoText.zeroTime : nil
     }
-}
-
-extension Entry {
-    /// Whether the instance is `UP`, not drained, and has no critical check.
-    var isHealthy: Bool { (health?.state ?? .passing).isHealthy && instance?.isAnswering != false }
 }

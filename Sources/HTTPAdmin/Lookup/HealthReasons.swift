@@ -49,6 +49,10 @@ struct HealthReasons {
             let host = drain.host.map { " with its host \($0)" } ?? ""
             sentences.append("\(label) is drained\(host)\(Self.since(drain.since))\(Self.ending(drain.reason))")
         }
+        if let home = health.home {
+            let reason: String = health.moveReason.map { ", because \($0)" } ?? ""
+            sentences.append("The checks of \(label) moved from their home \(home) to \(health.node)\(reason).")
+        }
         return sentences
             + health.results.map { result in
                 let state = result.isPending ? "has not passed yet" : "is \(result.state.rawValue)"

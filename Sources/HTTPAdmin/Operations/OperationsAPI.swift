@@ -175,6 +175,7 @@ package struct OperationsAPI: Sendable {
                 json.beginObject()
                 json.member("what", degradation.what)
                 json.member("why", degradation.why)
+                if let code = degradation.code { json.member("code", code.rawValue) }
                 json.endObject()
             }
             json.endArray()

@@ -21,6 +21,8 @@ package struct InstanceHealth: Hashable, Sendable {
     package var node: String
     /// The node that received the registration, while another node runs the checks.
     package private(set) var home: String?
+    /// Why the checks last moved, while they are not on their `home`. Nil if an earlier release moved them.
+    package private(set) var moveReason: String?
     /// It stays until the checks pass again, even after it has ended, so that they get no second one.
     package var grace: GracePeriod?
     /// Proof that a client on the machine of `node` registered the checks, which lets them probe loopback addresses.
@@ -31,20 +33,24 @@ package struct InstanceHealth: Hashable, Sendable {
 
     package init(
         checks: [HealthCheck] = [], results: [CheckResult] = [], node: String = "", home: String? = nil,
-        localRegistrant: String? = nil, drain: Drain? = nil
+        moveReason: String? = nil, localRegistrant: String? = nil, drain: Drain? = nil
     ) {
         self.checks = checks
         self.results = results
         self.node = node
         self.home = home
+        self.moveReason = moveReason
         self.localRegistrant = localRegistrant
         self.drain = drain
     }
 
     /// Lets another node run the checks. Their home stays, unless `isHome` makes that node the new one.
-    package mutating func move(to other: String, isHome: Bool = false) {
+    ///
+    /// - Parameter reason: Nil retains the reason for the previous move.
+    package mutating func move(to other: String, isHome: Bool = false, because reason: String? = nil) {
         let origin = home ?? node
         (node, home) = (other, isHome || origin == other || origin.isEmpty ? nil : origin)
+        moveReason = home == nil ? nil : reason ?? moveReason
     }
 
     /// Whether any result is unhealthy, regardless of the drain.
@@ -94,6 +100,9 @@ extension Registration {
 extension Entry {
     /// The entry's health, or nil if it has no checks and is not drained.
     package var health: InstanceHealth? { rare?.health?.value ?? overlaidDrain.map { InstanceHealth(drain: $0) } }
+
+    /// Whether the instance is `UP`, not drained, and has no critical check.
+    package var isHealthy: Bool { health?.state.isHealthy != false && instance?.isAnswering != false }
 
     /// The status that the APIs show, which includes the effect of health.
     package var status: String { instance?.status ?? health?.effectiveStatus(ownerStatus: "UP") ?? "UP" }

@@ -48,7 +48,7 @@ extension InstanceHealth {
             return move(to: checks.isEmpty && results.isEmpty ? "" : localNode, isHome: true)
         }
         move(to: old.home ?? old.node, isHome: true)
-        move(to: old.node)
+        move(to: old.node, because: old.moveReason)
         grace = old.grace
     }
 

@@ -23,6 +23,7 @@ final class StoredHealth: Sendable {
         self.ownerStatus = ownerStatus
         var fields: [(String, JSONValue)] = [("status", .string(ownerStatus)), ("node", .string(value.node))]
         if let home = value.home { fields.append(("home", .string(home))) }
+        if let reason = value.moveReason { fields.append(("moved", .string(reason))) }
         if let grace = value.grace {
             fields.append(("grace", .object([("node", .string(grace.node)), ("until", .integer(Int(grace.endsAt)))])))
         }
@@ -52,6 +53,7 @@ final class StoredHealth: Sendable {
         var health = InstanceHealth(
             checks: checks, results: json.elements("results").compactMap(result),
             node: json.text("node"), home: json.member("home")?.stringValue,
+            moveReason: json.member("moved")?.stringValue,
             localRegistrant: json.member("registrant")?.stringValue, drain: json.member("drain").flatMap { Drain($0) })
         health.grace = json.member("grace").map {
             InstanceHealth.GracePeriod(node: $0.text("node"), endsAt: $0.member("until")?.int64Value ?? 0)

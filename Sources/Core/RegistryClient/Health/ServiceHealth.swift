@@ -46,6 +46,10 @@ public struct ServiceHealth: Hashable, Sendable {
     public let checks: [Check]
     /// The node that runs the checks.
     public let node: String?
+    /// The node that received the registration, while the checks have moved to another one.
+    public let home: String?
+    /// Why the checks last moved, if they are not on their ``home`` and the reason is known.
+    public let moveReason: String?
     /// The drain that applies to the instance. Its own drain takes precedence over its host's.
     public let drain: ServiceDrain?
 
@@ -56,6 +60,8 @@ public struct ServiceHealth: Hashable, Sendable {
         reason = json.text("reason")
         since = json.member("since")?.stringValue
         node = json.member("node")?.stringValue
+        home = json.member("home")?.stringValue
+        moveReason = json.member("move_reason")?.stringValue
         drain = json.member("drain").flatMap { ServiceDrain($0, of: instance) }
         checks = json.elements("checks").map { check in
             return Check(

@@ -53,6 +53,8 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     public var names: [String] { json.strings("dns_names") }
     /// The reason that the instance does not resolve in DNS, if the server reported one.
     public var dnsReason: String? { string("dns_reason") }
+    /// Whether failover omits the instance from the responses for its service's name, although it resolves.
+    public var isStandby: Bool { json.member("standby")?.boolValue == true }
 
     /// Compares the JSON documents.
     public static func == (one: Self, other: Self) -> Bool { one.json == other.json }

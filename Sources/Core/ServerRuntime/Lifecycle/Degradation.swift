@@ -2,9 +2,17 @@
 package struct Degradation: Sendable {
     package var what: String
     package var why: String
+    /// A stable identifier, for a problem that clients need to recognize.
+    package var code: Code?
 
-    package init(what: String, why: String) {
+    package enum Code: String, Sendable {
+        /// Health checks have moved away because this node cannot reach their instances.
+        case checksMoved = "checks_moved"
+    }
+
+    package init(what: String, why: String, code: Code? = nil) {
         self.what = what
         self.why = why
+        self.code = code
     }
 }

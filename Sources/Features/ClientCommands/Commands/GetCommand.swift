@@ -12,7 +12,8 @@ struct GetCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             If instances have health checks or are drained, a second table shows each check with its output, and each \
-            drain with its reason.
+            drain with its reason. Checks that have moved to another node are listed below it. IN DNS is 'standby' for \
+            an instance that failover does not use at the moment.
 
             Exits with status 1 if no instance matches.
             """,

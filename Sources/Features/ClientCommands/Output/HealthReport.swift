@@ -1,3 +1,4 @@
+import Basics
 import CommandSupport
 import RegistryClient
 
@@ -43,6 +44,13 @@ enum HealthReport {
                 .init(title: "ID", cut: .middle), .init(title: "CHECK", cut: .middle), .init(title: "STATE"),
                 .init(title: "SINCE", dropPriority: 1), .init(title: "OUTPUT", cut: .end),
             ], rows: rows)
+    }
+
+    /// Returns a line about an instance whose checks have moved away from their home, or nil if they have not.
+    static func move(of instance: ServiceInstance) -> String? {
+        guard let health = instance.health, let home = health.home, let node = health.node else { return nil }
+        let reason: String = health.moveReason.map { ", because \($0)" } ?? ""
+        return PlainText.oneLine("The checks of \(instance.id) moved from their home \(home) to \(node)\(reason).")
     }
 
     /// Returns a cell with an RFC 3339 time in UTC, without fractions of a second.

@@ -13,6 +13,8 @@ enum InstanceReport {
         format.print(table: table(sorted, of: service), json: .array(sorted.map(\.json)))
         guard format == .table, service != nil, let checks = HealthReport.checks(of: sorted) else { return }
         StandardStreams.print("\n" + checks.text(on: .standardOutput))
+        let moves: [String] = sorted.compactMap(HealthReport.move)
+        if !moves.isEmpty { StandardStreams.print("\n" + moves.joined(separator: "\n")) }
     }
 
     /// Returns the instance table. Lease and TTL are adjacent columns because users often confuse them.
@@ -44,7 +46,7 @@ enum InstanceReport {
     }
 
     private static func dnsCell(_ instance: ServiceInstance) -> TextTable.Cell {
-        guard let reason = instance.dnsReason else { return "yes" }
+        guard let reason = instance.dnsReason else { return instance.isStandby ? "standby" : "yes" }
         // The REASON column already explains an unhealthy instance.
         return .init(instance.health?.state.isHealthy == false ? "no" : "no: \(reason)", .suspect)
     }

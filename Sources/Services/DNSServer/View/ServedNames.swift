@@ -4,7 +4,7 @@ import Synchronization
 
 /// Reports the DNS names under which registrations are served, for display.
 package struct ServedNames: Sendable {
-    private let view: DNSView
+    let view: DNSView
 
     package init(_ view: DNSView) { self.view = view }
 

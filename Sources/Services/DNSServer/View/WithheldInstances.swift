@@ -30,7 +30,9 @@ package struct WithheldInstances {
     private var copies: [EntryKey: (stored: Entry, copy: Entry)] = [:]
 
     /// Returns the entry that the view has for an entry of the registry.
-    package func viewed(_ entry: Entry) -> Entry { copies[EntryKey(entry.namespace, entry.key)]?.copy ?? entry }
+    package func viewed(_ entry: Entry) -> Entry {
+        copies.isEmpty ? entry : copies[EntryKey(entry.namespace, entry.key)]?.copy ?? entry
+    }
 
     /// Replaces the set, and returns the changes that the view must apply.
     ///

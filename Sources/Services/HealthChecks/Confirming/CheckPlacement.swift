@@ -10,6 +10,8 @@ struct CheckPlacement {
         var results: [String: CheckResult] = [:]
         /// The node that the checks move to, which is this one if it is a standby.
         var movesTo: String?
+        /// Whether they move because their runner must not probe the address, and not because it gets no response.
+        var isBlocked: Bool = false
         /// Whether the node that runs the checks after this decision has passed each of them.
         var havePassed: Bool = false
         /// The checks that are stored as healthy, and whose latest probes got no response.
@@ -107,6 +109,7 @@ struct CheckPlacement {
                 (unconfirmed[key], decision.revisitAt) = (InstanceID(key.namespace, id), end)
             case .reachable(let witness):
                 (decision.movesTo, decision.havePassed, decision.suspects) = (witness, true, [])
+                decision.isBlocked = failed.contains { status[$0.id]?.history.failure == .blocked }
                 handedOver.insert(key)
             }
         }
@@ -183,7 +186,7 @@ struct CheckPlacement {
         let isUnprobed: Bool = causes.contains(.blocked)
         if havePassed(role == .home || isUnprobed ? \.rise : \.passesToTakeOver) {
             (decision.movesTo, decision.havePassed) = (view.localNode, true)
-            decision.results = status.mapValues(\.result)
+            (decision.results, decision.isBlocked) = (status.mapValues(\.result), isUnprobed)
         } else if role == .home, isUnprobed {
             decision.movesTo = view.localNode
         }

@@ -73,8 +73,9 @@ struct HealthPlanner: Sendable {
             let isolation: Isolation? =
                 mayBeContested ? view.isolation ?? (decision.lacksReplies ? .partial : nil) : nil
             health.grace = decision.havePassed ? nil : health.grace ?? gracePeriod(takingOver: health)
-            health.move(to: view.localNode, isHome: isHome(of: health))
-            if let node = decision.movesTo { health.move(to: node) }
+            let reason: String? = role == .takingOver ? moveReason(from: health.node, decision) : nil
+            health.move(to: view.localNode, isHome: isHome(of: health), because: reason)
+            if let node = decision.movesTo { health.move(to: node, because: reason) }
             health.results = health.checks.map { check in
                 var result: CheckResult = health.result(of: check) ?? .pending(check, since: now)
                 if var newer = decision.results[check.id] {
@@ -125,6 +126,20 @@ struct HealthPlanner: Sendable {
             health.checks.contains(where: { $0.isActive && health.result(of: $0)?.state.isHealthy == true })
         else { return nil }
         return InstanceHealth.GracePeriod(node: health.node, endsAt: end)
+    }
+
+    /// Returns why checks leave their runner, or nil if that only has a new name. It is stored, so it describes the past.
+    private func moveReason(from runner: String, _ decision: CheckPlacement.Decision) -> String? {
+        guard decision.movesTo == nil else {
+            return decision.isBlocked ? "\(runner) was not allowed to probe the address" : "\(runner) got no response"
+        }
+        return switch view.state(of: runner) {
+        case .failed: "\(runner) failed"
+        case .left: "\(runner) left the cluster"
+        case .alive: "\(runner) ran a release without health checks"
+        case .absent, .unknown: "\(runner) was not in the cluster"
+        case .formerSelf: nil
+        }
     }
 
     private func failure(of node: String) -> CheckResult {

@@ -144,11 +144,11 @@ package final class HealthService: Service, ServerPart {
 
     package var degradations: [Degradation] {
         let count = statistics.unreachableCount
-        let reasons = [
-            statistics.writeProblem.map { "cannot store results: \($0)" },
-            count == 0 ? nil : "cannot connect to instances that other nodes reach (\(count)); their checks have moved",
-        ]
-        return reasons.compactMap { $0.map { Degradation(what: "health checks", why: $0) } }
+        let moved: String = "cannot connect to instances that other nodes reach (\(count)); their checks have moved"
+        return [
+            statistics.writeProblem.map { Degradation(what: "health checks", why: "cannot store results: \($0)") },
+            count == 0 ? nil : Degradation(what: "health checks", why: moved, code: .checksMoved),
+        ].compactMap { $0 }
     }
 
     package func metrics() -> [MetricFamily] {
