@@ -41,6 +41,19 @@ groups:
             load in `regdns status`, and run `regdns lookup NAME --explain` for a failing name.
           runbook: docs/reference/alerts.md#regdnsservfail
 
+      - alert: RegdnsServiceDown
+        expr: min by (job, namespace, service) (regdns_registry_service_healthy_instances) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.service }} in the namespace {{ $labels.namespace }} has no healthy instance"
+          description: >-
+            The service has instances, but on at least one node each of them fails a check, is drained or is not `UP`.
+            Unless the service is failing open, its name has no records there. `regdns get SERVICE` and the service's
+            page in the dashboard show the cause for each instance. The alert covers the first 1000 services by name,
+            and ends when the last instance is removed.
+          runbook: docs/reference/alerts.md#regdnsservicedown
+
       - alert: RegdnsDataFailing
         expr: regdns_data_failing == 1
         for: 1m
@@ -217,8 +230,9 @@ groups:
         annotations:
           summary: regdns on {{ $labels.instance }} cannot connect to {{ $value }} instances that other nodes reach
           description: >-
-            The instances still resolve, because other nodes have taken over their checks. Check this node's routes,
-            MTU, firewall and `--check-targets`. The checks return when it gets responses again.
+            The instances still resolve, because other nodes have taken over their checks. The banner in this node's
+            dashboard links to them. Check the node's routes, MTU, firewall and `--check-targets`. The checks return
+            when it gets responses again.
           runbook: docs/reference/alerts.md#regdnsbackendsunreachable
 
       - alert: RegdnsRegistryNearlyFull

@@ -5,32 +5,18 @@ package import RegistryStore
 package enum RegistryMetrics {
     /// Returns a metric provider for a registry.
     package static func provider(_ registry: Registry) -> MetricProvider {
-        { families(registry.counts()) + [serviceInstances(registry), skippedValues(registry)] }
+        { families(registry.counts()) + [skippedValues(registry)] }
     }
 
-    /// The maximum number of services with their own series, which keeps scrapes small.
-    static let maxServiceSeries = 1000
-
-    private static func serviceInstances(_ registry: Registry) -> MetricFamily {
-        var samples: [MetricSample] = []
-        for namespace in registry.namespaces() where samples.count < maxServiceSeries {
-            let services = registry.serviceSizes(namespace: namespace, limit: maxServiceSeries - samples.count)
-            samples += services.map {
-                MetricSample($0.instances, labels: [("namespace", namespace.tenant), ("service", $0.name)])
-            }
-        }
-        return MetricFamily(
-            "regdns_registry_service_instances", .gauge,
-            help: "Instances per service, in any status. Limited to the first \(maxServiceSeries) services by name.",
-            samples: samples)
-    }
+    /// The maximum number of namespaces with their own series, which keeps scrapes small.
+    private static let maxNamespaceSeries: Int = 1000
 
     private static func skippedValues(_ registry: Registry) -> MetricFamily {
         MetricFamily(
             "regdns_registry_namespace_skipped_values", .gauge,
             help: "Stored values that do not resolve because they are not valid service records, by namespace. "
-                + "Limited to \(maxServiceSeries) namespaces.",
-            samples: registry.skippedCounts(limit: maxServiceSeries).map {
+                + "Limited to \(maxNamespaceSeries) namespaces.",
+            samples: registry.skippedCounts(limit: maxNamespaceSeries).map {
                 MetricSample($0.count, labels: [("namespace", $0.namespace.tenant)])
             })
     }

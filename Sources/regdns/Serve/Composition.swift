@@ -164,6 +164,8 @@ struct Composition: Sendable {
         let queryRate = QueryRate(dns)
         server.add(guards)
         server.add(queryRate)
+        let served = ServedNames(dns.view)
+        server.add(ServiceMetrics(server.registry) { served.routing(of: $0)?.count(where: \.isReturned) })
         server.add(ListenerTLSPart(plan.http, context: context))
         server.add(health, .writers)
         return SharedServices(dns: dns, writer: writer, health: health, guards: guards, queryRate: queryRate)

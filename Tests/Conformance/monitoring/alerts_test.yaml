@@ -312,6 +312,26 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsInstancesCritical", alertstate="firing", job="regdns", severity="warning"}', value: 1}
 
+  - name: a service has no healthy instance
+    interval: 1m
+    input_series:
+      # Two nodes report one outage.
+      - {series: 'regdns_registry_service_healthy_instances{job="regdns", instance="a", namespace="default", service="web"}', values: 2x4 0x10}
+      - {series: 'regdns_registry_service_healthy_instances{job="regdns", instance="b", namespace="default", service="web"}', values: 2x4 0x10}
+      # Only a node that is cut off sees none.
+      - {series: 'regdns_registry_service_healthy_instances{job="split", instance="a", namespace="default", service="web"}', values: 2x15}
+      - {series: 'regdns_registry_service_healthy_instances{job="split", instance="b", namespace="default", service="web"}', values: 2x4 0x10}
+      # A restart is too short, and a service that is removed has no series.
+      - {series: 'regdns_registry_service_healthy_instances{job="restart", instance="a", namespace="default", service="web"}', values: 1x4 0 0 1x8}
+      - {series: 'regdns_registry_service_healthy_instances{job="removed", instance="a", namespace="default", service="web"}', values: 1x4 0 stale}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 6m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsServiceDown", alertstate="firing", job="regdns", namespace="default", service="web", severity="critical"}', value: 1}
+          - {labels: 'ALERTS{alertname="RegdnsServiceDown", alertstate="firing", job="split", namespace="default", service="web", severity="critical"}', value: 1}
+
   - name: one node cannot reach backends
     interval: 1m
     input_series:
