@@ -374,8 +374,8 @@ let testTargets: [Target] = [
     tests(
         "DashboardTests",
         [
-            "APISupport", "DNSWire", "Dashboard", "EurekaAPI", "FeatureAPI", "HTTPAdmin", "HTTPServer", "HealthChecks",
-            "JSON", "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Logging",
+            "APISupport", "Basics", "DNSServer", "DNSWire", "Dashboard", "EurekaAPI", "FeatureAPI", "HTTPAdmin",
+            "HTTPServer", "HealthChecks", "JSON", "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Logging",
         ]),
     tests(
         "EtcdAPITests",

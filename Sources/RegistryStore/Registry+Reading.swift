@@ -94,12 +94,12 @@ extension Registry {
     /// All namespaces of all tenants that have entries, in byte order.
     package func namespaces() -> [Namespace] { locked { Array($0.core.namespaces.keys) }.sorted() }
 
-    /// Returns up to `limit` recent changes in one namespace (or in all, if nil), newest first. Searches only the last
-    /// `reach` changes.
-    package func latestChanges(
-        in namespace: Namespace?, limit: Int, reach: Int = 4_096
-    ) -> [(revision: Int64, change: Change)] {
-        var found: [(revision: Int64, change: Change)] = []
+    /// Returns the first `limit` values that `select` yields for the recent changes, newest first. Searches only the
+    /// last `reach` changes, and calls `select` without the lock.
+    package func latestChanges<Value>(
+        limit: Int, reach: Int = 4_096, _ select: (_ revision: Int64, Change) -> Value?
+    ) -> [Value] {
+        var found: [Value] = []
         var end = Int.max
         for _ in stride(from: 0, to: reach, by: StoreCore.shortRead) where found.count < limit {
             let part = locked { state -> [(revision: Int64, change: Change)] in
@@ -111,9 +111,11 @@ extension Registry {
                 return state.core.feed.changes(from: start, max: end - start)
             }
             guard !part.isEmpty else { break }
-            found += part.reversed().filter { namespace == nil || $0.change.namespace == namespace }
+            for (revision, change) in part.reversed() where found.count < limit {
+                if let value = select(revision, change) { found.append(value) }
+            }
         }
-        return Array(found.prefix(limit))
+        return found
     }
 
     /// Returns an entry's value: the raw bytes as written, or else its registration encoded as SkyDNS JSON.

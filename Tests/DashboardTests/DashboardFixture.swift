@@ -1,4 +1,5 @@
 import APISupport
+import DNSServer
 import DNSWire
 import Dashboard
 import EurekaAPI
@@ -17,10 +18,16 @@ struct DashboardFixture {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
+    let times: RevisionTimes
 
     /// - Parameter hasTenants: Whether tokens are required. A tenant's token is its name, and the operator's is
     ///   `operator`.
-    init(hasTenants: Bool = false, providers: StatusProviders = .init(), maxIndexBytes: Int = .max) throws {
+    /// - Parameter routing: What DNS does with the instances of these IDs. It returns any other that is healthy.
+    init(
+        hasTenants: Bool = false, providers: StatusProviders = .init(), maxIndexBytes: Int = .max,
+        routing: [String: InstanceRouting] = [:]
+    ) throws {
+        times = RevisionTimes(clock: clock.registryClock)
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             clock: clock.registryClock)
@@ -41,7 +48,9 @@ struct DashboardFixture {
         DashboardAPI(
             registry: registry, api: InternalDispatcher(routes), statusEditors: [eureka],
             dialect: DashboardDialect(requiresTokens: hasTenants),
-            serviceNames: { name, _ in ["\(name).skydns.local"] }, maxIndexBytes: maxIndexBytes
+            serviceNames: { name, _ in ["\(name).skydns.local"] },
+            routing: { $0.map { routing[$0.identity?.id ?? ""] ?? ($0.isAnswered ? .returned : .omitted) } },
+            times: times, maxIndexBytes: maxIndexBytes
         ).addRoutes(to: &routes)
         router = Router(
             routes: routes, dialect: Amalgam8Dialect(clock: clock.registryClock),
@@ -58,6 +67,13 @@ struct DashboardFixture {
         var text: String { String(decoding: bytes, as: UTF8.self) }
         /// The keys of the table's rows, in order.
         var rows: [String] { text.matches(of: /<tr data-key="([^"]*)"/).map { String($0.output.1) } }
+        /// The text of each row, with one space between its elements.
+        var rowTexts: [String] {
+            text.matches(of: /(?s)<tr data-key=.*?<\/tr>/).map {
+                $0.output.replacing(/<[^>]*>/, with: " ").split(separator: " ").joined(separator: " ")
+                    .replacing(" : ", with: ": ")
+            }
+        }
     }
 
     /// Sends a GET request as a browser that already has the CSRF cookie.
@@ -84,6 +100,28 @@ struct DashboardFixture {
         }
         let answer = await router.respond(to: HTTPCall(method: method, target: target, headers: headers, body: body))
         return Page(status: answer.status, headers: answer.headers, bytes: answer.bytes)
+    }
+
+    /// Sends a request to the HTTP API from this machine, which must succeed.
+    func call(_ method: RequestMethod, _ target: String, _ body: String = "{}", token: String? = nil) async throws {
+        var headers: HTTPFields = [.contentType: "application/json"]
+        if let token { headers[.authorization] = "Bearer \(token)" }
+        let call = HTTPCall(
+            method: method, target: target, headers: headers, body: Array(body.utf8),
+            origin: HTTPCall.Origin(peer: "127.0.0.1"))
+        let response = await router.respond(to: call)
+        try #require(response.status.code < 300, "\(String(decoding: response.bytes, as: UTF8.self))")
+    }
+
+    /// Changes an instance's health as the node that runs its checks does.
+    func amend(_ id: String, _ change: (inout InstanceHealth) -> Void) throws {
+        let entry = try #require(registry.entry(namespace: .default, id: id))
+        var health = entry.health ?? InstanceHealth()
+        change(&health)
+        let value = PutValue.registration(try #require(entry.registration).withHealth(health))
+        _ = try registry.apply([
+            .amend(namespace: .default, key: entry.key, value: value, modRevision: entry.modRevision)
+        ])
     }
 
     /// Registers an instance through the HTTP API and returns its ID.

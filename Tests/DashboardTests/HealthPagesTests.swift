@@ -9,14 +9,6 @@ struct HealthPagesTests {
 
     init() throws { fixture = try DashboardFixture() }
 
-    private func call(_ method: RequestMethod, _ target: String, _ body: String = "{}") async throws {
-        let call = HTTPCall(
-            method: method, target: target, headers: [.contentType: "application/json"], body: Array(body.utf8),
-            origin: HTTPCall.Origin(peer: "127.0.0.1"))
-        let response = await fixture.router.respond(to: call)
-        try #require(response.status.code < 300, "\(String(decoding: response.bytes, as: UTF8.self))")
-    }
-
     private func entry(_ id: String) throws -> Entry {
         try #require(fixture.registry.entry(namespace: .default, id: id))
     }
@@ -26,19 +18,21 @@ struct HealthPagesTests {
         try await fixture.register("web", "10.0.0.1:80", #","instance_id":"i1","checks":[{"type":"ttl","ttl":"9s"}]"#)
         try await fixture.register("web", "10.0.0.2:80", #","instance_id":"i2""#)
         try await fixture.register("web", "10.0.0.3:80")
-        try await call(.put, "/api/v1/instances/i1/checks/ttl")
-        try await call(.put, "/api/v1/instances/i1/checks/ttl", #"{"state":"critical","output":"<b>disk"}"#)
-        try await call(.put, "/api/v1/instances/i2/drain", #"{"reason":"<b>upgrade"}"#)
-        try await call(.put, "/api/v1/policies/web", #"{"weighted":true,"max_answers":2}"#)
-        let critical = #"<span class="status bad">critical</span>"#
-        let maintenance = #"<span class="status maintenance">maintenance</span>"#
-        let reason = "check ttl is critical: &lt;b&gt;disk"
+        try await fixture.call(.put, "/api/v1/instances/i1/checks/ttl")
+        try await fixture.call(.put, "/api/v1/instances/i1/checks/ttl", #"{"state":"critical","output":"<b>disk"}"#)
+        try await fixture.call(.put, "/api/v1/instances/i2/drain", #"{"reason":"<b>upgrade"}"#)
+        try await fixture.call(.put, "/api/v1/policies/web", #"{"weighted":true,"max_answers":2}"#)
+        let failed = #"<span class="status bad">Check failed</span>"#
+        let drained = #"<span class="status maintenance">Drained</span>"#
+        let (output, reason) = ("&lt;b&gt;disk", "&lt;b&gt;upgrade")
         let pages: [(target: String, parts: [String])] = [
-            ("/ui/", ["1 unhealthy, 1 in maintenance", reason]),
-            ("/ui/service?name=web", [critical, maintenance, reason, "order by weight, at most 2 answers"]),
-            ("/ui/instance?id=i1", [critical, "<code>&lt;b&gt;disk</code>", "ttl 9s", "Drain…"]),
-            ("/ui/instance?id=i2", [maintenance, "&lt;b&gt;upgrade", "Undrain…", "Set to OUT_OF_SERVICE"]),
-            ("/ui/changes", [critical, maintenance]),
+            ("/ui/", ["1 unhealthy, 1 in maintenance", output]),
+            ("/ui/service?name=web", [failed, drained, output, reason, "order by weight, at most 2 answers"]),
+            ("/ui/instances", [failed, drained, output, reason]),
+            ("/ui/instance?id=i1", [failed, "<code>&lt;b&gt;disk</code>", "ttl 9s", "Drain…"]),
+            ("/ui/instance?id=i2", [drained, reason, "Undrain…", "Set to OUT_OF_SERVICE"]),
+            ("/ui/changes", ["check failed</span>: " + output, "drained</span>: " + reason]),
+            ("/ui/hosts", [output, reason]), ("/ui/drains", [reason]), ("/ui/undrain?instance=i2", [reason]),
         ]
         for (target, parts) in pages {
             let text = await fixture.load(target).text
@@ -58,7 +52,7 @@ struct HealthPagesTests {
         _ = await fixture.send("/ui/change", ["form": "mark", "id": id, "to": "drain", "reason": "upgrade"])
         #expect(try entry(id).health?.reason == "upgrade")
         #expect(await fixture.load("/ui/service?name=web&status=not-up").rows == [id])
-        try await call(.put, "/api/v1/hosts/10.0.0.1/drain")
+        try await fixture.call(.put, "/api/v1/hosts/10.0.0.1/drain")
         _ = await fixture.send("/ui/change", ["form": "mark", "id": id, "to": "undrain"])
         #expect(await fixture.load("/ui/instance?id=\(id)").text.contains("Undrain host…"))
         _ = await fixture.send("/ui/change", ["form": "mark", "id": id, "to": "undrain-host"])
@@ -71,8 +65,8 @@ struct HealthPagesTests {
             {"service_name":"web","instance_id":"i1","endpoint":{"type":"tcp","value":"127.0.0.1:80"},
             "checks":[{"type":"http","path":"/healthz","headers":{"Authorization":"secret"}}]}
             """#
-        try await call(.post, "/api/v1/instances", body)
-        try await call(.put, "/api/v1/instances/i1/drain")
+        try await fixture.call(.post, "/api/v1/instances", body)
+        try await fixture.call(.put, "/api/v1/instances/i1/drain")
         let before = try entry("i1")
         #expect(await fixture.send("/ui/change", ["form": "mark", "id": "i1", "to": "STARTING"]).status == .seeOther)
         let after = try entry("i1")

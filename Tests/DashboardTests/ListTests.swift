@@ -28,8 +28,8 @@ struct ListTests {
     }
 
     @Test(
-        "Instances sort by ID in any case, by endpoint numerically, and unhealthy first by status",
-        arguments: [("", "a B c"), ("order=desc", "c B a"), ("sort=endpoint", "c a B"), ("sort=status", "B a c")])
+        "Instances sort unhealthy first, or by ID in any case, or by endpoint numerically",
+        arguments: [("", "B a c"), ("sort=id", "a B c"), ("sort=id&order=desc", "c B a"), ("sort=endpoint", "c a B")])
     func instanceOrder(query: String, expected: String) async throws {
         let fixture = try DashboardFixture()
         try await fixture.register("web", "10.0.0.9:443", #","instance_id":"a""#)

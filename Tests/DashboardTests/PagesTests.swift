@@ -84,10 +84,13 @@ struct PagesTests {
             times.note(revision)
             clock.advance(milliseconds: 1_000)
         }
-        let cases: [(revision: Int64, seconds: Int64)] = [(1, 0), (5, 0), (6, 2), (9, 2), (10, 3)]
-        for (revision, seconds) in cases { #expect(times.time(of: revision) == start + seconds * 1_000) }
+        let cases: [(revision: Int64, time: RevisionTimes.Time)] = [
+            (1, .before(start)), (5, .before(start)), (6, .at(start + 2_000)), (9, .at(start + 2_000)),
+            (10, .at(start + 3_000)),
+        ]
+        for (revision, time) in cases { #expect(times.time(of: revision) == time) }
         times.note(3)
-        #expect(times.time(of: 2) == start + 3_000)
+        #expect(times.time(of: 2) == .before(start + 3_000))
     }
 
     @Test("Server problems appear on every page")
@@ -102,6 +105,20 @@ struct PagesTests {
         }
     }
 
+    @Test("The Cluster page summarizes a standalone node, and lists the facts that it does not know")
+    func cluster() async throws {
+        var providers = StatusProviders()
+        providers.statusFields = {
+            [("store", "memory"), ("data_dir", "/data"), ("data", "cannot be written: full"), ("new_fact", "42")]
+        }
+        let text = await (try DashboardFixture(providers: providers)).load("/ui/cluster").text
+        for part in [
+            ">Ready<", ">standalone<", ">Failing<", "/data cannot be written: full", "<dt>new fact</dt><dd>42",
+        ] {
+            #expect(text.contains(part), "\(part)")
+        }
+    }
+
     @Test("User input is escaped in every field on every page")
     func text() async throws {
         let evil = "<script>alert(1)</script>\\\"'><img src=x onerror=alert(1)>"
@@ -113,7 +130,8 @@ struct PagesTests {
         let encodedID = URLText.encodePathSegment(id)
         let showing = [
             "/ui/", "/ui/?q=\(encodedID)&status=\(encodedID)&tag=\(encodedID)&source=\(encodedID)&ns=\(encodedID)",
-            "/ui/changes",
+            "/ui/changes", "/ui/instances", "/ui/hosts?q=\(name)", "/ui/host?address=\(name)", "/ui/drains?q=\(name)",
+            "/ui/drain?host=\(name)",
             "/ui/service?name=\(name)", "/ui/instance?id=\(encodedID)", "/ui/instance?id=\(encodedID)x",
             "/ui/change?id=\(encodedID)&to=gone", "/ui/register?service=\(name)",
             "/ui/resolve?name=\(name)&type=\(encodedID)",

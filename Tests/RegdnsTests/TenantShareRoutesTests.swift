@@ -63,6 +63,7 @@ struct TenantShareRoutesTests {
                 checked, Request(.post, "/ui/register", "form=mark&service=s#&type=tcp&endpoint=10.9.9.9:80")
             ),
             "POST /ui/change": (checked, Request(.post, "/ui/change", "form=mark&id=i#&to=drain&reason=PAD")),
+            "POST /ui/drain": (checked, Request(.post, "/ui/drain", "form=mark&host=10.0.0.#&reason=PAD")),
             "* /v2/{path...}": (checked, Request(.put, "/v2/keys/d#/e/f/g", "dir=true")),
             "POST /apps/{app}": (eureka(""), eureka(#""status":"DOWN","metadata":{"a":"PADPADPAD"},"#)),
             "PUT /apps/{app}/{id}/status": (eureka(""), Request(.put, "/eureka/apps/web/i#/status?value=DOWN")),
@@ -100,7 +101,7 @@ struct TenantShareRoutesTests {
         "PUT /api/v1/instances/{id}/heartbeat", "POST /api/v1/heartbeats", "PUT /apps/{app}/{id}",
         "PUT /v1/agent/service/deregister/{id...}", "PUT /v1/agent/check/deregister/{id...}",
         "PUT /v1/catalog/deregister", "PUT /v1/session/renew/{id...}", "PUT /v1/session/destroy/{id...}",
-        "PUT /v1/coordinate/update", "* /v2", "* /version", "* /health", "POST /api/v1/restore",
+        "PUT /v1/coordinate/update", "* /v2", "* /version", "* /health", "POST /api/v1/restore", "POST /ui/undrain",
     ]
 
     private struct Fixture: Sendable {

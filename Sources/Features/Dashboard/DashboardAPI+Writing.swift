@@ -5,7 +5,7 @@ import RegistryStore
 
 /// The handlers for forms that register, change, drain and deregister instances.
 extension DashboardAPI {
-    private func requireWriteAccess(_ pageRequest: PageRequest) throws(APIError) {
+    func requireWriteAccess(_ pageRequest: PageRequest) throws(APIError) {
         try ScopedAccess.require { access throws(RegistryError) in try access.checkIsWritable() }
         guard !pageRequest.mayWrite else { return }
         throw APIError(
@@ -18,7 +18,9 @@ extension DashboardAPI {
         let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self)
         return await page(pageRequest, id, .services).render { html in
             if let instance {
-                InstancePage(pageRequest: pageRequest, instance: instance).write(into: &html)
+                let hostDrain: Drain? = drain(of: .host(instance.entry.host ?? .none), in: pageRequest.namespace)
+                InstancePage(pageRequest: pageRequest, instance: instance, isHostDrained: hostDrain != nil)
+                    .write(into: &html)
             } else {
                 InstanceNotFoundPage(id: id).write(into: &html)
             }
@@ -99,10 +101,11 @@ extension DashboardAPI {
             try await instance.change(to: status, api)
             done = "changed"
         case .drain:
-            try await instance.drain(reason: form["reason"], api)
+            try await api.drain(.instance(id: instance.id), reason: form["reason"], in: pageRequest.namespace)
             done = "drained"
         case .undrain, .undrainHost:
-            try await instance.undrain(host: instance.entry.health?.drain?.host, api)
+            let host: ServiceHost? = instance.entry.health?.drain?.host.map(ServiceHost.init(text:))
+            try await api.undrain(host.map { .host($0) } ?? .instance(id: instance.id), in: pageRequest.namespace)
             done = "undrained"
         }
         return .redirect(to: Link(.instance, ["id": instance.id, "done": done]).text)

@@ -1,4 +1,5 @@
 package import APISupport
+package import DNSServer
 package import FeatureAPI
 package import HTTPServer
 import JSON
@@ -16,15 +17,16 @@ package struct DashboardAPI: Sendable {
 
     /// The pages that are open to scoped tokens (see `Operation.ScopedTokens`).
     private static let scopedPages: Set<Link.Destination> = [
-        .services, .service, .instance, .keys, .key, .records, .changes, .resolve, .cluster, .sources, .events,
-        .register, .change,
+        .services, .service, .instance, .instances, .hosts, .host, .drains, .keys, .key, .records, .changes, .resolve,
+        .cluster, .sources, .events, .register, .change,
     ]
 
     let registry: Registry
     let api: InternalDispatcher
     let statusEditors: [any InstanceStatusEditor]
     private let dialect: DashboardDialect
-    private let serviceNames: @Sendable (String, Namespace) -> [String]
+    let serviceNames: @Sendable (String, Namespace) -> [String]
+    let routingSource: ServiceRouting.Source
     private let times: RevisionTimes
     private let serviceIndex: LazyIndex<ServiceIndex>
     /// Exports the metrics of `serviceIndex`.
@@ -36,6 +38,7 @@ package struct DashboardAPI: Sendable {
     ///   - api: Calls the HTTP API in process.
     ///   - statusEditors: The compatible APIs whose instances can have their status changed.
     ///   - serviceNames: Returns the DNS names that resolve to all instances of a service.
+    ///   - routing: Returns which of a service's instances DNS returns, or nil if their namespace has no domain.
     ///   - times: Maps revisions to times.
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
@@ -44,6 +47,7 @@ package struct DashboardAPI: Sendable {
         registry: Registry, api: InternalDispatcher, statusEditors: [any InstanceStatusEditor],
         dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
+        routing: @escaping @Sendable ([Entry]) -> [InstanceRouting]? = { _ in nil },
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [QueryRate.Traffic] = { [] },
         externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil },
         maxIndexBytes: Int = .max
@@ -53,6 +57,7 @@ package struct DashboardAPI: Sendable {
         self.statusEditors = statusEditors
         self.dialect = dialect
         self.serviceNames = serviceNames
+        routingSource = routing
         self.times = times
         indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_dashboard_", of: "dashboard")
         serviceIndex = LazyIndex(ServiceIndex(registry), of: registry, in: indexMemory)
@@ -61,6 +66,11 @@ package struct DashboardAPI: Sendable {
     }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
+        addOpenRoutes(to: &routes)
+        addPages(to: &routes)
+    }
+
+    private func addOpenRoutes(to routes: inout RouteTable<Operation>) {
         func open(
             _ method: RequestMethod, _ pattern: String, _ name: String,
             _ handler: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse
@@ -88,7 +98,9 @@ package struct DashboardAPI: Sendable {
             _ = try PostedForm(invocation.call)
             return SignIn.signOut(for: invocation.call)
         }
+    }
 
+    private func addPages(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ destination: Link.Destination,
             _ handle: @escaping @Sendable (PageRequest) async throws(APIError) -> HTTPResponse
@@ -108,6 +120,14 @@ package struct DashboardAPI: Sendable {
         add(.get, .services) { pageRequest throws(APIError) in try await services(pageRequest) }
         add(.get, .service) { pageRequest throws(APIError) in try await service(pageRequest) }
         add(.get, .instance) { pageRequest throws(APIError) in try await instance(pageRequest) }
+        add(.get, .instances) { pageRequest throws(APIError) in try await instances(pageRequest) }
+        add(.get, .hosts) { pageRequest in await hosts(pageRequest) }
+        add(.get, .host) { pageRequest throws(APIError) in try await host(pageRequest) }
+        add(.get, .drains) { pageRequest in await drains(pageRequest) }
+        add(.get, .drain) { pageRequest throws(APIError) in try await drainConfirmation(pageRequest) }
+        add(.post, .drain) { pageRequest throws(APIError) in try await drainHost(pageRequest) }
+        add(.get, .undrain) { pageRequest throws(APIError) in try await undrainConfirmation(pageRequest) }
+        add(.post, .undrain) { pageRequest throws(APIError) in try await undrain(pageRequest) }
         add(.get, .keys) { pageRequest in await keys(pageRequest) }
         add(.get, .key) { pageRequest throws(APIError) in try await key(pageRequest) }
         add(.get, .records) { pageRequest in await records(pageRequest) }
@@ -151,7 +171,8 @@ package struct DashboardAPI: Sendable {
     func namespaceSuggestions(_ pageRequest: PageRequest) -> [String] {
         guard pageRequest.visibility == .all else { return [] }
         let tenants = Set(
-            registry.namespaces().filter { [.registrations, .consul, .records].contains($0.kind) }.map(\.tenant))
+            registry.namespaces().filter { [.registrations, .consul, .records, .health].contains($0.kind) }
+                .map(\.tenant))
         return Array(tenants.sortedIgnoringCase().prefix(FilterChoices.limit))
     }
 
@@ -172,31 +193,12 @@ package struct DashboardAPI: Sendable {
         return await page(pageRequest, "Services", .services).render { content.write(into: &$0) }
     }
 
-    private func service(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        let name = pageRequest.untrimmed("name")
-        let filter = ListFilter(pageRequest)
-        let order = ListOrder(pageRequest, default: .id, or: [.endpoint, .status, .source])
-        let list = await InstanceList(registry, pageRequest.namespace, service: name, filter)
-        let part = ListPage(list.matching.count, page: pageRequest.page)
-        var instances: [InstanceViewModel] = []
-        for id in list.ids(part, order) {
-            if let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self) {
-                instances.append(instance)
-            }
-        }
-        let policy = registry.entry(namespace: pageRequest.namespace.with(.policies), key: RoutingPolicy.key(of: name))
-        let content = ServicePage(
-            pageRequest: pageRequest, service: name, filter: filter, order: order,
-            names: serviceNames(name, pageRequest.namespace), policy: policy.flatMap { RoutingPolicy($0) },
-            list: list, part: part, instances: instances)
-        return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
-    }
-
     private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {
         let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
+        let changes: [ChangeViewModel] = ChangeViewModel.latest(
+            registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows, matching: ListFilter(pageRequest))
         let content = ChangesPage(
-            pageRequest: pageRequest,
-            changes: ChangeViewModel.latest(registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows))
+            pageRequest: pageRequest, changes: changes, namespaces: namespaceSuggestions(pageRequest))
         return await page(pageRequest, "Changes", .changes).render { content.write(into: &$0) }
     }
 
@@ -219,15 +221,10 @@ package struct DashboardAPI: Sendable {
 
     private func cluster(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         try requireServerAccess(pageRequest)
-        var members: [JSONValue]?
-        var problem = ""
-        do throws(APIError) {
-            members = try await api.document("/api/v1/cluster/members").elements("members")
-        } catch {
-            problem = error.message
-        }
+        let members: [JSONValue]? = try? await api.document("/api/v1/cluster/members").elements("members")
+        let peers: [JSONValue]? = try? await api.document("/api/v1/cluster/sync").elements("peers")
         let page = await page(pageRequest, "Cluster", .cluster)
-        let content = ClusterPage(members: members, problem: problem, status: page.server.status)
+        let content = ClusterPage(members: members, peers: peers ?? [], status: page.server.status ?? .null)
         return page.render { content.write(into: &$0) }
     }
 

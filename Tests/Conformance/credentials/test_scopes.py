@@ -339,6 +339,8 @@ class Writes(ScopeTest):
             (DB, "POST", "/ui/change", "form=f&id=db1&to=drain", FORM),
             (DB, "POST", "/ui/register", "form=f&service=db&endpoint=10.6.6.6:80&type=tcp&status=UP", FORM),
             (KEY, "GET", "/ui/key?key=/db/password"),
+            (UNSCOPED, "POST", "/ui/drain", "form=f&host=10.0.0.1", FORM),
+            (UNSCOPED, "POST", "/ui/undrain", "form=f&host=10.0.0.1", FORM),
         ])  # fmt: skip
 
     def test_a_read_only_token(self):
@@ -436,7 +438,8 @@ class Reads(ScopeTest):
             "/api/v1/instances?status=ALL", "/api/v1/instances/db1", "/api/v1/services/db", "/v1/agent/checks",
             "/v1/health/service/db?cached", "/v1/health/state/any?index=1", "/v1/health/node/n1", "/eureka/apps",
             "/eureka/apps/DB", f"/v2/keys{SKY}/db/db1", "/v2/keys/skydns?recursive=true", "/ui/instance?id=db1",
-            f"/ui/key?key={SKY}/db/db1&download=1", "/api/v1/export", "/api/v1/backup",
+            f"/ui/key?key={SKY}/db/db1&download=1", "/api/v1/export", "/api/v1/backup", "/ui/instances",
+            "/ui/changes",
         ]  # fmt: skip
         for path in paths:
             with self.subTest(path=path):

@@ -5,11 +5,13 @@
 """
 import argparse
 import http.cookiejar
+import http.server
 import json
 import os
 import re
 import signal
 import subprocess
+import threading
 import time
 import traceback
 import urllib.parse
@@ -79,6 +81,8 @@ def a_killed_member_changes_its_state(world):
     assert page.run(row("n1") + ".textContent").find("this node") > 0
     world.others.pop().stop(signal.SIGKILL)
     assert page.wait("!%s.textContent.includes('alive')" % row("n3"), 20), "it stays alive"
+    assert page.wait(shows("document.querySelector('.tiles')", "2 of 3 n3 is"))
+    assert page.run("document.querySelector('tbody tr').dataset.key") == "n3"
 
 
 @case
@@ -162,7 +166,7 @@ def a_lost_connection_is_told_and_mended(world):
 def many_instances_come_in_parts(world):
     for number in range(130):
         world.server.register("many", "10.2.%d.1:80" % number, instance_id="m%03d" % number)
-    page = world.page("/ui/service?name=many&page=2")
+    page = world.page("/ui/service?name=many&sort=id&page=2")
     assert page.run("document.querySelectorAll('tbody tr').length") == 30
     assert "of 130" in page.run("document.querySelector('.pages').textContent")
     # One change touches one row.
@@ -235,6 +239,91 @@ def forms_work_by_script_and_keyboard(world):
     assert "no registered instances" in page.run("document.querySelector('main').textContent")
 
 
+def follow(page, text, within="document"):
+    """Opens the link, or presses the button, with this text by keyboard."""
+    loads = page.loads
+    page.run("[...%s.querySelectorAll('a, button')].find((one) => one.textContent === %s).focus()"
+             % (within, json.dumps(text)))
+    page.press("Enter", text="\r")
+    page.await_load(loads)
+
+
+def shows(element, text):
+    return "%s?.innerText.replace(/\\s+/g, ' ').includes(%s)" % (element, json.dumps(text))
+
+
+class Backend(http.server.BaseHTTPRequestHandler):
+    failing = set()
+
+    def do_GET(self):
+        is_failing = self.server.server_address[0] in self.failing
+        self.send_response(503 if is_failing else 200)
+        self.end_headers()
+        self.wfile.write(b"<b>disk</b> full" if is_failing else b"ok")
+
+    def log_message(self, *_):
+        pass
+
+
+@case
+def an_operator_follows_an_incident(world):
+    """A check fails, and the operator finds the cause, drains the host, and undrains it after the repair."""
+    server, main = world.server, "document.querySelector('main')"
+    backends = [http.server.ThreadingHTTPServer((host, 0), Backend) for host in ("127.0.0.21", "127.0.0.22")]
+    for number, backend in enumerate(backends, 1):
+        threading.Thread(target=backend.serve_forever, daemon=True).start()
+        server.register("shop", "%s:%d" % backend.server_address, instance_id="shop-%d" % number,
+                        checks=[{"type": "http", "path": "/healthz", "interval": "500ms", "timeout": "10s"}])
+    server.register("basket", "127.0.0.22:1", instance_id="basket-1")
+
+    def resolves(service, *addresses):
+        command = ["dig", "@127.0.0.1", "-p", server.places["dns"].rsplit(":", 1)[1], "+short", service + ".skydns.local"]
+        return eventually(lambda: sorted(subprocess.check_output(command, text=True, timeout=20).split())
+                          == list(addresses))
+
+    resolves("shop", "127.0.0.21", "127.0.0.22")
+    page = world.page("/ui/", width=1280)
+    Backend.failing.add("127.0.0.22")
+    assert page.wait(shows(row("default/shop"), "1 unhealthy 503 Service Unavailable")), "the list has no cause"
+    follow(page, "shop", row("default/shop"))
+    assert page.run(shows(main, "DNS returns 1 of 2 instances")) and page.run(shows(row("shop-1"), "In DNS"))
+    assert page.run(shows(row("shop-2"), "Check failed 503 Service Unavailable <b>disk</b> full HTTP GET"))
+
+    follow(page, "%s:%d" % backends[1].server_address)
+    follow(page, "Drain host…")
+    assert page.run(shows(main, "basket will have no healthy instance"))
+    resolves("basket", "127.0.0.22")
+    page.run("document.querySelector('input[name=reason]').focus()")
+    page.write("new disk")
+    follow(page, "Drain")
+    assert page.run(shows(row("basket-1"), "Drained new disk"))
+    resolves("basket")
+
+    Backend.failing.clear()
+    assert page.wait("!" + shows(row("shop-2"), "503")), "the drained instance does not show its recovery"
+    resolves("shop", "127.0.0.21")
+    follow(page, "Drains")
+    follow(page, "Undrain…", row("default/drain/host/127.0.0.22"))
+    follow(page, "Undrain")
+    assert page.run(shows(row("shop-2"), "In DNS"))
+    resolves("shop", "127.0.0.21", "127.0.0.22")
+
+    page = world.page("/ui/changes?q=shop-2")
+    events = page.run("[...document.querySelectorAll('td.verdict')].map((cell) => cell.innerText.split('\\n')[0])")
+    assert events[::-1] == ["registered", "check passed", "check failed: 503 Service Unavailable", "drained: new disk",
+                            "check passed", "undrained"], events
+
+
+@case
+def every_tab_is_in_sight(world):
+    page = world.page("/ui/")
+    for width in (320, 390, 961, 1024):
+        page.resize(width, 900)
+        assert page.run("""[...document.querySelectorAll('.top nav a')].every((tab) =>
+            tab.getBoundingClientRect().right <= innerWidth && tab.scrollWidth <= tab.clientWidth)"""), width
+        assert page.run("document.documentElement.scrollWidth <= innerWidth"), width
+
+
 @case
 def forms_work_by_plain_http(world):
     opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
@@ -251,6 +340,8 @@ def forms_work_by_plain_http(world):
     for wish in ("OUT_OF_SERVICE", "UP"):
         assert wish in ask("/ui/change?id=plain1&to=" + wish)[1]
         assert wish in ask("/ui/change", {"form": mark, "id": "plain1", "to": wish})[1]
+    assert "without scripts" in ask("/ui/drain", {"form": mark, "host": "10.0.0.6", "reason": "without scripts"})[1]
+    assert "Drain removed." in ask("/ui/undrain", {"form": mark, "host": "10.0.0.6"})[1]
     assert "no registered instances" in ask("/ui/change", {"form": mark, "id": "plain1", "to": "gone"})[1]
     status, _, _ = world.server.ask("POST", "/ui/register", b"form=x&service=a", {
         "Content-Type": "application/x-www-form-urlencoded", "Origin": "http://elsewhere"})
@@ -310,6 +401,11 @@ def everybody_can_use_it(world):
               "key_name": "dhcp", "updated_at": "2026-01-02T03:04:05Z"}
     assert world.server.ask("POST", "/api/v1/import", {"record": record})[0] == 200
     places += ["/ui/records", "/ui/records?q=used"]
+    failed = world.server.register("used", "10.0.0.8:81", checks=[{"type": "ttl", "ttl": "1h"}])
+    world.server.ask("PUT", "/api/v1/instances/%s/checks/ttl" % failed, {"state": "critical", "output": "a\n" * 200})
+    world.server.ask("PUT", "/api/v1/hosts/10.0.0.9/drain", {"reason": "new disk"})
+    places += ["/ui/instances?q=used", "/ui/hosts", "/ui/host?address=10.0.0.9", "/ui/drains",
+               "/ui/drain?host=10.0.0.8", "/ui/undrain?host=10.0.0.9"]
     # Each page once, in one of the schemes and widths; the first three in both.
     for number, place in enumerate(places + places[:3]):
         scheme, width = ("light", 1440) if number % 2 == 0 else ("dark", 390)

@@ -34,6 +34,12 @@ class ConfirmationCases:
         wait_for(home.is_degraded, "the node reports its fault")
         self.assertIn("cannot reach instances that other nodes can", home.log())
         self.assertEqual(others[0].metric(FAILURES), failures)
+        health = others[0].health("a")
+        self.assertEqual((health["home"], health["move_reason"]), ("n1", "n1 got no response"))
+        move = f"moved from their home n1 to {health['node']}, because n1 got no response"
+        self.assertIn(f"The checks of a {move}.", home.table("get", "web"))
+        self.assertIn(f"The checks of web/a {move}.", str(home.call("GET", f"/api/v1/lookup?name=web.{DOMAIN}")))
+        self.assertIn(f"Checks {move}", home.call("GET", "/ui/instances?status=checks-moved"))
 
         dying.stop()
         self.expect("web", healthy.host)

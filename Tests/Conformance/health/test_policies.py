@@ -70,6 +70,53 @@ class Policies(HealthTest):
         wait_for(lambda: server.addresses("db") == ["10.0.0.3"], "the last priority resolves")
         self.assertTrue(any(text.endswith(": new disk") for text in explanation(server, "db")))
 
+    def test_metrics_count_the_instances_that_are_healthy_and_those_that_dns_returns(self):
+        server = self.server()
+        names = "registry_service_instances", "registry_service_healthy_instances", "dns_service_instances"
+
+        def expect(*counts):
+            samples = [server.metric(f'regdns_{name}{{namespace="default",service="db"}}') for name in names]
+            self.assertEqual((*samples, len(server.addresses("db"))), (*counts, counts[-1]))
+
+        instances = [server.register("db", f"10.0.0.{number}:80", TTL_CHECK, priority=number) for number in (1, 2)]
+        expect(2, 0, 0)
+        for instance in instances:
+            report(server, instance, "passing")
+        expect(2, 2, 2)
+        server.call("PUT", "/api/v1/policies/db", {"failover": True})
+        expect(2, 2, 1)
+        server.call("PUT", "/api/v1/policies/db", {"fail_open": 50})
+        for instance in instances:
+            report(server, instance, "critical")
+        expect(2, 0, 2)
+
+    def test_metrics_cover_the_first_1000_services(self):
+        server = self.server()
+        for number in range(1001):
+            server.register(f"s{number:04}", "10.0.0.1:80", lease="never")
+        lines = [line for line in server.call("GET", "/metrics").splitlines() if 'service="s' in line]
+        self.assertEqual(list(collections.Counter(line.split("{")[0] for line in lines).values()), [1000] * 3)
+        self.assertNotIn("s1000", "".join(lines))
+
+    def test_the_standbys_of_a_failover_policy_are_marked(self):
+        server = self.server()
+        server.register("cache", "10.0.0.3:80", priority=30)
+        for number in (1, 2):
+            server.register("db", f"10.0.0.{number}:5432", instance_id=f"db-{number}", priority=10 * number)
+
+        def standbys():
+            instances = server.call("GET", "/api/v1/instances?fields=dns")["instances"]
+            return [instance["id"] for instance in instances if instance.get("standby")]
+
+        self.assertEqual(standbys(), [])
+        server.call("PUT", "/api/v1/policies/db", {"failover": True})
+        self.assertEqual(standbys(), ["db-2"])
+        self.assertIs(server.call("GET", "/api/v1/instances/db-2?fields=dns")["standby"], True)
+        self.assertEqual(["standby" in line for line in server.table("get", "db").splitlines()], [False, False, True])
+        self.assertIn("DNS returns 1 of 2 instances", server.call("GET", "/ui/service?name=db"))
+        server.call("PUT", "/api/v1/instances/db-1/drain")
+        self.assertEqual(standbys(), [])
+
     def test_fail_open_ignores_only_failed_checks_and_survives_a_restart(self):
         server = self.server(persistent=True)
         healthy, failed, drained, _pending = (

@@ -81,25 +81,16 @@ struct ChangePage {
             html.property("Service") { $0.text(instance.service) }
             html.property("Instance") { $0.text(instance.id) }
             html.property("Endpoint") { $0.text(instance.endpoint) }
-            html.property("Status") { $0.status(instance.status) }
+            html.property("Status") { $0.status(instance.displayStatus) }
         }
         html.add(.p, text: effect)
         html.form(Link(.change), pageRequest) { html in
             html.hidden("id", instance.id)
             html.hidden("to", change.parameter)
-            if change == .drain { reasonField(&html) }
+            if change == .drain { html.drainReasonField() }
             html.add(.div, .class("actions")) { html in
                 html.add(.button, .class(change == .deregister ? "main danger" : "main"), text: change.label)
                 html.add(.a, .class("button"), .href(Link(.instance, ["id": instance.id])), text: "Cancel")
-            }
-        }
-    }
-
-    private func reasonField(_ html: inout HTMLWriter) {
-        html.add(.div, .class("fields")) { html in
-            html.add(.label) { html in
-                html.add(.span, text: "Reason (optional)")
-                html.add(.input, .init(.name, "reason"), .init(.maxlength, "\(Drain.maxReasonBytes)"))
             }
         }
     }

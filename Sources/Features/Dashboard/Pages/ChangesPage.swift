@@ -5,11 +5,17 @@ struct ChangesPage {
 
     let pageRequest: PageRequest
     let changes: [ChangeViewModel]
+    /// The namespaces suggested to an operator.
+    let namespaces: [String]
 
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Changes")
+        html.searchForm(
+            ListAddress(.changes, []), pageRequest, placeholder: "Service, ID, endpoint or tag", namespaces: namespaces)
         guard !changes.isEmpty else {
-            html.add(.p, .class("empty"), text: "No recent changes on this node.")
+            let text: String =
+                pageRequest["q"].isEmpty ? "No recent changes on this node." : "No recent change matches."
+            html.add(.p, .class("empty"), text: text)
             return
         }
         html.table("Changes", ChangeViewModel.columns) { html in

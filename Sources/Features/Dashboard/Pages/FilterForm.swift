@@ -13,14 +13,14 @@ struct FilterForm {
             values.sortedIgnoringCase().map { (value: $0, title: $0) }
         }
         let anyValue = [(value: "", title: "Any")]
-        let unhealthy = [(value: ListFilter.notUp, title: "Unhealthy")]
+        let groups = [(value: ListFilter.notUp, title: "Unhealthy"), (ListFilter.checksMoved, "Checks moved")]
         html.add(
             .form, .class("filter"), .action(Link(address.destination)), .flag(.dataFilter), .init(.role, "search")
         ) { html in
             html.hiddenFields(of: address)
             html.searchField("q", label: "Search", value: filter.search, placeholder: "Name, ID, endpoint or tag")
             html.select(
-                "status", label: "Status", anyValue + unhealthy + options(choices.statuses), chosen: filter.status)
+                "status", label: "Status", anyValue + groups + options(choices.statuses), chosen: filter.status)
             html.suggestingField("tag", label: "Tag", value: filter.tag, choices.tags.sortedIgnoringCase())
             html.select("source", label: "Source", anyValue + options(choices.sources), chosen: filter.source)
             if let namespaces {
@@ -33,6 +33,22 @@ struct FilterForm {
 }
 
 extension HTMLWriter {
+    /// A filter with only a search field, and a namespace field for an operator.
+    mutating func searchForm(
+        _ address: ListAddress, _ pageRequest: PageRequest, placeholder: String, namespaces: [String]
+    ) {
+        add(
+            .form, .class("filter"), .action(Link(address.destination)), .flag(.dataFilter), .init(.role, "search")
+        ) { html in
+            html.hiddenFields(of: address)
+            html.searchField("q", label: "Search", value: pageRequest["q"], placeholder: placeholder)
+            if let namespace = pageRequest.selectedNamespace {
+                html.suggestingField("ns", label: "Namespace", value: namespace, namespaces)
+            }
+            html.add(.button, .flag(.dataOwn), text: "Filter")
+        }
+    }
+
     /// The main text field of a page, which the `/` key focuses.
     mutating func searchField(_ name: String, label: String, value: String, placeholder: String) {
         add(.label, .class("search")) { html in

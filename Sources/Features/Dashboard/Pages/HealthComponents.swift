@@ -2,46 +2,72 @@ import APISupport
 import Basics
 import RegistryStore
 
+/// The colour and symbol of a status. The raw value is the CSS class.
+enum Tone: String, Sendable {
+    case good, fair, bad, idle, maintenance
+
+    /// Returns the tone of a status or state as an API names it.
+    init(of status: String) {
+        self =
+            switch status.uppercased() {
+            case "UP", "PASSING", "ALIVE", "CONNECTED", "HEALTHY": .good
+            case "STARTING", "WARNING", "SUSPECT", "CONNECTING": .fair
+            case "OUT_OF_SERVICE", "LEFT", "UNKNOWN": .idle
+            case "MAINTENANCE": .maintenance
+            default: .bad
+            }
+    }
+}
+
 /// The components that show health. Each state has its own text, and maintenance also has its own symbol, so that
 /// nothing depends on colour alone.
 extension HTMLWriter {
-    /// The most characters of a reason that a list shows. The instance page shows all of it.
-    private static let maxReasonLength = 200
+    /// The longest output that a list shows without a click.
+    private static let maxInlineOutputBytes: Int = 160
 
-    /// Adds the health of a service.
-    mutating func health(_ health: ServiceHealth) {
+    /// Adds a status label.
+    mutating func status(_ text: String, _ tone: Tone? = nil) {
+        add(.span, .class("status \((tone ?? Tone(of: text)).rawValue)"), text: text)
+    }
+
+    /// Adds the health of a service or a host.
+    mutating func health(_ health: ServiceHealth, withCause: Bool = false) {
         switch health.level {
         case .down: add(.strong, .class("down"), text: "No healthy instances")
         case .degraded: add(.span, .class("status fair degraded"), text: "\(grouped(health.unhealthy)) unhealthy")
         case .maintenance: break
-        case .healthy: add(.span, .class("status good"), text: "Healthy")
+        case .healthy: status("Healthy")
         }
-        if health.inMaintenance > 0 {
-            add(.span, .class("status maintenance"), text: "\(grouped(health.inMaintenance)) in maintenance")
-        }
-        if health.warnings > 0 { add(.span, .class("status fair"), text: counted(health.warnings, "warning")) }
+        if health.inMaintenance > 0 { status("\(grouped(health.inMaintenance)) in maintenance", .maintenance) }
+        if health.warnings > 0 { status(counted(health.warnings, "warning"), .fair) }
+        if withCause, let cause = health.cause { add(.span, .class("kind"), text: cause.text) }
     }
 
-    mutating func healthState(_ state: HealthState) {
-        if state == .maintenance {
-            add(.span, .class("status maintenance"), text: state.rawValue)
-        } else {
-            status(state.rawValue)
+    /// Adds an instance's status, followed by each cause in full.
+    mutating func status(_ status: StatusViewModel) {
+        self.status(status.label, status.tone)
+        for cause in status.causes { add(.div, .class("cause")) { $0.cause(cause) } }
+        if let move = status.move { add(.div, .class("cause moved"), text: "Checks \(move)") }
+    }
+
+    private mutating func cause(_ cause: Cause) {
+        add(.span, text: cause.text)
+        if cause.output.utf8.count > Self.maxInlineOutputBytes {
+            add(.details) { html in
+                html.add(.summary, text: "Output")
+                html.add(.code, text: cause.output)
+            }
+        } else if !cause.output.isEmpty {
+            text(" ")
+            add(.code, text: cause.output)
         }
-    }
-
-    /// Adds an instance's status and, if it has checks or is drained, its health state and the reason.
-    mutating func status(of entry: Entry) {
-        status(entry.displayStatus)
-        guard let health = entry.health else { return }
-        healthState(health.state)
-        reason(health.reason)
-    }
-
-    mutating func reason(_ reason: String) {
-        guard !reason.isEmpty else { return }
-        let text = reason.count > Self.maxReasonLength ? reason.prefix(Self.maxReasonLength) + "…" : reason
-        add(.span, .class("kind reason"), .init(.title, text), text: text)
+        guard !cause.context.isEmpty || cause.since > 0 else { return }
+        add(.span, .class("kind")) { html in
+            html.text(cause.context)
+            guard cause.since > 0 else { return }
+            html.text(cause.context.isEmpty ? "since " : ", since ")
+            html.time(cause.since)
+        }
     }
 
     /// Adds a table with the latest transition of each check.
@@ -60,7 +86,7 @@ extension HTMLWriter {
                             html.add(.span, .class("kind"), text: definition?.summary ?? result.type)
                         }
                         html.cell(state) { html in
-                            html.healthState(result.state)
+                            html.status(result.state.rawValue)
                             if result.isPending { html.add(.span, .class("kind"), text: "has not passed yet") }
                         }
                         html.cell(since) { if result.since > 0 { $0.time(result.since) } }

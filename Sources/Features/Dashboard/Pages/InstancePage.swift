@@ -7,6 +7,7 @@ import RegistryStore
 struct InstancePage {
     let pageRequest: PageRequest
     let instance: InstanceViewModel
+    let isHostDrained: Bool
     /// Confirmation messages, by the value of the `done` query parameter.
     private static let done = [
         "registered": "Instance registered.", "changed": "Status updated.", "drained": "Instance drained.",
@@ -19,10 +20,7 @@ struct InstancePage {
             let link = Link(.service, ["name": instance.service, "ns": namespaceParameter])
             html.add(.a, .href(link), text: instance.service)
         }
-        html.add(.div, .class("title")) { html in
-            html.add(.h1, text: instance.id)
-            html.status(instance.status)
-        }
+        html.add(.h1, text: instance.id)
         if let done = Self.done[pageRequest["done"]] {
             let replaced: String = pageRequest["replaced"]
             let note: String =
@@ -36,14 +34,22 @@ struct InstancePage {
     }
 
     private func properties(_ html: inout HTMLWriter) {
-        html.property("Endpoint") { html in
-            html.text(instance.endpoint)
-            html.add(.span, .class("kind"), text: instance.endpointType)
+        html.property("Status") { $0.status(instance.displayStatus) }
+        html.property("Endpoint") { $0.endpoint(of: instance, pageRequest) }
+        html.property("Status in the APIs") { html in
+            html.text(instance.status)
+            if !instance.ownerStatus.isEmpty, instance.ownerStatus != instance.status {
+                html.add(.span, .class("kind"), text: "registered as \(instance.ownerStatus)")
+            }
         }
-        if let health = instance.entry.health { properties(of: health, &html) }
+        if let health = instance.entry.health, !health.node.isEmpty, !health.results.isEmpty {
+            html.property("Checked by") { $0.text(health.node) }
+        }
         html.property("DNS names") { html in
             if instance.names.isEmpty {
-                html.add(.span, .class("why"), text: "Does not resolve: " + instance.unresolvedReason)
+                // The status already explains an instance that is not healthy.
+                let reason: String = instance.entry.isHealthy ? ": " + instance.unresolvedReason : ""
+                html.add(.span, .class("why"), text: "Does not resolve" + reason)
             }
             html.add(.ul) { html in
                 for name in instance.names { html.add(.li) { $0.name(name, pageRequest) } }
@@ -75,24 +81,6 @@ struct InstancePage {
         html.property("etcd key") { $0.add(.a, .href(.key(instance.entry.key, pageRequest)), text: instance.key) }
     }
 
-    private func properties(of health: InstanceHealth, _ html: inout HTMLWriter) {
-        html.property("Health") { html in
-            html.healthState(health.state)
-            if health.drain == nil, !health.reason.isEmpty { html.text(" " + health.reason) }
-        }
-        if let drain = health.drain {
-            html.property("Drained") { html in
-                html.time(drain.since)
-                if let host = drain.host { html.add(.span, .class("kind"), text: "with all instances on \(host)") }
-            }
-            if !drain.reason.isEmpty { html.property("Drain reason") { $0.text(drain.reason) } }
-        }
-        if !instance.ownerStatus.isEmpty, instance.ownerStatus != instance.status {
-            html.property("Owner's status") { $0.text(instance.ownerStatus) }
-        }
-        if !health.node.isEmpty, !health.results.isEmpty { html.property("Checked by") { $0.text(health.node) } }
-    }
-
     private static let titles = [
         "priority": "Priority", "weight": "Weight", "text": "TXT record", "ttl_answer": "DNS TTL (seconds)",
     ]
@@ -102,9 +90,11 @@ struct InstancePage {
             for status in instance.statuses where !status.isExactly(instance.ownerStatus) {
                 button(.status(status), &html)
             }
-            for change in [InstanceChange.drain, .undrain, .undrainHost, .deregister] where instance.allows(change) {
-                button(change, &html)
+            for change in [InstanceChange.drain, .undrain] where instance.allows(change) { button(change, &html) }
+            if pageRequest.mayDrainHosts, let host = instance.entry.host, host != .none {
+                html.hostButton(host, isDrained: isHostDrained)
             }
+            if instance.allows(.deregister) { button(.deregister, &html) }
         }
         if let editHint = instance.editHint { html.add(.p, .class("hint"), text: editHint) }
     }

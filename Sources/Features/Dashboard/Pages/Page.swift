@@ -2,6 +2,7 @@ import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
+import ServerRuntime
 
 /// The layout shared by all pages: navigation, server status and footer.
 struct Page: Sendable {
@@ -13,9 +14,9 @@ struct Page: Sendable {
     }
 
     private static let views: [(destination: Link.Destination, title: String, needsServerAccess: Bool)] = [
-        (.services, "Services", false), (.keys, "Keys", false), (.records, "Records", false),
-        (.changes, "Changes", false),
-        (.resolve, "Resolve", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
+        (.services, "Services", false), (.hosts, "Hosts", false), (.drains, "Drains", false),
+        (.changes, "Changes", false), (.resolve, "Resolve", false), (.keys, "Keys", false),
+        (.records, "Records", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
 
     let pageRequest: PageRequest
@@ -84,15 +85,21 @@ struct Page: Sendable {
     /// Writes why the node is not ready or is degraded.
     private func problems(_ html: inout HTMLWriter) {
         guard let status = server.status else { return }
-        let reasons = status.strings("not_ready").map { ("Not ready", $0) }
-        let degraded = status.elements("degraded").map { ($0.text("what"), $0.text("why")) }
-        guard !(reasons + degraded).isEmpty else { return }
+        var problems: [(what: String, why: String, code: String)] = status.strings("not_ready").map {
+            ("Not ready", $0, "")
+        }
+        problems += status.elements("degraded").map { ($0.text("what"), $0.text("why"), $0.text("code")) }
+        guard !problems.isEmpty else { return }
         html.add(.section, .class("problems"), .init(.ariaLabel, "Problems")) { html in
             html.add(.ul) { html in
-                for (what, why) in reasons + degraded {
+                for problem in problems {
                     html.add(.li) { html in
-                        html.add(.strong, text: what)
-                        html.text(" \(why)")
+                        html.add(.strong, text: problem.what)
+                        html.text(" \(problem.why)")
+                        guard problem.code == Degradation.Code.checksMoved.rawValue else { return }
+                        html.text(". ")
+                        let link = Link(.instances, ["status": ListFilter.checksMoved])
+                        html.add(.a, .href(link), text: "Show the instances")
                     }
                 }
             }
@@ -128,18 +135,6 @@ extension HTMLWriter {
 
     mutating func hidden(_ name: String, _ value: String) {
         add(.input, .init(.type, "hidden"), .init(.name, name), .init(.value, value))
-    }
-
-    /// Adds a status label. The colour is always accompanied by the text.
-    mutating func status(_ text: String) {
-        let kind =
-            switch text.uppercased() {
-            case "UP", "PASSING", "ALIVE", "CONNECTED", "HEALTHY": "good"
-            case "STARTING", "WARNING", "SUSPECT", "CONNECTING": "fair"
-            case "OUT_OF_SERVICE", "LEFT", "UNKNOWN": "idle"
-            default: "bad"
-            }
-        add(.span, .class("status \(kind)"), text: text)
     }
 
     mutating func tags(_ tags: [String], hasMore: Bool = false) {

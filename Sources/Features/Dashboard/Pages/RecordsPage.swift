@@ -30,12 +30,8 @@ struct RecordsPage {
             html.add(.h1, text: "Records")
             html.add(.span, .class("hint"), text: counted(list.total, "dynamic record"))
         }
-        html.add(.form, .class("filter"), .action(Link(.records)), .flag(.dataFilter), .init(.role, "search")) { html in
-            html.searchField("q", label: "Search", value: search, placeholder: "Name, type, data or key")
-            if showsNamespaces { html.suggestingField("ns", label: "Namespace", value: namespace, namespaces) }
-            // The script hides this button.
-            html.add(.button, .flag(.dataOwn), text: "Filter")
-        }
+        html.searchForm(
+            ListAddress(.records, []), pageRequest, placeholder: "Name, type, data or key", namespaces: namespaces)
         guard list.total > 0 else {
             let hint = "Records added by dynamic DNS updates (RFC 2136), for example by a DHCP server, appear here."
             return html.add(.p, .class("empty"), text: "No records yet. \(hint)")

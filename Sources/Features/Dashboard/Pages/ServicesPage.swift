@@ -26,9 +26,7 @@ struct ServicesPage {
     private static let namespace = Column("Namespace", "space", sortedBy: .namespace)
 
     /// This list without its filter and order.
-    private var address: ListAddress {
-        ListAddress(.services, [("ns", pageRequest.visibility == .all ? pageRequest.untrimmed("ns") : nil)])
-    }
+    private var address: ListAddress { ListAddress(.services, [("ns", pageRequest.selectedNamespace)]) }
 
     func write(into html: inout HTMLWriter) {
         tiles(&html)
@@ -100,8 +98,7 @@ struct ServicesPage {
                     .a, .href(Link(.service, ["name": service.name, "ns": namespaceParameter])), text: service.name)
             }
             html.cell(Self.health) { html in
-                html.health(service.health)
-                html.reason(service.health.reason)
+                html.health(service.health, withCause: true)
             }
             html.cell(Self.instances, grouped(service.health.total))
             html.cell(Self.tags) { $0.tags(service.tags.sortedIgnoringCase(), hasMore: service.hasMoreTags) }
@@ -123,7 +120,9 @@ struct ServicesPage {
             html.tile(
                 "Instances", grouped(list.instances),
                 note: isEmpty ? "none yet" : notes.isEmpty ? "all healthy" : notes.joined(separator: ", "),
-                isBad: list.unhealthy > 0, to: notes.isEmpty ? nil : unhealthyLink)
+                isBad: list.unhealthy > 0,
+                to: isEmpty
+                    ? nil : Link(.instances, address.query + [("status", notes.isEmpty ? nil : ListFilter.notUp)]))
             if pageRequest.canSeeServerData {
                 TrafficCharts(samples: traffic).write(into: &html)
                 let alive = members?.count { $0.text("state") == "alive" } ?? 0

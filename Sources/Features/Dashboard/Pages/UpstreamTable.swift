@@ -31,7 +31,8 @@ struct UpstreamTable {
             html.cell(Self.queries, HTMLWriter.decimal(upstream.double("queries") ?? 0))
             html.cell(Self.errors) { html in
                 html.text(Self.errorCounts(upstream))
-                html.reason(upstream.text("last_error"))
+                let lastError: String = upstream.text("last_error")
+                if !lastError.isEmpty { html.add(.span, .class("kind"), text: lastError) }
             }
         }
     }

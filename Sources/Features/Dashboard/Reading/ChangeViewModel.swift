@@ -4,72 +4,60 @@ import RegistryStore
 
 /// An instance change, prepared for display.
 struct ChangeViewModel: Sendable {
-    enum Kind: String {
-        case registered, updated, deregistered, expired
-
-        /// The CSS class that sets the event's colour.
-        var cssClass: String {
-            switch self {
-            case .registered: "good"
-            case .updated: "fair"
-            case .deregistered: "idle"
-            case .expired: "bad"
-            }
-        }
-    }
-
-    let kind: Kind
+    /// Never empty.
+    let events: [ChangeEvent]
     let entry: Entry
     let identity: InstanceIdentity
-    /// Unix milliseconds.
-    let time: Int64
+    let time: RevisionTimes.Time
     /// Identifies the change's row across refreshes of the page (`data-key`).
     private let key: String
 
-    /// Returns nil if the change does not affect an instance's content.
+    /// Returns nil if the change did nothing to an instance that a user would notice.
     init?(revision: Int64, _ change: Change, _ times: RevisionTimes) {
         guard change.contentChanged, !change.isIDReassignment, let entry = change.current ?? change.previous,
             entry.namespace.kind == .registrations, let identity = entry.identity
         else { return nil }
+        events = ChangeEvent.events(of: change)
+        guard !events.isEmpty else { return nil }
         self.entry = entry
         self.identity = identity
-        kind =
-            switch (change.current, change.previous) {
-            case (nil, _): change.kind == .expiry ? .expired : .deregistered
-            case (_, let previous?) where previous.isVisibleInstance: .updated
-            default: .registered
-            }
-        time = change.unixMilliseconds ?? times.time(of: revision)
+        // The version of an amend has the time of the client's write that it amends.
+        let isAmend: Bool = change.previous?.version.isSameClientWrite(as: change.version) == true
+        let known: Int64? = (isAmend ? nil : change.unixMilliseconds) ?? events.map(\.time).filter { $0 > 0 }.max()
+        time = known.map { .at($0) } ?? times.time(of: revision)
         key = "\(revision)/\(entry.namespace.tenant)/\(identity.id)"
     }
 
     /// Returns the latest changes of a namespace, or of all namespaces if it is nil, newest first.
     static func latest(
-        _ registry: Registry, _ times: RevisionTimes, _ namespace: Namespace?, _ limit: Int
+        _ registry: Registry, _ times: RevisionTimes, _ namespace: Namespace?, _ limit: Int,
+        matching filter: ListFilter? = nil
     ) -> [ChangeViewModel] {
-        registry.latestChanges(in: namespace, limit: limit).compactMap {
-            ChangeViewModel(revision: $0.revision, $0.change, times)
+        registry.latestChanges(limit: limit) { revision, change in
+            guard namespace == nil || change.namespace == namespace else { return nil }
+            return ChangeViewModel(revision: revision, change, times).flatMap {
+                filter?.matches($0.entry, $0.identity) == false ? nil : $0
+            }
         }
     }
 
     private static let time = Column("Time", "time")
-    private static let kind = Column("Event", "event")
-    private static let service = Column("Service", "name")
+    private static let event = Column("Event", "verdict")
+    private static let service = Column("Service", "service")
     private static let instance = Column("Instance", "id")
     private static let endpoint = Column("Endpoint", "endpoint")
-    private static let status = Column("Status", "state")
 
-    static let columns = [time, kind, service, instance, endpoint, status]
+    static let columns = [time, event, service, instance, endpoint]
 
     /// Writes the change as an item of the "Recent changes" list.
     func item(_ pageRequest: PageRequest, _ html: inout HTMLWriter) {
         html.add(.li, .init(.dataKey, key)) { html in
-            html.time(time)
-            html.add(.span, .class("status \(kind.cssClass)"), text: kind.rawValue)
-            html.add(.span, .class("what")) { html in
+            html.add(.span) { $0.time(time) }
+            html.add(.div, .class("what")) { html in
                 html.add(.a, .href(serviceLink(pageRequest)), text: identity.service)
                 html.text(" ")
-                html.add(.span, text: entry.displayEndpoint)
+                html.add(.span, .class("hint"), text: entry.displayEndpoint)
+                for event in events { html.add(.div) { $0.event(event) } }
             }
         }
     }
@@ -78,14 +66,22 @@ struct ChangeViewModel: Sendable {
         let namespaceParameter = pageRequest.namespaceParameter(entry.namespace)
         html.row(key) { html in
             html.cell(Self.time) { $0.time(time) }
-            html.cell(Self.kind) { $0.add(.span, .class("status \(kind.cssClass)"), text: kind.rawValue) }
-            html.cell(Self.service) { $0.add(.a, .href(serviceLink(pageRequest)), text: identity.service) }
+            html.cell(Self.event) { html in
+                for event in events {
+                    html.add(.div) { html in
+                        html.event(event)
+                        if !event.context.isEmpty { html.add(.span, .class("kind"), text: event.context) }
+                    }
+                }
+            }
+            html.cell(Self.service) { html in
+                html.add(.a, .href(serviceLink(pageRequest)), text: identity.service)
+                if let namespaceParameter { html.add(.span, .class("kind"), text: namespaceParameter) }
+            }
             html.cell(Self.instance) { html in
                 html.add(.a, .href(Link(.instance, ["id": identity.id, "ns": namespaceParameter])), text: identity.id)
             }
             html.cell(Self.endpoint, entry.displayEndpoint)
-            // A removed instance has no status.
-            html.cell(Self.status) { if kind == .registered || kind == .updated { $0.status(of: entry) } }
         }
     }
 
@@ -95,12 +91,26 @@ struct ChangeViewModel: Sendable {
 }
 
 extension HTMLWriter {
-    /// Adds a time of day, which the script converts to the browser's time zone.
+    fileprivate mutating func event(_ event: ChangeEvent) {
+        status(event.label, event.tone)
+        if !event.detail.isEmpty { text(": " + event.detail) }
+    }
+
+    fileprivate mutating func time(_ time: RevisionTimes.Time) {
+        switch time {
+        case .at(let unixMilliseconds): self.time(unixMilliseconds)
+        case .before(let unixMilliseconds):
+            text("before ")
+            self.time(unixMilliseconds)
+        }
+    }
+
+    /// Adds a time in UTC, with its date unless that is today. The script converts it to the browser's time zone.
     mutating func time(_ unixMilliseconds: Int64) {
-        let timestamp = CivilTime(unixMilliseconds: unixMilliseconds / 1_000 * 1_000).rfc3339
-        // `HH:MM:SS`, after the `T`.
-        add(
-            .time, .init(.datetime, timestamp), .init(.title, timestamp),
-            text: String(timestamp.dropFirst(11).prefix(8)))
+        let timestamp: String = CivilTime(unixMilliseconds: unixMilliseconds / 1_000 * 1_000).rfc3339
+        let isToday: Bool = unixMilliseconds / 86_400_000 == SystemTime.unixMilliseconds() / 86_400_000
+        // `YYYY-MM-DD` is before the `T`, and `HH:MM:SS` after it.
+        let text: String = (isToday ? "" : timestamp.prefix(10) + " ") + timestamp.dropFirst(11).prefix(8) + " UTC"
+        add(.time, .init(.datetime, timestamp), .init(.title, timestamp), text: text)
     }
 }

@@ -1,6 +1,7 @@
+import DNSServer
 import RegistryStore
 
-/// The instances of one service that match a filter. O(instances of the service).
+/// The instances that match a filter, among those of a service, a host or whole namespaces. O(instances).
 struct InstanceList: Sendable {
     private(set) var matching: [Entry] = []
     private(set) var health = ServiceHealth()
@@ -8,8 +9,8 @@ struct InstanceList: Sendable {
 
     var total: Int { health.total }
 
-    init(_ registry: Registry, _ namespace: Namespace, service: String, _ filter: ListFilter) async {
-        for entry in registry.instances(namespace: namespace, service: service) {
+    init(_ entries: [Entry], _ filter: ListFilter) async {
+        for entry in entries {
             guard let identity = entry.identity else { continue }
             health.add(entry)
             // Lets other requests run while a long list is read.
@@ -19,17 +20,22 @@ struct InstanceList: Sendable {
         }
     }
 
-    /// The instance IDs on one page.
-    func ids(_ part: ListPage, _ order: ListOrder) -> [String] {
+    /// The instances on one page.
+    ///
+    /// - Parameter routing: If all instances belong to one service, its routing, which refines the order by status.
+    func entries(_ part: ListPage, _ order: ListOrder, routing: ServiceRouting?) -> [Entry] {
         func id(_ entry: Entry) -> String { entry.identity?.id ?? "" }
         func key(_ entry: Entry) -> ListOrder.Key {
             switch order.field {
             case .endpoint: ListOrder.Key(text: ListOrder.paddingNumbers(in: entry.displayEndpoint))
-            case .status: ListOrder.Key(number: entry.isUp ? 1 : 0, text: entry.displayStatus)
+            case .status:
+                ListOrder.Key(
+                    number: StatusViewModel.Kind(entry, routing?[entry] ?? InstanceRouting(usualFor: entry)).rawValue)
             case .source: ListOrder.Key(text: entry.sourceName)
+            case .name: ListOrder.Key(text: entry.indexedService ?? "")
             default: ListOrder.Key(text: id(entry))
             }
         }
-        return order.page(part, of: matching, name: id, key: key).map(id)
+        return order.page(part, of: matching, name: id, key: key)
     }
 }

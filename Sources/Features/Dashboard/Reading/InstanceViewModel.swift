@@ -24,6 +24,7 @@ struct InstanceViewModel: Sendable {
 
     let entry: Entry
     let lease: Lease
+    let displayStatus: StatusViewModel
     /// The lease's owner node, or the nodes that see the instance at its source. Empty if no node is specific to it.
     let nodes: String
     /// The instance as the HTTP API returns it.
@@ -32,11 +33,15 @@ struct InstanceViewModel: Sendable {
     private let statusEditor: (any InstanceStatusEditor)?
 
     private static let fields =
-        "service_name,ttl,status,metadata,last_heartbeat,tags,dns,dns_reason,dns_names,key,"
+        "service_name,ttl,status,metadata,last_heartbeat,tags,dns_reason,dns_names,key,"
         + "priority,weight,text,ttl_answer,checks,owner_status"
 
     /// Returns nil if the instance does not exist.
-    init?(_ id: String, in namespace: Namespace, dashboard: DashboardAPI) async throws(APIError) {
+    ///
+    /// - Parameter routing: That of the instance's service, if the caller has already read it.
+    init?(
+        _ id: String, in namespace: Namespace, dashboard: DashboardAPI, routing: ServiceRouting? = nil
+    ) async throws(APIError) {
         let (registry, api) = (dashboard.registry, dashboard.api)
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))?fields=\(Self.fields)"
         do throws(APIError) {
@@ -47,6 +52,8 @@ struct InstanceViewModel: Sendable {
         }
         guard let entry = registry.entry(namespace: namespace, id: id) else { return nil }
         self.entry = entry
+        let routing: ServiceRouting = routing ?? dashboard.routing(of: entry.indexedService ?? "", in: namespace)
+        displayStatus = StatusViewModel(entry, routing[entry], unresolvedReason: document.text("dns_reason"))
         statusEditor = dashboard.statusEditors.first { $0.instanceOrigin == entry.sourceName }
         let info = entry.isFromSource ? nil : registry.leaseInfo(of: entry)
         lease = Lease(info)
@@ -55,6 +62,7 @@ struct InstanceViewModel: Sendable {
 
     var id: String { document.text("id") }
     var service: String { document.text("service_name") }
+    /// The status that the APIs report.
     var status: String { document.member("status")?.stringValue ?? "UP" }
     /// The status that applies when the instance is neither critical nor drained.
     var ownerStatus: String { document.text("owner_status") }
@@ -117,18 +125,6 @@ struct InstanceViewModel: Sendable {
         _ = try await api.send(.put, target, in: namespace, body: json.bytes)
     }
 
-    func drain(reason: String, _ api: InternalDispatcher) async throws(APIError) {
-        let body = JSONValue.object([("reason", .string(reason))]).serialized()
-        let target = "/api/v1/instances/\(URLText.encodePathSegment(id))/drain"
-        _ = try await api.send(.put, target, in: entry.namespace, body: body)
-    }
-
-    /// Ends the drain of a host, or of this instance if `host` is nil.
-    func undrain(host: String?, _ api: InternalDispatcher) async throws(APIError) {
-        let target = "/api/v1/\(host == nil ? "instances" : "hosts")/\(URLText.encodePathSegment(host ?? id))/drain"
-        _ = try await api.send(.delete, target, in: entry.namespace)
-    }
-
     func deregister(_ api: InternalDispatcher) async throws(APIError) {
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))"
         _ = try await api.send(.delete, target, in: entry.namespace)
@@ -136,6 +132,22 @@ struct InstanceViewModel: Sendable {
 }
 
 extension InternalDispatcher {
+    func drain(_ target: DrainRecord.Target, reason: String, in namespace: Namespace) async throws(APIError) {
+        let body: [UInt8] = JSONValue.object([("reason", .string(reason))]).serialized()
+        _ = try await send(.put, Self.path(of: target), in: namespace, body: body)
+    }
+
+    func undrain(_ target: DrainRecord.Target, in namespace: Namespace) async throws(APIError) {
+        _ = try await send(.delete, Self.path(of: target), in: namespace)
+    }
+
+    private static func path(of target: DrainRecord.Target) -> String {
+        switch target {
+        case .instance(let id): "/api/v1/instances/\(URLText.encodePathSegment(id))/drain"
+        case .host(let host): "/api/v1/hosts/\(URLText.encodePathSegment(host.text))/drain"
+        }
+    }
+
     /// Sends a GET request and parses the response as JSON.
     func document(
         _ target: String, in namespace: Namespace = .default, from origin: HTTPCall.Origin = HTTPCall.Origin()

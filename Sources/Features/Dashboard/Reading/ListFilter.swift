@@ -5,6 +5,8 @@ import RegistryStore
 struct ListFilter: Sendable {
     /// The status filter that matches every instance that is not `UP`.
     static let notUp = "not-up"
+    /// The status filter that matches the instances whose checks have moved away from their home.
+    static let checksMoved: String = "checks-moved"
 
     let search: String
     let tag: String
@@ -32,20 +34,26 @@ struct ListFilter: Sendable {
 
     func matches(_ entry: Entry, _ identity: InstanceIdentity) -> Bool {
         if !tag.isEmpty, !identity.tags.contains(where: { $0.isExactly(tag) }) { return false }
-        if !status.isEmpty {
-            let matchesFilter = status == Self.notUp ? !entry.isUp : entry.displayStatus.isExactly(status)
-            if !matchesFilter { return false }
-        }
+        if !status.isEmpty, !hasStatus(entry) { return false }
         if !source.isEmpty, !entry.sourceName.isExactly(source) { return false }
         guard !needle.isEmpty else { return true }
         return isIn(identity.service) || isIn(identity.id) || isIn(entry.displayEndpoint)
             || identity.tags.contains(where: isIn)
     }
 
+    private func hasStatus(_ entry: Entry) -> Bool {
+        switch status {
+        case Self.notUp: !entry.isHealthy
+        case Self.checksMoved: entry.health?.home != nil
+        default: entry.displayStatus.isExactly(status)
+        }
+    }
+
     /// Whether a tag contains the text in the tag field.
     func suggests(tag: String) -> Bool { Self.contains(tag, tagNeedle) }
 
-    private func isIn(_ text: String) -> Bool { Self.contains(text, needle) }
+    /// Whether a text contains the search term.
+    func isIn(_ text: String) -> Bool { Self.contains(text, needle) }
 
     /// Substring search that ignores ASCII case. The needle is in lower case.
     static func contains(_ text: String, _ needle: [UInt8]) -> Bool {
@@ -68,7 +76,10 @@ extension Entry {
     /// The effective status. An empty status counts as `UP`.
     var displayStatus: String { status.isEmpty ? "UP" : status }
 
-    var isUp: Bool { instance?.isAnswering != false && health?.state.isHealthy != false }
+    /// The status that applies when the instance is neither critical nor drained.
+    var ownerStatus: String { instance.flatMap { $0.ownerStatus.isEmpty ? nil : $0.ownerStatus } ?? "UP" }
+
+    var isUpByOwner: Bool { ownerStatus.caseFolded == "up" }
 
     var displayEndpoint: String {
         if let endpoint = instance?.endpoint, !endpoint.isEmpty { return endpoint }

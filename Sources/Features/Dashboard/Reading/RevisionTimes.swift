@@ -3,10 +3,16 @@ import Synchronization
 
 /// Records when revisions were reached, to the second.
 ///
-/// This is the only source for the time of a lease expiry: all nodes must give an expiry the same version, so it
-/// carries no timestamp.
+/// This is the only source for the time of an expiry and of most amends, whose versions do not come from the clock.
 package final class RevisionTimes: Sendable {
-    /// The number of samples retained, at most one per second. Older revisions get the time of the oldest sample.
+    /// A time in Unix milliseconds.
+    enum Time: Equatable, Sendable {
+        case at(Int64)
+        /// The revision is older than all samples, for example because it was restored from the data directory.
+        case before(Int64)
+    }
+
+    /// The number of samples retained, at most one per second.
     private static let maxSamples = 3_600
 
     /// Increasing revisions, each with the Unix milliseconds at which it was first seen.
@@ -26,16 +32,17 @@ package final class RevisionTimes: Sendable {
         }
     }
 
-    /// Returns a revision's time in Unix milliseconds, or the current time if it is newer than the last sample.
-    func time(of revision: Int64) -> Int64 {
-        let known = seen.withLock { seen -> Int64? in
+    /// Returns a revision's time, or the current time if it is newer than the last sample.
+    func time(of revision: Int64) -> Time {
+        let known = seen.withLock { seen -> Time? in
             var (low, high) = (0, seen.count)
             while low < high {
                 let middle = (low + high) / 2
                 if seen[middle].revision < revision { low = middle + 1 } else { high = middle }
             }
-            return low < seen.count ? seen[low].time : nil
+            guard low < seen.count else { return nil }
+            return low == 0 ? .before(seen[low].time) : .at(seen[low].time)
         }
-        return known ?? clock.unixMilliseconds()
+        return known ?? .at(clock.unixMilliseconds())
     }
 }

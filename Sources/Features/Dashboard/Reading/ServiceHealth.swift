@@ -1,6 +1,6 @@
 import RegistryStore
 
-/// The health of a service's instances, summed up.
+/// The health of the instances of a service or a host, summed up.
 struct ServiceHealth: Sendable {
     /// The raw value is the sort order.
     enum Level: Int, Sendable {
@@ -22,15 +22,15 @@ struct ServiceHealth: Sendable {
         return unhealthy > 0 ? .degraded : .maintenance
     }
 
-    /// Why the instance that needs attention most is not passing; empty if all are passing.
-    var reason: String { mostUrgent?.reason ?? "" }
+    /// Why the instance that needs attention most is not passing; nil if all are passing.
+    var cause: Cause? { mostUrgent?.causes.first }
 
     mutating func add(_ entry: Entry) {
         total += 1
         let state = entry.health?.state ?? .passing
         if state == .maintenance {
             inMaintenance += 1
-        } else if !entry.isUp {
+        } else if !entry.isHealthy {
             unhealthy += 1
         } else if state == .warning {
             warnings += 1

@@ -46,11 +46,17 @@ struct PageRequest: Sendable {
         visibility == .all && !untrimmed("ns").isEmpty ? Namespace(untrimmed("ns")) : ownNamespace
     }
 
+    /// The namespace that an operator has limited a list to; nil for other users, and empty for all namespaces.
+    var selectedNamespace: String? { visibility == .all ? untrimmed("ns") : nil }
+
     /// Returns the `ns` parameter for links; nil if the user sees only one namespace.
     func namespaceParameter(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
 
     /// Whether the user may change instances. The operator token can read all namespaces but write none.
     var mayWrite: Bool { visibility != .all && ScopedAccess.current?.scope.isReadOnly != true }
+
+    /// Whether the user may drain hosts, which affects every service on them.
+    var mayDrainHosts: Bool { mayWrite && ScopedAccess.current == nil }
 
     /// Whether the user may see server-wide information.
     var canSeeServerData: Bool { visibility != .tenant }

@@ -51,8 +51,8 @@ async function refresh() {
     if (url === location.href) {
       requestedAt = start;
       document.title = fresh.title;
+      localizeTimes(fresh);
       patchChildren(body, fresh.body);
-      localizeTimes();
       updateLeaseCountdowns();
     }
     showConnectionState("live", "Live");
@@ -119,12 +119,11 @@ function patchChildren(node, fresh) {
 }
 
 /** Converts times to the browser's time zone. */
-function localizeTimes() {
-  for (const time of document.querySelectorAll("time")) {
+function localizeTimes(page) {
+  for (const time of page.querySelectorAll("time")) {
     const date = new Date(time.dateTime);
     const isToday = date.toDateString() === new Date().toDateString();
-    const text = isToday ? date.toLocaleTimeString("en-GB") : date.toLocaleDateString("en-CA");
-    if (time.textContent !== text) time.textContent = text;
+    time.textContent = (isToday ? "" : `${date.toLocaleDateString("en-CA")} `) + date.toLocaleTimeString("en-GB");
     time.title = date.toLocaleString();
   }
 }
@@ -228,7 +227,7 @@ if (body.dataset.signIn !== undefined) {
 } else {
   setUpThemeButton();
   setUpShortcuts();
-  localizeTimes();
+  localizeTimes(document);
   if (body.dataset.pause === undefined) {
     setUpFilterForms();
     updateLeaseCountdowns();

@@ -1,0 +1,74 @@
+import Basics
+import Dashboard
+import HTTPServer
+import RegdnsTestKit
+import RegistryStore
+import Testing
+
+@Suite("The list of changes")
+struct ChangesTests {
+    private static let instance = #","instance_id":"i1","lease":"never","checks":[{"type":"ttl","ttl":"1h"}]"#
+
+    private let fixture: DashboardFixture
+
+    init() throws {
+        fixture = try DashboardFixture()
+        fixture.times.note(fixture.registry.revision)
+    }
+
+    /// Makes a change a minute after the previous one, and expects it in the first row with that time.
+    private func expect(
+        _ event: String, sourceLocation: SourceLocation = #_sourceLocation, after change: () async throws -> Void
+    ) async throws {
+        fixture.clock.advance(milliseconds: 60_000)
+        let now = CivilTime(unixMilliseconds: fixture.clock.registryClock.unixMilliseconds()).rfc3339
+        try await change()
+        fixture.times.note(fixture.registry.revision)
+        fixture.clock.advance(milliseconds: 60_000)
+        let row = await fixture.load("/ui/changes").rowTexts.first ?? ""
+        #expect(row.contains("\(now.dropFirst(11).prefix(8)) UTC \(event) web i1 "), sourceLocation: sourceLocation)
+    }
+
+    private func report(_ state: String, _ output: String = "") async throws {
+        try await fixture.call(.put, "/api/v1/instances/i1/checks/ttl", #"{"state":"\#(state)","output":"\#(output)"}"#)
+    }
+
+    @Test("Each change says what happened, and has its own time instead of that of the registration")
+    func events() async throws {
+        try await expect("registered") { try await fixture.register("web", "10.0.0.1:80", Self.instance) }
+        try await expect("check failed: booting check ttl") { try await report("critical", "booting") }
+        try await expect("check passed check ttl") { try await report("passing") }
+        try await expect("check failed: stuck check ttl") { try await report("critical", "stuck") }
+        try await expect("drained: kernel upgrade with the host 10.0.0.1") {
+            try await fixture.call(.put, "/api/v1/hosts/10.0.0.1/drain", #"{"reason":"kernel upgrade"}"#)
+        }
+        try await expect("drain changed: new disk with the host 10.0.0.1") {
+            try await fixture.call(.put, "/api/v1/hosts/10.0.0.1/drain", #"{"reason":"new disk"}"#)
+        }
+        try await expect("undrained with the host 10.0.0.1") {
+            try await fixture.call(.delete, "/api/v1/hosts/10.0.0.1/drain")
+        }
+        try await expect("checks moved: from n1 to n2, because n1 failed") {
+            try fixture.amend("i1") { $0.move(to: "n2", because: "n1 failed") }
+        }
+        try await expect("checks returned: to their home n1") { try fixture.amend("i1") { $0.move(to: "n1") } }
+        try await expect("status changed: UP → STARTING updated: tags") {
+            try await fixture.register("web", "10.0.0.1:80", Self.instance + #","status":"STARTING","tags":["v2"]"#)
+        }
+        try await expect("deregistered") { try await fixture.call(.delete, "/api/v1/instances/i1") }
+    }
+
+    @Test("Internal writes and keys take no rows, and a search finds a service's changes")
+    func rows() async throws {
+        try await fixture.register("web", "10.0.0.1:80", Self.instance)
+        try await fixture.register("db", "10.0.0.2:80")
+        for number in 1...300 {
+            try fixture.amend("i1") { $0.results[0].passes = number }
+            _ = try fixture.registry.apply([
+                .put(namespace: .default, key: Array("/k\(number)".utf8), value: .bytes([1]), lease: .permanent)
+            ])
+        }
+        #expect(await fixture.load("/ui/changes").rows.count == 2)
+        #expect(await fixture.load("/ui/changes?q=db").rows.count == 1)
+    }
+}
