@@ -9,7 +9,9 @@ struct SSDPDevices: Sendable {
     struct Counters: Hashable, Sendable, MetricSet {
         static let metricPrefix: String = "regdns_ssdp_"
         private static let events: MetricDescriptor = .counter(
-            "events", "Ignored SSDP datagrams by reason, and device announcements that expired.", by: "kind")
+            "events",
+            "Ignored SSDP datagrams: malformed (unusable), for another URN (unlisted) or over the device limit "
+                + "(left_out). Also announcements that expired.", by: "kind")
 
         /// Datagrams that are not SSDP or lack required headers.
         @Metric(events["unusable"]) var unusable = 0
