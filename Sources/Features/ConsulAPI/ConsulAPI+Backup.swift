@@ -119,7 +119,7 @@ extension ConsulAPI: BackupSection {
             &record.checks, of: record.checkSubject, current: current, isLocalClient: isLocalClient, in: namespace)
         if let unauthorized, record.node == agent.node {
             throw Self.invalid(
-                "check \"\(unauthorized)\" probes loopback or a host name; run the import on the server's machine")
+                "check \"\(unauthorized)\" probes loopback or a host name; run the import through a loopback address")
         }
         let registration = changes.registration(
             importing: record, from: registration, lacksAgent: lacksAgent(record, in: namespace), in: namespace)

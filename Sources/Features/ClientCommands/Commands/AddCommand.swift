@@ -20,8 +20,9 @@ struct AddCommand: AsyncParsableCommand {
             that was another service's. With --keep, it renews and removes only its own registration, as 'regdns run' \
             does.
 
-            With --check, the server probes the instance, which resolves only while its checks pass. It then needs no \
-            heartbeats, and has no lease unless you pass --lease or --keep.
+            With --check, the instance resolves only while its checks pass. If the server probes it, it needs no \
+            heartbeats, and has no lease unless you pass --lease or --keep. With only TTL checks it has a lease, \
+            which reports do not renew, so add --lease never.
 
             The ID goes to standard output and notices go to standard error.
             """,

@@ -143,7 +143,7 @@ final class Probe {
         // A native check of a name may move between nodes, so even a local client must give the address.
         let explanation =
             refusal == .loopback
-            ? "is a loopback address; register the check with that address, from the server's machine"
+            ? "is a loopback address; register the check with that address, and connect through loopback"
             : refusal.explanation
         let subject = target.host.isName ? "\(target.host.text) resolves to \(address.text), which" : address.text
         finish(ProbeOutcome(.blocked, "\(subject) \(explanation)"))

@@ -17,7 +17,7 @@ package struct TargetPolicy: Hashable, Sendable {
         var explanation: String {
             switch self {
             case .excluded: "is a link-local, multicast or cloud metadata address"
-            case .loopback: "is a loopback address, and the check was not registered from the server's machine"
+            case .loopback: "is a loopback address, and the check was not registered through a loopback address"
             case .foreign: "is neither the instance's own address nor in --check-targets"
             case .localBridge: "is on a container bridge of this node, and the check was registered at another"
             }
@@ -112,7 +112,7 @@ package struct TargetPolicy: Hashable, Sendable {
         switch refusal {
         case .excluded: "an address that is not link-local, multicast or a cloud metadata service"
         case .loopback:
-            "an address other than loopback, unless the client is on the server's machine or --check-targets allows it"
+            "an address other than loopback, unless the client connects through loopback or --check-targets allows it"
         case .localBridge: "an address that is not on one of the server's container bridges"
         case .foreign:
             "the instance's own address (\(target.instanceHost.text.prefix(64))) or an address in --check-targets"
