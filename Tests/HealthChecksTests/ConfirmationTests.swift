@@ -1,5 +1,6 @@
 import RegdnsTestKit
 import RegistryStore
+import ServerRuntime
 import Synchronization
 import Testing
 

@@ -128,7 +128,7 @@ struct HealthPlanner: Sendable {
         return InstanceHealth.GracePeriod(node: health.node, endsAt: end)
     }
 
-    /// Returns why checks leave their runner, or nil if that only has a new name. It is stored, so it describes the past.
+    /// Returns why checks leave their runner, in the past tense because it is stored. Nil if the runner was renamed.
     private func moveReason(from runner: String, _ decision: CheckPlacement.Decision) -> String? {
         guard decision.movesTo == nil else {
             return decision.isBlocked ? "\(runner) was not allowed to probe the address" : "\(runner) got no response"
