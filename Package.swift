@@ -526,9 +526,9 @@ let fuzzing = testSupport(
     "Fuzzing",
     [
         "AccessControl", "BackupAPI", "Basics", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer", "DNSUpdate",
-        "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "Files", "GRPC", "HTTPServer", "HealthChecks",
-        "JSON", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore", "Replication", "SSDPSource", "TSIG", "XML",
-        "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
+        "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPServer",
+        "HealthChecks", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
+        "Replication", "SSDPSource", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
     ],
     exclude: ["README.md", "Regressions"])
 

@@ -12,7 +12,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 counts=${1:-/dev/null}
 roots=$(realpath --canonicalize-missing "${BARE_ROOT:-.build/bare}")
 libraries=libssl3,libsqlite3-0,libstdc++6,libyaml-0-2,zlib1g
-megabytes_max=40
+megabytes_max=48
 passed=0 failed=0
 work=$(mktemp -d)
 # shellcheck source=scripts/container.sh

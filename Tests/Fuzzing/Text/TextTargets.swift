@@ -2,6 +2,9 @@
 let textTargets: [any FuzzTarget] = [
     TargetGroup(name: "http1", parsers: [.http1], parts: [HTTP1RequestPart(), HeaderValuePart(), ProbeResponsePart()]),
     TargetGroup(
+        name: "http-connection", parsers: [.httpConnection, .http2Heads],
+        parts: [HTTPConnectionPart(), HTTP2HeadPart()]),
+    TargetGroup(
         name: "grpc", parsers: [.grpcFraming, .http2Framing],
         parts: [GRPCServerPart(), GRPCClientPart(), GRPCMessagePart(), GRPCHeaderPart()]),
     TargetGroup(name: "json-xml", parsers: [.json, .xml], parts: [JSONPart(), XMLPart()]),
@@ -10,6 +13,10 @@ let textTargets: [any FuzzTarget] = [
     TargetGroup(
         name: "template-resp-ssdp", parsers: [.tagTemplates, .resp, .ssdp],
         parts: [TagTemplatePart(), RESPPart(), SSDPPart()]),
+    TargetGroup(name: "service-value", parsers: [.serviceValues], parts: [ServiceValuePart(), EndpointAndLabelPart()]),
+    TargetGroup(
+        name: "catalog-kubernetes", parsers: [.catalogFiles, .kubernetes],
+        parts: [CatalogFilePart(), KubernetesListPart()]),
 ]
 
 extension Parser {
@@ -20,6 +27,28 @@ extension Parser {
         )
             + files(in: "Protocols/HTTPServer/Message", "Credentials", "HTTPFields", "HeaderText", "URLText")
             + files(in: "Services/HealthChecks/Probing", "ProbeResponseReader"))
+
+    fileprivate static let httpConnection = Parser(
+        "HTTP/1-connection", paths: files(in: "Protocols/HTTPServer/Listener", "HTTPConnection", "HTTP1ResponseWriter"))
+
+    fileprivate static let http2Heads = Parser(
+        "HTTP/2-heads", paths: files(in: "Protocols/HTTPServer/Listener", "HTTP2HeadReader"))
+
+    fileprivate static let serviceValues = Parser(
+        "service-values",
+        paths: files(
+            in: "RegistryStore", "Codec/EndpointAddress", "Codec/KeyLayout+Labels", "Codec/Punycode",
+            "Codec/SkyDNSMessage", "Core/SimpleValueParser", "Health/StoredHealth"))
+
+    fileprivate static let catalogFiles = Parser(
+        "catalog-files",
+        paths: files(in: "Support/YAML", "YAMLEvents", "YAMLReader") + files(in: "Features/FileSource", "SourceFile"))
+
+    fileprivate static let kubernetes = Parser(
+        "Kubernetes",
+        paths: ["Sources/Features/Kubernetes/ClusterDNS/Objects"]
+            + files(
+                in: "Features/Kubernetes", "API/JSONReader+Kubernetes", "API/KubernetesListParser", "KubernetesObject"))
 
     fileprivate static let grpcFraming = Parser(
         "gRPC-framing", paths: files(in: "Protocols/GRPC", "CallHeaders", "Client/ClientStatus", "MessageFraming"))
