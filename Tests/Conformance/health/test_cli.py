@@ -335,6 +335,12 @@ class Drains(CommandTest):
         self.assertEqual(self.table(server, "undrain", "web/one"), "undrained web/one\n")
         self.assertEqual(self.document(server, "drain"), [])
 
+    def test_a_host_drain_reports_only_the_instances_that_it_has_drained(self):
+        eureka = {"instanceId": "e", "app": "shop", "hostName": "shop.test", "ipAddr": "10.0.0.5", "status": "UP"}
+        self.node.call("POST", "/eureka/apps/shop", {"instance": {**eureka, "dataCenterInfo": {"name": "MyOwn"}}})
+        self.assertEqual(self.document(self.node, "drain", "--host", "shop.test")["drained"], [])
+        self.assertEqual(len(self.document(self.node, "drain", "--host", "10.0.0.5")["drained"]), 1)
+
     def test_instance_and_host_drains_are_separate(self):
         server = self.node
         self.assertEqual(self.document(server, "drain", "--host", "10.0.0.1"), {"drained": ["one"], "host": "10.0.0.1"})

@@ -68,7 +68,8 @@ struct DrainCommand: AsyncParsableCommand {
         let time: Duration? = try await api.call { client throws(RegdnsError) in
             try await client.drainReturningCacheTime(.host(host), reason: reason)
         }
-        let affected = try await api.instances().filter { $0.isOn(host: host) }
+        // A Eureka instance has a host name in its endpoint, but is on the host of its IP address.
+        let affected = try await api.instances().filter { $0.isOn(host: host) && $0.health?.drain != nil }
         var caches = CacheNotice()
         caches.add(time, of: affected)
         DrainReport.print("drained", host: host, instances: affected, client.format)
