@@ -50,8 +50,7 @@ groups:
           description: >-
             The service has instances, but on at least one node each of them fails a check, is drained or is not `UP`.
             Unless the service is failing open, its name has no records there. `regdns get SERVICE` and the service's
-            page in the dashboard show the cause for each instance. The alert covers the first 1000 services by name,
-            and ends when the last instance is removed.
+            page in the dashboard show the cause for each instance. The alert ends when the last instance is removed.
           runbook: docs/reference/alerts.md#regdnsservicedown
 
       - alert: RegdnsDataFailing

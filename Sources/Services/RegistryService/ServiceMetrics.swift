@@ -4,47 +4,72 @@ import ServerRuntime
 
 /// Exports the number of instances of each service: all, the healthy ones, and those that DNS returns.
 ///
-/// A scrape counts the instances of the exported services, so that writes have no counters to maintain.
+/// A scrape counts the instances, so that writes have no counters to maintain. O(instances).
 package struct ServiceMetrics: ServerPart {
-    /// The maximum number of services with their own series, which keeps scrapes small.
+    /// The maximum number of services with their own series, which keeps scrapes small. As many further services get a
+    /// series of healthy instances while that is 0, so that the limit does not hide an outage.
     static let maxServices: Int = 1000
 
     private let registry: Registry
+    private let viewed: @Sendable ([Entry]) -> [Entry]
     private let countReturned: @Sendable ([Entry]) -> Int?
 
-    /// - Parameter countReturned: Returns how many of a service's instances DNS returns, or nil if their namespace has
-    ///   no domain.
-    package init(_ registry: Registry, countReturned: @escaping @Sendable ([Entry]) -> Int?) {
+    /// - Parameters:
+    ///   - viewed: Adds the failures to instances that this node has seen and cannot store.
+    ///   - countReturned: Returns how many of a service's instances DNS returns, or nil without a DNS domain.
+    package init(
+        _ registry: Registry, viewed: @escaping @Sendable ([Entry]) -> [Entry],
+        countReturned: @escaping @Sendable ([Entry]) -> Int?
+    ) {
         self.registry = registry
+        self.viewed = viewed
         self.countReturned = countReturned
     }
 
     package func metrics() -> [MetricFamily] {
         var (all, healthy, returned): ([MetricSample], [MetricSample], [MetricSample]) = ([], [], [])
-        for namespace in registry.namespaces() where all.count < Self.maxServices {
-            for (service, _) in registry.serviceSizes(namespace: namespace, limit: Self.maxServices - all.count) {
-                let instances: [Entry] = registry.instances(namespace: namespace, service: service)
-                guard !instances.isEmpty else { continue }
-                let labels: [(String, String)] = [("namespace", namespace.tenant), ("service", service)]
-                all.append(MetricSample(instances.count, labels: labels))
-                healthy.append(MetricSample(instances.count(where: \.isHealthy), labels: labels))
-                if let count = countReturned(instances) { returned.append(MetricSample(count, labels: labels)) }
+        for namespace in registry.namespaces() where healthy.count < 2 * Self.maxServices {
+            Self.forEachService(in: viewed(registry.instances(namespace: namespace))) { service, instances in
+                func sample(_ count: Int) -> MetricSample {
+                    MetricSample(count, labels: [("namespace", namespace.tenant), ("service", service)])
+                }
+                if all.count < Self.maxServices {
+                    all.append(sample(instances.count))
+                    healthy.append(sample(instances.count(where: \.isHealthy)))
+                    if let count = countReturned(Array(instances)) { returned.append(sample(count)) }
+                } else if healthy.count < 2 * Self.maxServices, !instances.contains(where: \.isHealthy) {
+                    healthy.append(sample(0))
+                }
             }
         }
-        let limit: String = "Limited to the first \(Self.maxServices) services by name."
+        let limit: String = "Limited to the first \(Self.maxServices) services by namespace and name"
         return [
             MetricFamily(
-                "regdns_registry_service_instances", .gauge, help: "Instances per service, in any status. \(limit)",
+                "regdns_registry_service_instances", .gauge, help: "Instances per service, in any status. \(limit).",
                 samples: all),
             MetricFamily(
                 "regdns_registry_service_healthy_instances", .gauge,
-                help: "Instances per service that are UP, not drained and without a critical check. \(limit)",
+                help: "Instances per service that are UP, not drained and without a critical check. \(limit), and "
+                    + "\(Self.maxServices) more that have no such instance.",
                 samples: healthy),
             MetricFamily(
                 "regdns_dns_service_instances", .gauge,
                 help: "Instances per service that DNS returns, after fail-open and failover and before max-answers. "
-                    + "Namespaces without a domain have no series. \(limit)",
+                    + "Namespaces without a domain have no series. \(limit).",
                 samples: returned),
         ]
+    }
+
+    /// - Parameter instances: Sorted by service.
+    private static func forEachService(in instances: [Entry], _ body: (String, ArraySlice<Entry>) -> Void) {
+        var rest: ArraySlice<Entry> = instances[...]
+        while let service = rest.first?.indexedService {
+            // `==` is quick for shared strings, but would merge two names that are only canonically equivalent.
+            let own: ArraySlice<Entry> = rest.prefix {
+                $0.indexedService == service && $0.indexedService?.utf8.count == service.utf8.count
+            }
+            body(service, own)
+            rest = rest[own.endIndex...]
+        }
     }
 }

@@ -165,7 +165,10 @@ struct Composition: Sendable {
         server.add(guards)
         server.add(queryRate)
         let served = ServedNames(dns.view)
-        server.add(ServiceMetrics(server.registry) { served.routing(of: $0)?.count(where: \.isReturned) })
+        server.add(
+            ServiceMetrics(
+                server.registry, viewed: { served.withheld.viewed($0) },
+                countReturned: { served.routing(of: $0)?.count(where: \.isReturned) }))
         server.add(ListenerTLSPart(plan.http, context: context))
         server.add(health, .writers)
         return SharedServices(dns: dns, writer: writer, health: health, guards: guards, queryRate: queryRate)

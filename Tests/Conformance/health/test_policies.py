@@ -90,13 +90,15 @@ class Policies(HealthTest):
             report(server, instance, "critical")
         expect(2, 0, 2)
 
-    def test_metrics_cover_the_first_1000_services(self):
+    def test_metrics_cover_1000_services_and_1000_more_that_are_down(self):
         server = self.server()
         for number in range(1001):
             server.register(f"s{number:04}", "10.0.0.1:80", lease="never")
+        for number in range(1001, 2002):
+            server.register(f"s{number:04}", "10.0.0.1:80", lease="never", status="STARTING")
         lines = [line for line in server.call("GET", "/metrics").splitlines() if 'service="s' in line]
-        self.assertEqual(list(collections.Counter(line.split("{")[0] for line in lines).values()), [1000] * 3)
-        self.assertNotIn("s1000", "".join(lines))
+        self.assertEqual(list(collections.Counter(line.split("{")[0] for line in lines).values()), [1000, 2000, 1000])
+        self.assertEqual([line[-2:] for line in lines if "s1000" in line or "s1001" in line], [" 0"])
 
     def test_the_standbys_of_a_failover_policy_are_marked(self):
         server = self.server()

@@ -1,5 +1,4 @@
 package import RegistryStore
-import Synchronization
 
 /// Whether this node's responses for a service's name include an instance. Max-answers is not taken into account,
 /// because it selects other instances for each response.
@@ -22,7 +21,7 @@ extension ServedNames {
     /// - Parameter instances: All instances of one service.
     package func routing(of instances: [Entry]) -> [InstanceRouting]? {
         guard let first = instances.first, isServed(first.namespace) else { return nil }
-        let (names, withheld): (EntryNames, WithheldInstances) = (view.entryNames, view.withheld.withLock { $0 })
+        let (names, withheld): (EntryNames, WithheldInstances) = (view.entryNames, withheld)
         let mayFailOpen: Bool = view.read { $0.failing.openCount > 0 }
         var routing: [InstanceRouting] = instances.map { stored in
             let entry: Entry = withheld.viewed(stored)

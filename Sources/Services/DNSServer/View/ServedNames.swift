@@ -28,6 +28,9 @@ package struct ServedNames: Sendable {
     /// Whether `DNSView.withhold` applies to an entry.
     package func isWithheld(_ entry: Entry) -> Bool { view.withheld.withLock { $0.viewed(entry) !== entry } }
 
+    /// The instances that `DNSView.withhold` applies to at the moment.
+    package var withheld: WithheldInstances { view.withheld.withLock { $0 } }
+
     /// Changes whenever any name may have changed. It takes no lock.
     package var version: UInt64 { view.changeCount }
 

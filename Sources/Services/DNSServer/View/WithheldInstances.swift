@@ -20,7 +20,7 @@ extension DNSView {
 
 /// Replaces the entries of withheld instances by critical copies before the view sees them, so that the rest of the
 /// view needs no special case. It changes only under the store's lock.
-package struct WithheldInstances {
+package struct WithheldInstances: Sendable {
     private static let failure: CheckResult = CheckResult(
         id: "local", type: "local", state: .critical,
         output: "this node sees the instance failing and cannot write to the store", since: 0)
@@ -33,6 +33,13 @@ package struct WithheldInstances {
     package func viewed(_ entry: Entry) -> Entry {
         copies.isEmpty ? entry : copies[EntryKey(entry.namespace, entry.key)]?.copy ?? entry
     }
+
+    /// Returns the entries that the view has for entries of the registry.
+    package func viewed(_ entries: [Entry]) -> [Entry] { copies.isEmpty ? entries : entries.map(viewed) }
+
+    package var isEmpty: Bool { copies.isEmpty }
+
+    package init() {}
 
     /// Replaces the set, and returns the changes that the view must apply.
     ///
