@@ -415,8 +415,8 @@ let testTargets: [Target] = [
     tests(
         "HealthChecksTests",
         [
-            "Basics", "DNSWire", "GRPC", "HealthChecks", "Metrics", "RegdnsTestKit", "RegistryStore", "TLS", "NIOCore",
-            "NIOHTTP1", "NIOPosix",
+            "Basics", "DNSWire", "GRPC", "HealthChecks", "Metrics", "RegdnsTestKit", "RegistryStore", "ServerRuntime",
+            "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
     tests(
         "DNSConnectionsTests",

@@ -13,7 +13,8 @@ struct KubernetesListPart: FuzzPart {
         let texts = try ["DiscoveryTests/KubernetesTests.swift", "KubernetesDNSTests/ClusterFixture.swift"]
             .flatMap(SeedFiles.literals(in:))
         let service = #"""
-            {"metadata":{"name":"a","namespace":"b","labels":{"kubernetes.io/service-name":"a"},"annotations":{"c":"d"}},
+            {"metadata":{"name":"a","namespace":"b","labels":{"kubernetes.io/service-name":"a"},
+            "annotations":{"c":"d"}},
             "spec":{"type":"ExternalName","externalName":"a.test","clusterIP":"None","clusterIPs":["10.0.0.1"],
             "ports":[{"name":"p","port":80,"protocol":"UDP"}],"publishNotReadyAddresses":true},"addressType":"IPv4",
             "ports":[{"name":"p","port":80}],"endpoints":[{"addresses":["10.0.0.2"],"hostname":"h",

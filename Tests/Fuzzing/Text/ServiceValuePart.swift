@@ -6,8 +6,11 @@ struct ServiceValuePart: FuzzPart {
     var maximumLength: Int { 1_024 }
 
     var dictionary: [String] {
-        "host port priority weight text mail ttl targetstrip group service id tags status type endpoint metadata extra origin"
-            .split(separator: " ").map { "\"\($0)\":" } + ["\"alias_of\":", "\"_regdns\":"]
+        [
+            "host", "port", "priority", "weight", "text", "mail", "ttl", "targetstrip", "group", "service", "id",
+            "tags",
+            "status", "type", "endpoint", "metadata", "extra", "origin", "alias_of", "_regdns",
+        ].map { "\"\($0)\":" }
     }
 
     func seeds() throws -> [[UInt8]] {
