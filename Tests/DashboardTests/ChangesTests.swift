@@ -48,6 +48,10 @@ struct ChangesTests {
         try await expect("undrained with the host 10.0.0.1") {
             try await fixture.call(.delete, "/api/v1/hosts/10.0.0.1/drain")
         }
+        try await expect("drained: from a backup") {
+            try fixture.amend("i1") { $0.drain = Drain(reason: "from a backup", since: 1_000) }
+        }
+        try await expect("undrained") { try fixture.amend("i1") { $0.drain = nil } }
         try await expect("checks moved: from n1 to n2, because n1 failed") {
             try fixture.amend("i1") { $0.move(to: "n2", because: "n1 failed") }
         }

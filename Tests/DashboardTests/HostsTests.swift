@@ -45,7 +45,8 @@ struct HostsTests {
     }
 
     @Test("The confirmation names the services that would have no healthy instance, and changes nothing")
-    func confirmation() async {
+    func confirmation() async throws {
+        try await fixture.register("db", "no address", #","text":"only text""#, token: "mine")
         let page = await load("/ui/drain?host=10.0.0.10")
         #expect(page.text.contains("db will have no healthy instance.") && page.rowTexts == ["db 1 none", "web 1 1"])
         #expect(await !load("/ui/drain?host=10.0.0.9").text.contains("no healthy instance"))
@@ -85,7 +86,10 @@ struct HostsTests {
             #expect(
                 await fixture.send(path, ["form": "mark", "host": "10.0.0.9"], token: "operator").status == .forbidden)
         }
-        for host in ["", "10.0.0.9:80", "10.0.0.256", "../instances/w1"] { #expect(await drain(host) == .badRequest) }
+        for host in ["", "10.0.0.9:80", "10.0.0.256", "../instances/w1"] {
+            #expect(await drain(host) == .badRequest)
+            #expect(await load("/ui/drain?host=\(host)").status == .badRequest)
+        }
         #expect(await !fixture.load("/ui/host?address=10.0.0.9&ns=mine", token: "operator").text.contains("Drain host"))
         #expect(await load("/ui/drains").rows.isEmpty)
     }

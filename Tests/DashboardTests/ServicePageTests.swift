@@ -61,6 +61,15 @@ struct ServicePageTests {
         #expect(page.text.contains("DNS returns 3 of 8 instances"))
     }
 
+    @Test("A standby whose check has failed is not shown as healthy")
+    func failingStandby() async throws {
+        let fixture = try DashboardFixture(routing: ["i1": .standby(priority: 20, active: 10)])
+        try await fixture.register("web", "10.0.0.1:80", #","instance_id":"i1""# + Self.checked)
+        try fixture.amend("i1") { $0.results = [Self.result(.critical, "stuck")] }
+        let rows = await fixture.load("/ui/service?name=web").rowTexts
+        #expect(rows.first?.hasPrefix("i1 Check failed stuck check tcp failover prefers") == true)
+    }
+
     @Test("The banner about moved checks links to their instances, which name the home and the reason")
     func movedChecks() async throws {
         var providers = StatusProviders()

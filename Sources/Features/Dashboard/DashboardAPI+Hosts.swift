@@ -1,4 +1,5 @@
 import APISupport
+import DNSServer
 import HTTPServer
 import RegistryStore
 
@@ -6,7 +7,7 @@ import RegistryStore
 extension DashboardAPI {
     func hosts(_ pageRequest: PageRequest) async -> HTTPResponse {
         let filter = ListFilter(pageRequest)
-        let list: HostList = await HostList(registry, namespaces(pageRequest), filter)
+        let list: HostList = await HostList(registry, namespaces(pageRequest), filter, withheld())
         let page: Page = await page(pageRequest, "Hosts", .hosts)
         let content = HostsPage(
             pageRequest: pageRequest, search: filter.search,
@@ -16,7 +17,12 @@ extension DashboardAPI {
     }
 
     func host(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
-        let (host, namespace): (ServiceHost, Namespace) = (try Self.host(pageRequest["address"]), pageRequest.namespace)
+        let (host, namespace): (ServiceHost, Namespace) = (
+            ServiceHost(text: pageRequest["address"]).folded, pageRequest.namespace
+        )
+        guard host != .none else {
+            throw APIError(.badRequest, "Host is missing", detail: "address: expected an IP address or a host name")
+        }
         let address = ListAddress(.host, [("address", host.text), ("ns", pageRequest.namespaceParameter(namespace))])
         let content = HostPage(
             pageRequest: pageRequest, host: host, drain: drain(of: .host(host), in: namespace),
@@ -102,8 +108,11 @@ extension DashboardAPI {
         let services = Dictionary(grouping: instances(of: target, in: namespace)) { $0.indexedService ?? "" }
         for (service, affected) in services {
             await Task.yield()
-            let healthy: Int = registry.instances(namespace: namespace, service: service).count(where: \.isHealthy)
-            let others: Int = max(0, healthy - affected.count(where: \.isHealthy))
+            let keys: Set<[UInt8]> = Set(affected.map(\.key))
+            // An instance without an address cannot take over the traffic.
+            let others: Int = withheld().viewed(registry.instances(namespace: namespace, service: service)).count {
+                $0.isHealthy && $0.host != ServiceHost.none && !keys.contains($0.key)
+            }
             effects.append(DrainPage.Effect(service: service, affected: affected.count, othersHealthy: others))
         }
         effects.sort { ($0.othersHealthy, $0.service) < ($1.othersHealthy, $1.service) }
@@ -122,12 +131,14 @@ extension DashboardAPI {
         instance.isEmpty ? .host(try Self.host(host)) : .instance(id: instance)
     }
 
-    /// Parses a host. The API validates it when it is drained.
+    /// Parses a host. It rejects `HOST:PORT` and mistyped addresses, whose drain would match nothing.
     private static func host(_ text: String) throws(APIError) -> ServiceHost {
-        guard !text.isEmpty else {
-            throw APIError(.badRequest, "Host is missing", detail: "Expected an IP address or a host name.")
+        guard case .parsed(let host, 0) = EndpointAddress(text), !text.contains("/") else {
+            throw APIError(
+                .badRequest, "Host is invalid",
+                detail: "host: \"\(text.prefix(64))\", expected an IP address or a host name, without a port")
         }
-        return ServiceHost(text: text).folded
+        return host.folded
     }
 }
 

@@ -1,4 +1,5 @@
 import APISupport
+import DNSServer
 import HTTPServer
 import RegistryStore
 
@@ -40,7 +41,7 @@ extension DashboardAPI {
     ) async throws(APIError) -> InstanceTable {
         let filter = ListFilter(pageRequest)
         let order = ListOrder(pageRequest, default: .status, or: [.id, .name, .endpoint, .source])
-        let list: InstanceList = await InstanceList(entries, filter)
+        let list: InstanceList = await InstanceList(withheld().viewed(entries), filter)
         let part = ListPage(list.matching.count, page: pageRequest.page)
         var routings: [EntryKey: ServiceRouting] = [:]
         var instances: [InstanceViewModel] = []

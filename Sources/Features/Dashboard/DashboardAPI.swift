@@ -27,6 +27,8 @@ package struct DashboardAPI: Sendable {
     private let dialect: DashboardDialect
     let serviceNames: @Sendable (String, Namespace) -> [String]
     let routingSource: ServiceRouting.Source
+    /// Pages show instances as this node's DNS sees them, with the failures that it cannot store.
+    let withheld: @Sendable () -> WithheldInstances
     private let times: RevisionTimes
     private let serviceIndex: LazyIndex<ServiceIndex>
     /// Exports the metrics of `serviceIndex`.
@@ -48,6 +50,7 @@ package struct DashboardAPI: Sendable {
         dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
         routing: @escaping @Sendable ([Entry]) -> [InstanceRouting]? = { _ in nil },
+        withheld: @escaping @Sendable () -> WithheldInstances = WithheldInstances.init,
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [QueryRate.Traffic] = { [] },
         externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil },
         maxIndexBytes: Int = .max
@@ -58,6 +61,7 @@ package struct DashboardAPI: Sendable {
         self.dialect = dialect
         self.serviceNames = serviceNames
         routingSource = routing
+        self.withheld = withheld
         self.times = times
         indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_dashboard_", of: "dashboard")
         serviceIndex = LazyIndex(ServiceIndex(registry), of: registry, in: indexMemory)
@@ -178,8 +182,10 @@ package struct DashboardAPI: Sendable {
 
     private func services(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let filter = ListFilter(pageRequest)
-        let list = try await ServiceList(registry, serviceIndex, namespaces(pageRequest), filter)
+        let list = try await ServiceList(registry, serviceIndex, namespaces(pageRequest), filter, withheld())
         let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
+        let page: Page = await page(pageRequest, "Services", .services)
+        let store: String? = page.server.status?.member("facts")?.member("store")?.stringValue
         let content = ServicesPage(
             pageRequest: pageRequest, filter: filter,
             order: ListOrder(pageRequest, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
@@ -188,9 +194,10 @@ package struct DashboardAPI: Sendable {
             traffic: pageRequest.canSeeServerData ? traffic() : [],
             members: pageRequest.canSeeServerData
                 ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
-            sources: pageRequest.canSeeServerData ? try? await api.document("/api/v1/sources").elements("sources") : nil
-        )
-        return await page(pageRequest, "Services", .services).render { content.write(into: &$0) }
+            sources: pageRequest.canSeeServerData
+                ? try? await api.document("/api/v1/sources").elements("sources") : nil,
+            hasExternalStore: store != nil && store != "memory")
+        return page.render { content.write(into: &$0) }
     }
 
     private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Takes screenshots of the dashboard during a staged incident, for the manual and to review a change of layout.
 
-  screenshots.py BINARY FOLDER
+  screenshots.py BINARY FOLDER [SECONDS]
 
-It runs in its own network namespace, so it needs root or user namespaces.
+SECONDS of DNS traffic precede the incident, to fill the charts. The script runs in its own network namespace, so it
+needs root or user namespaces.
 """
 
 import http.server
@@ -93,7 +94,7 @@ def send_queries(server):
             time.sleep(0.005)
 
 
-def main(regdns, folder):
+def main(regdns, folder, seconds="0"):
     subprocess.run("ip link set lo up && ip route add local 10.20.0.0/16 dev lo", shell=True, check=True)
     flags = ["--gossip", "127.0.0.1:0", "--log-level", "error", "--memory-limit", "1GiB"]
     with tempfile.TemporaryDirectory() as data:
@@ -103,6 +104,7 @@ def main(regdns, folder):
         try:
             threading.Thread(target=send_queries, args=(server,), daemon=True).start()
             register(server)
+            time.sleep(int(seconds))
             stage_incident(server)
             page = browser.open()
             for width, height, scheme in ((1280, 720, "light"), (1024, 768, "dark"), (390, 844, "light")):

@@ -3,6 +3,7 @@
 import json
 import urllib.parse
 
+import dashboard_changes
 from servers import wait_for
 from support import HealthTest
 
@@ -157,3 +158,14 @@ class CheckTest(HealthTest):
         for name in ("drains", "policies"):
             counts = [len(node.call("GET", f"/api/v1/{name}", headers=tenant)[name]) for tenant in (a, b)]
             self.assertEqual(counts, [0, 1])
+
+
+class DashboardChanges(HealthTest):
+    def test_a_restart_invents_no_change_and_no_time(self):
+        server = self.server(persistent=True)
+        start = dashboard_changes.make_history(server)
+        server.stop()
+        server.start()
+        rows = dashboard_changes.rows(server)
+        self.assertEqual([events for events, _, _ in rows], dashboard_changes.EVENTS)
+        self.assertTrue(all(moment >= start for _, moment, _ in rows[:-1]), rows)

@@ -12,17 +12,16 @@ struct ChangesPage {
         html.add(.h1, text: "Changes")
         html.searchForm(
             ListAddress(.changes, []), pageRequest, placeholder: "Service, ID, endpoint or tag", namespaces: namespaces)
-        guard !changes.isEmpty else {
-            let text: String =
-                pageRequest["q"].isEmpty ? "No recent changes on this node." : "No recent change matches."
-            html.add(.p, .class("empty"), text: text)
-            return
-        }
-        html.table("Changes", ChangeViewModel.columns) { html in
-            for change in changes { change.row(pageRequest, &html) }
+        if changes.isEmpty {
+            html.add(.p, .class("empty"), text: "No recent change was found.")
+        } else {
+            html.table("Changes", ChangeViewModel.columns) { html in
+                for change in changes { change.row(pageRequest, &html) }
+            }
         }
         html.add(
             .p, .class("hint"),
-            text: "Shows up to \(Self.rows) changes. Run 'regdns watch' to follow them in a terminal.")
+            text: "Shows up to \(Self.rows) changes among this node's last \(grouped(ChangeViewModel.reach)) writes, "
+                + "which include keys. Run 'regdns watch' to follow them in a terminal.")
     }
 }

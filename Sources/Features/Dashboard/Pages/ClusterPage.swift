@@ -90,7 +90,8 @@ struct ClusterPage {
         let troubled: [JSONValue] = expected.filter { state(of: $0) != "alive" }
         let note: String =
             switch troubled.count {
-            case 0: "all alive"
+            case 0 where expected.count == members.count: "all alive"
+            case 0: "alive; \(members.count - expected.count) more left the cluster"
             case 1: "\(troubled[0].text("name")) is \(state(of: troubled[0]))"
             default: "\(troubled.count) need attention"
             }

@@ -67,8 +67,8 @@ struct DrainPage {
         let instances: String = counted(effects.reduce(0) { $0 + $1.affected }, "instance")
         return switch target {
         case _ where drain == nil:
-            "The host has \(instances). regdns will omit them from DNS responses until you undrain it, as well as any "
-                + "that register there later."
+            "The host has \(instances). Until you undrain it, regdns omits every instance on it from DNS responses, "
+                + "including those that register later."
         case .host:
             "The host has \(instances). Each will resolve again if it is UP, its checks pass and it has no drain of "
                 + "its own."

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import JSON
@@ -30,7 +31,7 @@ struct InstancePage {
         }
         html.add(.dl, .class("facts")) { html in properties(&html) }
         if let health = instance.entry.health { html.checks(of: health) }
-        if pageRequest.mayWrite { actions(&html) }
+        if pageRequest.mayWrite, ScopedAccess.current?.scope.includes(instance.entry) != false { actions(&html) }
     }
 
     private func properties(_ html: inout HTMLWriter) {

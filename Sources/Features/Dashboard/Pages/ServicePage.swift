@@ -34,6 +34,13 @@ struct ServicePage {
     private var summary: String {
         guard let returned = routing.returned else { return "This service does not resolve." }
         let total: Int = table.list.total
+        if names.isEmpty, returned > 0 {
+            return "The service has no DNS name of its own. Other names return \(grouped(returned)) of "
+                + counted(total, "instance")
+        }
+        if let limit = policy?.maxAnswers, limit < returned {
+            return "DNS returns \(grouped(returned)) of \(counted(total, "instance")), \(limit) at a time,"
+        }
         return switch returned {
         case 0: "DNS returns no instance"
         case total where total == 1: "DNS returns the only instance"

@@ -17,6 +17,7 @@ struct ServicesPage {
     /// The cluster members from the API; nil if the user may not see them. The same applies to `sources`.
     let members: [JSONValue]?
     let sources: [JSONValue]?
+    let hasExternalStore: Bool
 
     private static let name = Column("Service", "name", sortedBy: .name)
     private static let health = Column("Health", "health", sortedBy: .health)
@@ -128,8 +129,10 @@ struct ServicesPage {
                 let alive = members?.count { $0.text("state") == "alive" } ?? 0
                 let count = members?.count ?? 0
                 html.tile(
-                    "Nodes", count == 0 ? "1" : "\(count)",
-                    note: count == 0 ? "standalone" : alive == count ? "all alive" : "\(count - alive) not alive",
+                    "Nodes", count > 0 ? "\(count)" : hasExternalStore ? "–" : "1",
+                    note: count == 0
+                        ? (hasExternalStore ? "external store" : "standalone")
+                        : alive == count ? "all alive" : "\(count - alive) not alive",
                     isBad: alive < count, to: Link(.cluster))
                 let lost = sources?.count { $0.text("state") == "lost" } ?? 0
                 html.tile(

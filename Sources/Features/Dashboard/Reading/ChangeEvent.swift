@@ -103,13 +103,14 @@ extension ChangeEvent {
             ("priority", old.priority != new.priority), ("weight", old.weight != new.weight),
             ("TTL", old.ttl != new.ttl), ("TXT record", old.text != new.text),
             ("checks", previous.health?.checks ?? [] != current.health?.checks ?? []),
-            ("source", previous.sourceName != current.sourceName),
+            ("source", old.instance?.origin != new.instance?.origin),
         ]
         let detail: String = fields.filter(\.hasChanged).map(\.name).joined(separator: "; ")
         // Other APIs have fields of their own, which also change with the results of their checks.
         let hasOtherChanges: Bool =
             events.isEmpty && previous.health == current.health
-            && (old.instance?.extra != new.instance?.extra || previous.storedValue != current.storedValue)
+            && (old.instance?.extra != new.instance?.extra
+                || new.instance == nil && previous.storedValue != current.storedValue)
         if !detail.isEmpty || hasOtherChanges {
             events.append(ChangeEvent(label: "updated", tone: .idle, detail: detail))
         }

@@ -4,16 +4,19 @@ import RegistryStore
 
 /// An instance change, prepared for display.
 struct ChangeViewModel: Sendable {
+    /// How many of the registry's latest changes, of any kind, are searched.
+    static let reach: Int = 4_096
+
     /// Never empty.
     let events: [ChangeEvent]
     let entry: Entry
     let identity: InstanceIdentity
-    let time: RevisionTimes.Time
+    private(set) var time: RevisionTimes.Time
     /// Identifies the change's row across refreshes of the page (`data-key`).
     private let key: String
 
     /// Returns nil if the change did nothing to an instance that a user would notice.
-    init?(revision: Int64, _ change: Change, _ times: RevisionTimes) {
+    init?(revision: Int64, _ change: Change, _ times: RevisionTimes, isMirror: Bool) {
         guard change.contentChanged, !change.isIDReassignment, let entry = change.current ?? change.previous,
             entry.namespace.kind == .registrations, let identity = entry.identity
         else { return nil }
@@ -21,11 +24,28 @@ struct ChangeViewModel: Sendable {
         guard !events.isEmpty else { return nil }
         self.entry = entry
         self.identity = identity
-        // The version of an amend has the time of the client's write that it amends.
-        let isAmend: Bool = change.previous?.version.isSameClientWrite(as: change.version) == true
-        let known: Int64? = (isAmend ? nil : change.unixMilliseconds) ?? events.map(\.time).filter { $0 > 0 }.max()
-        time = known.map { .at($0) } ?? times.time(of: revision)
+        let sampled: RevisionTimes.Time = times.time(of: revision)
+        // A mirror's version has the time at which it loaded the entry.
+        if isMirror, case .before = sampled {
+            time = sampled
+        } else {
+            time = Self.time(of: change, recorded: events.map(\.time).max() ?? 0, sampled: sampled)
+        }
         key = "\(revision)/\(entry.namespace.tenant)/\(identity.id)"
+    }
+
+    /// Chooses the most exact time that is true.
+    ///
+    /// - Parameter recorded: The time in the instance's health, or 0.
+    private static func time(of change: Change, recorded: Int64, sampled: RevisionTimes.Time) -> RevisionTimes.Time {
+        // The version of an amend has the time of the client's write that it amends. In restored history, the previous
+        // version is a placeholder without an origin, so any change may be an amend.
+        let mayBeAmend: Bool =
+            change.previous.map { $0.version.origin == 0 || $0.version.isSameClientWrite(as: change.version) } ?? false
+        if !mayBeAmend, let written = change.unixMilliseconds { return .at(written) }
+        // A restore or a healed partition applies health that began much earlier.
+        if case .at(let applied) = sampled, recorded < applied - RevisionTimes.maxDelayMilliseconds { return sampled }
+        return recorded > 0 ? .at(recorded) : sampled
     }
 
     /// Returns the latest changes of a namespace, or of all namespaces if it is nil, newest first.
@@ -33,12 +53,20 @@ struct ChangeViewModel: Sendable {
         _ registry: Registry, _ times: RevisionTimes, _ namespace: Namespace?, _ limit: Int,
         matching filter: ListFilter? = nil
     ) -> [ChangeViewModel] {
-        registry.latestChanges(limit: limit) { revision, change in
+        var changes: [ChangeViewModel] = registry.latestChanges(limit: limit, reach: reach) { revision, change in
             guard namespace == nil || change.namespace == namespace else { return nil }
-            return ChangeViewModel(revision: revision, change, times).flatMap {
+            return ChangeViewModel(revision: revision, change, times, isMirror: registry.isMirror).flatMap {
                 filter?.matches($0.entry, $0.identity) == false ? nil : $0
             }
         }
+        // A sampled time is slightly late, and must not be later than that of the next change.
+        for index in changes.indices.dropFirst() {
+            guard case .at(let own) = changes[index].time, case .at(let next) = changes[index - 1].time,
+                own > next, own - RevisionTimes.maxDelayMilliseconds <= next
+            else { continue }
+            changes[index].time = .at(next)
+        }
+        return changes
     }
 
     private static let time = Column("Time", "time")

@@ -1,3 +1,4 @@
+import DNSServer
 import RegistryStore
 
 /// The hosts that have instances, with the health of those. O(instances).
@@ -19,10 +20,10 @@ struct HostList: Sendable {
     private(set) var matching: [Host] = []
     private(set) var total: Int = 0
 
-    init(_ registry: Registry, _ namespaces: [Namespace], _ filter: ListFilter) async {
+    init(_ registry: Registry, _ namespaces: [Namespace], _ filter: ListFilter, _ withheld: WithheldInstances) async {
         for namespace in namespaces {
             var (hosts, indices): ([Host], [ServiceHost: Int]) = ([], [:])
-            for (number, entry) in registry.instances(namespace: namespace).enumerated() {
+            for (number, entry) in withheld.viewed(registry.instances(namespace: namespace)).enumerated() {
                 // Lets other requests run while a long list is read.
                 if number % 1_024 == 1_023 { await Task.yield() }
                 guard let address = entry.host?.folded, address != .none, let service = entry.indexedService else {

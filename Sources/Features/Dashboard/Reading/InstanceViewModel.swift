@@ -1,4 +1,5 @@
 import APISupport
+import DNSServer
 import HTTPServer
 import JSON
 import RegistryStore
@@ -53,7 +54,8 @@ struct InstanceViewModel: Sendable {
         guard let entry = registry.entry(namespace: namespace, id: id) else { return nil }
         self.entry = entry
         let routing: ServiceRouting = routing ?? dashboard.routing(of: entry.indexedService ?? "", in: namespace)
-        displayStatus = StatusViewModel(entry, routing[entry], unresolvedReason: document.text("dns_reason"))
+        let viewed: Entry = dashboard.withheld().viewed(entry)
+        displayStatus = StatusViewModel(viewed, routing[viewed], unresolvedReason: document.text("dns_reason"))
         statusEditor = dashboard.statusEditors.first { $0.instanceOrigin == entry.sourceName }
         let info = entry.isFromSource ? nil : registry.leaseInfo(of: entry)
         lease = Lease(info)

@@ -12,6 +12,9 @@ package final class RevisionTimes: Sendable {
         case before(Int64)
     }
 
+    /// How much later than a change its sample usually is, at most.
+    static let maxDelayMilliseconds: Int64 = 2_000
+
     /// The number of samples retained, at most one per second.
     private static let maxSamples = 3_600
 

@@ -1,4 +1,5 @@
 import APISupport
+import DNSServer
 import HTTPServer
 import RegistryStore
 
@@ -17,11 +18,13 @@ struct ServiceList: Sendable {
 
     /// - Parameter namespaces: Namespaces of kind `registrations`.
     init(
-        _ registry: Registry, _ index: LazyIndex<ServiceIndex>, _ namespaces: [Namespace], _ filter: ListFilter
+        _ registry: Registry, _ index: LazyIndex<ServiceIndex>, _ namespaces: [Namespace], _ filter: ListFilter,
+        _ withheld: WithheldInstances
     ) async throws(APIError) {
         for namespace in namespaces {
-            guard filter.isEmpty, let summaries = try await index.read(namespace, { $0.summaries }) else {
-                await scan(registry.instances(namespace: namespace), filter)
+            guard filter.isEmpty, withheld.isEmpty, let summaries = try await index.read(namespace, { $0.summaries })
+            else {
+                await scan(withheld.viewed(registry.instances(namespace: namespace)), filter)
                 continue
             }
             matching += summaries

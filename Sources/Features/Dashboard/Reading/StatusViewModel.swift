@@ -15,7 +15,7 @@ struct StatusViewModel: Sendable {
             switch routing {
             case .returned: self = health?.state == .warning ? .warning : .returned
             case .failingOpen: self = .failingOpen
-            case .standby: self = .standby
+            case .standby where entry.isHealthy: self = .standby
             case _ where entry.isHealthy: self = routing == nil ? .healthy : .unresolvable
             case _ where health?.drain != nil: self = .drained
             case _ where health?.state == .maintenance: self = .maintenance
@@ -41,7 +41,8 @@ struct StatusViewModel: Sendable {
         let (kind, ownerStatus): (Kind, String) = (Kind(entry, routing), entry.ownerStatus)
         var causes: [Cause] = entry.health?.causes ?? []
         if case .standby(let priority, let active) = routing {
-            causes.insert(Cause(text: "failover prefers priority \(active) to its priority \(priority)"), at: 0)
+            let cause = Cause(text: "failover prefers priority \(active) to its priority \(priority)")
+            causes.insert(cause, at: kind == .standby ? 0 : causes.count)
         } else if kind == .unresolvable {
             causes.insert(Cause(text: unresolvedReason), at: 0)
         } else if kind == .notUp {
@@ -60,7 +61,7 @@ struct StatusViewModel: Sendable {
             case .drained: ("Drained", .maintenance)
             case .warning: ("In DNS, with a warning", .fair)
             case .standby: ("Standby", .idle)
-            case .returned: ("In DNS", .good)
+            case .returned: (entry.host == ServiceHost.none ? "In DNS, as TXT only" : "In DNS", .good)
             case .healthy: ("Healthy", .good)
             }
         self.causes = causes

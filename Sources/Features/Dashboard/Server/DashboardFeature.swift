@@ -11,12 +11,13 @@ package struct DashboardFeature: Feature {
 
     package func start(_ server: Server, _ services: SharedServices) {
         let served = ServedNames(services.dns.view)
-        let revisions = RevisionSampler(registry: server.registry)
+        let revisions = RevisionSampler(registry: server.registry, writer: services.writer)
         let dashboard = DashboardAPI(
             registry: server.registry, api: InternalDispatcher(server.http.routes),
             statusEditors: server.http.statusEditors, dialect: DashboardDialect(requiresTokens: !server.plan.isOpen),
             serviceNames: { served.of(service: $0, in: $1) }, routing: { served.routing(of: $0) },
-            times: revisions.times, traffic: { [rate = services.queryRate] in rate.history },
+            withheld: { served.withheld }, times: revisions.times,
+            traffic: { [rate = services.queryRate] in rate.history },
             externalKeys: { [keys = server.externalKeys] () async throws(APIError) in try await keys()?.registry },
             maxIndexBytes: server.context.memory.bytes(for: .consulResponses) / 2)
         dashboard.addRoutes(to: &server.http.routes)
