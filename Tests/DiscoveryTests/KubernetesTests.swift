@@ -80,7 +80,10 @@ struct KubernetesTests {
 
     @Test(
         "A malformed list is rejected without trapping",
-        arguments: ["", "{", "]", "{}", "[[]]", "{\"items\":[{]}", "{\"items\":[{\"metadata\":}]}", "}}}", "nonsense"])
+        arguments: [
+            "", "{", "]", "{}", "[[]]", "{\"items\":[{]}", "{\"items\":[{\"metadata\":}]}", "}}}", "nonsense",
+            #"{"items":["a"]}"#, #"{"items":[{},1]}"#, #"{"items":{}}"#, #"{"it\u0065ms":[{}]}"#,
+        ])
     func broken(_ text: String) {
         var list = KubernetesListParser(decode: KubernetesRules().decoder(.endpoints))
         #expect(throws: JSONError.self) {

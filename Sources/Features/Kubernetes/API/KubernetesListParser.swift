@@ -52,7 +52,8 @@ struct KubernetesListParser<Object: Sendable>: Sendable {
                     start = index + 1
                     try parseItem()
                 } else {
-                    // The end of the `items` array.
+                    // The end of the `items` array. Anything that is not an item stays in it, and fails the page.
+                    envelope += item + chunk[start..<index]
                     start = index
                     item = []
                     isWithinItems = false
@@ -72,10 +73,14 @@ struct KubernetesListParser<Object: Sendable>: Sendable {
 
     /// Whether the array that has just begun is that of the items.
     private var endsWithItemsName: Bool {
-        let itemsName = "\"items\":".utf8
-        // Ignore whitespace, of which up to 16 bytes may surround the colon.
-        let end = envelope.dropLast().suffix(itemsName.count + 16).filter { $0 > 0x20 }
-        return end.suffix(itemsName.count).elementsEqual(itemsName)
+        func trimmed(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+            text[..<(text.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? text.startIndex)]
+        }
+        let beforeArray: ArraySlice<UInt8> = trimmed(envelope.dropLast())
+        guard beforeArray.last == UInt8(ascii: ":") else { return false }
+        let (beforeColon, name) = (trimmed(beforeArray.dropLast()), "\"items\"".utf8)
+        return beforeColon.suffix(name.count).elementsEqual(name)
+            && beforeColon.dropLast(name.count).last != UInt8(ascii: "\\")
     }
 
     private mutating func parseItem() throws(JSONError) {
@@ -95,6 +100,9 @@ struct KubernetesListParser<Object: Sendable>: Sendable {
         guard list.hasItems || !requiringItems else {
             throw JSONError(offset: text.count, expected: "a list with an items field")
         }
+        guard !list.hasUnreadItems else {
+            throw JSONError(offset: text.count, expected: "an array of objects in items")
+        }
         return (list.version, list.next)
     }
 }
@@ -106,6 +114,8 @@ private struct KubernetesEnvelope {
     /// The `continue` token of a list that has more pages.
     var next = ""
     var hasItems = false
+    /// Whether `items` is neither null nor an empty array, although the list parser has removed the objects from it.
+    var hasUnreadItems: Bool = false
     /// The code and message of a Status response.
     var (code, message) = (0, "")
 
@@ -122,7 +132,8 @@ private struct KubernetesEnvelope {
                 }
             case "items":
                 hasItems = true
-                try reader.skipValue()
+                let items: JSONValue = try reader.readValue()
+                hasUnreadItems = hasUnreadItems || items != .null && items != .array([])
             case "code": code = try reader.number()
             case "message": message = try reader.text()
             default: try reader.skipValue()
