@@ -438,8 +438,7 @@ class Reads(ScopeTest):
             "/api/v1/instances?status=ALL", "/api/v1/instances/db1", "/api/v1/services/db", "/v1/agent/checks",
             "/v1/health/service/db?cached", "/v1/health/state/any?index=1", "/v1/health/node/n1", "/eureka/apps",
             "/eureka/apps/DB", f"/v2/keys{SKY}/db/db1", "/v2/keys/skydns?recursive=true", "/ui/instance?id=db1",
-            f"/ui/key?key={SKY}/db/db1&download=1", "/api/v1/export", "/api/v1/backup", "/ui/instances",
-            "/ui/changes",
+            f"/ui/key?key={SKY}/db/db1&download=1", "/api/v1/export", "/api/v1/backup",
         ]  # fmt: skip
         for path in paths:
             with self.subTest(path=path):
@@ -450,6 +449,11 @@ class Reads(ScopeTest):
                 self.assert_hidden(text)
                 self.assertIn(SECRET, self.send(self.full, "GET", path)[1])
         self.assert_hidden(self.send(self.web, "GET", "/eureka/apps/delta")[1])
+        # These pages show the output of checks, and no token sees their definitions there.
+        for path in ("/ui/instances", "/ui/changes"):
+            text = self.send(self.web, "GET", path)[1]
+            self.assertIn("refused", text)
+            self.assert_hidden(text)
         self.assertNotIn("password", self.send(self.web, "GET", "/ui/keys?prefix=/db/")[1])
         self.assertIn(SECRET, self.send(self.token("--service", "db", "--read-only"), "GET", paths[1])[1])
         request = prefix("/skydns/")
