@@ -68,6 +68,14 @@ struct HostsTests {
         #expect(await load("/ui/undrain?host=\(host)").status == .conflict)
     }
 
+    @Test("The drain of any host that the API accepts can be ended")
+    func hostOfTheAPI() async throws {
+        try await fixture.call(.put, "/api/v1/hosts/b%C3%BCro.test/drain", token: "mine")
+        #expect(await load("/ui/undrain?host=b%C3%BCro.test").status == .ok)
+        _ = await fixture.send("/ui/undrain", ["form": "mark", "host": "büro.test"], token: "mine")
+        #expect(await load("/ui/drains").rows.isEmpty)
+    }
+
     @Test("The drain of an instance that is gone is listed and can be ended")
     func absentInstance() async throws {
         try await fixture.call(.put, "/api/v1/instances/w1/drain", token: "mine")
@@ -86,7 +94,7 @@ struct HostsTests {
             #expect(
                 await fixture.send(path, ["form": "mark", "host": "10.0.0.9"], token: "operator").status == .forbidden)
         }
-        for host in ["", "10.0.0.9:80", "10.0.0.256", "../instances/w1"] {
+        for host in ["", "10.0.0.9:80", "10.0.0.9:0", "10.0.0.256", "../instances/w1"] {
             #expect(await drain(host) == .badRequest)
             #expect(await load("/ui/drain?host=\(host)").status == .badRequest)
         }

@@ -131,14 +131,8 @@ extension DashboardAPI {
         instance.isEmpty ? .host(try Self.host(host)) : .instance(id: instance)
     }
 
-    /// Parses a host. It rejects `HOST:PORT` and mistyped addresses, whose drain would match nothing.
     private static func host(_ text: String) throws(APIError) -> ServiceHost {
-        guard case .parsed(let host, 0) = EndpointAddress(text), !text.contains("/") else {
-            throw APIError(
-                .badRequest, "Host is invalid",
-                detail: "host: \"\(text.prefix(64))\", expected an IP address or a host name, without a port")
-        }
-        return host.folded
+        try ServiceHost(drained: text, field: "host").folded
     }
 }
 

@@ -43,10 +43,11 @@ package struct HealthAPI: Sendable {
             try await undrain(.instance(id: invocation.parameters[0]), in: invocation.namespace)
         }
         add(.put, "/api/v1/hosts/{address}/drain", "DrainHost") { invocation throws(APIError) in
-            try await drain(.host(Self.host(invocation.parameters[0])), invocation)
+            try await drain(.host(ServiceHost(drained: invocation.parameters[0], field: "address")), invocation)
         }
         add(.delete, "/api/v1/hosts/{address}/drain", "UndrainHost") { invocation throws(APIError) in
-            try await undrain(.host(Self.host(invocation.parameters[0])), in: invocation.namespace)
+            try await undrain(
+                .host(ServiceHost(drained: invocation.parameters[0], field: "address")), in: invocation.namespace)
         }
         add(.get, "/api/v1/drains", "ListDrains") { invocation throws(APIError) in try list(invocation.namespace) }
         routes.declare(["ReportCheck", "DrainInstance", "UndrainInstance", "ListDrains"], scopedTokens: .admitted)
@@ -153,24 +154,5 @@ package struct HealthAPI: Sendable {
         if invocation.call.body.isEmpty { return nil }
         return try JSONMembers(
             parsing: invocation.call.body, failure: APIError(.badRequest, message, detail: "body: expected an object"))
-    }
-
-    /// Parses a host. It rejects `HOST:PORT` and mistyped addresses, whose drain would silently match nothing.
-    private static func host(_ text: String) throws(APIError) -> ServiceHost {
-        let isBracketed = text.hasPrefix("[") && text.hasSuffix("]")
-        let host = ServiceHost(text: isBracketed ? String(text.dropFirst().dropLast()) : text)
-        switch host {
-        case .ipv4, .ipv6: return host
-        case .name(let name) where !isBracketed && isHostName(name): return host
-        case .name, .none:
-            throw APIError(
-                .badRequest, "Host is invalid",
-                detail: "address: \"\(text.prefix(64))\", expected an IP address or a host name, without a port")
-        }
-    }
-
-    private static func isHostName(_ name: String) -> Bool {
-        name.utf8.count <= 253 && name.allSatisfy { $0.isLetter || $0.isNumber || "-_.".contains($0) }
-            && name.split(separator: ".").last?.allSatisfy(\.isNumber) == false
     }
 }
