@@ -62,6 +62,27 @@ struct ChangesTests {
         try await expect("deregistered") { try await fixture.call(.delete, "/api/v1/instances/i1") }
     }
 
+    @Test("An instance that gets or loses its lease is updated")
+    func lease() async throws {
+        for (lease, event) in [
+            (#""never""#, "registered"), (#""1h""#, "updated: lease, was permanent"),
+            (#""never""#, "updated: lease, now permanent"),
+        ] {
+            try await expect(event) {
+                try await fixture.register("web", "10.0.0.1:80", #","instance_id":"i1","lease":\#(lease)"#)
+            }
+        }
+    }
+
+    @Test("A service's page links to the changes of that service only")
+    func oneService() async throws {
+        for service in ["web", "webmail"] { try await fixture.register(service) }
+        #expect(await fixture.load("/ui/service?name=web").text.contains("/ui/changes?service=web\""))
+        let page = await fixture.load("/ui/changes?service=web")
+        #expect(page.rows.count == 1 && !page.text.contains("webmail"))
+        #expect(await fixture.load("/ui/changes?service=web&q=mail").rows.isEmpty)
+    }
+
     @Test("Internal writes and keys take no rows, and a search finds a service's changes")
     func rows() async throws {
         try await fixture.register("web", "10.0.0.1:80", Self.instance)

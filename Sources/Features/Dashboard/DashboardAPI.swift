@@ -202,10 +202,12 @@ package struct DashboardAPI: Sendable {
 
     private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {
         let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
+        let (filter, service): (ListFilter, String) = (ListFilter(pageRequest), pageRequest.untrimmed("service"))
         let changes: [ChangeViewModel] = ChangeViewModel.latest(
-            registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows, matching: ListFilter(pageRequest))
+            registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows
+        ) { (service.isEmpty || $0.identity.service.isExactly(service)) && filter.matches($0.entry, $0.identity) }
         let content = ChangesPage(
-            pageRequest: pageRequest, changes: changes, namespaces: namespaceSuggestions(pageRequest))
+            pageRequest: pageRequest, service: service, changes: changes, namespaces: namespaceSuggestions(pageRequest))
         return await page(pageRequest, "Changes", .changes).render { content.write(into: &$0) }
     }
 

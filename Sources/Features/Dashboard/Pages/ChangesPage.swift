@@ -4,14 +4,21 @@ struct ChangesPage {
     static let rows = 200
 
     let pageRequest: PageRequest
+    /// The only service whose changes are listed, or empty.
+    let service: String
     let changes: [ChangeViewModel]
     /// The namespaces suggested to an operator.
     let namespaces: [String]
 
     func write(into html: inout HTMLWriter) {
-        html.add(.h1, text: "Changes")
+        html.add(.div, .class("title")) { html in
+            html.add(.h1, text: service.isEmpty ? "Changes" : "Changes of \(service)")
+            guard !service.isEmpty else { return }
+            html.add(.a, .href(Link(.changes, ["ns": pageRequest.selectedNamespace])), text: "All services")
+        }
         html.searchForm(
-            ListAddress(.changes, []), pageRequest, placeholder: "Service, ID, endpoint or tag", namespaces: namespaces)
+            ListAddress(.changes, [("service", service)]), pageRequest, placeholder: "Service, ID, endpoint or tag",
+            namespaces: namespaces)
         if changes.isEmpty {
             html.add(.p, .class("empty"), text: "No recent change was found.")
         } else {

@@ -16,7 +16,7 @@ struct ServicePage {
             if table.list.total > 0 { html.health(table.list.health) }
             html.add(.span, .class("hint"), text: table.countText)
             let namespaceParameter: String? = pageRequest.namespaceParameter(pageRequest.namespace)
-            html.add(.a, .href(Link(.changes, ["q": service, "ns": namespaceParameter])), text: "Changes")
+            html.add(.a, .href(Link(.changes, ["service": service, "ns": namespaceParameter])), text: "Changes")
             if pageRequest.mayWrite {
                 html.add(
                     .a, .class("button"), .href(Link(.register, ["service": service])), text: "Add an instance")

@@ -103,6 +103,8 @@ extension ChangeEvent {
             ("priority", old.priority != new.priority), ("weight", old.weight != new.weight),
             ("TTL", old.ttl != new.ttl), ("TXT record", old.text != new.text),
             ("checks", previous.health?.checks ?? [] != current.health?.checks ?? []),
+            ("lease, was permanent", previous.lease == nil && current.lease != nil),
+            ("lease, now permanent", previous.lease != nil && current.lease == nil),
             ("source", old.instance?.origin != new.instance?.origin),
         ]
         let detail: String = fields.filter(\.hasChanged).map(\.name).joined(separator: "; ")

@@ -51,12 +51,12 @@ struct ChangeViewModel: Sendable {
     /// Returns the latest changes of a namespace, or of all namespaces if it is nil, newest first.
     static func latest(
         _ registry: Registry, _ times: RevisionTimes, _ namespace: Namespace?, _ limit: Int,
-        matching filter: ListFilter? = nil
+        where isIncluded: (ChangeViewModel) -> Bool = { _ in true }
     ) -> [ChangeViewModel] {
         var changes: [ChangeViewModel] = registry.latestChanges(limit: limit, reach: reach) { revision, change in
             guard namespace == nil || change.namespace == namespace else { return nil }
             return ChangeViewModel(revision: revision, change, times, isMirror: registry.isMirror).flatMap {
-                filter?.matches($0.entry, $0.identity) == false ? nil : $0
+                isIncluded($0) ? $0 : nil
             }
         }
         // A sampled time is slightly late, and must not be later than that of the next change.
