@@ -91,7 +91,9 @@ extension ServerTests {
             try await client.send(wait("&stream=true"))
             try await eventually { server.counters.watches == 1 }
             let value = "value=" + String(repeating: "x", count: 1 << 20)
-            for number in 0..<40 { try await api.put("/w/\(number)", value) }
+            for number in 0..<40 where server.counters.deadlinesSending == 0 {
+                try await api.put("/w/\(number)", value)
+            }
             try await eventually { server.counters.deadlinesSending == 1 && server.counters.watches == 0 }
             try await client.close()
         }

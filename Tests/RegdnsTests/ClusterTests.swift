@@ -339,7 +339,8 @@ struct ClusterTests {
     func busyPort() async throws {
         let first = try await ClusterNode("n1")
         let result = try await RegdnsProcess.run([
-            "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--gossip", first.gossip,
+            "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off",
+            "--gossip", first.gossip,
         ])
         #expect(result.status == 2)
         let last = result.errors.split(separator: "\n").last ?? ""

@@ -22,7 +22,9 @@ package final class ChildProcess: Sendable {
     package let timeLimit: Duration
     private let status: OutputBuffer
 
-    /// Starts the program at `path` with exactly this environment and an empty standard input.
+    /// Starts the program at `path` with this environment and an empty standard input.
+    ///
+    /// The only inherited variable is `ASAN_OPTIONS`, so that a child's sanitizer report goes where the tests' do.
     ///
     /// - Throws: `SubprocessError` when it cannot be started.
     package init(
@@ -31,6 +33,8 @@ package final class ChildProcess: Sendable {
         let (output, errors, status) = (output, errors, OutputBuffer())
         self.timeLimit = timeLimit
         self.status = status
+        let inherited = ProcessInfo.processInfo.environment.filter { $0.key == "ASAN_OPTIONS" }
+        let environment = inherited.merging(environment) { $1 }
         let variables = environment.reduce(into: [:]) { $0[Environment.Key(stringLiteral: $1.key)] = $1.value }
         let (started, continuation) = AsyncThrowingStream<Int32, any Error>.makeStream()
         Task {
