@@ -1014,7 +1014,8 @@ paths:
     post:
       operationId: ClusterKeysInstall
       tags: [cluster]
-      summary: 'Install a gossip key on all members (rotation step 1)'
+      summary: 'Install a gossip key on this node (rotation step 1)'
+      description: Complete each step on every node before the next one, as regdns keys rotate does.
       security: *for-operators
       requestBody: *key
       responses: *keys
@@ -1022,7 +1023,7 @@ paths:
     post:
       operationId: ClusterKeysUse
       tags: [cluster]
-      summary: 'Make a key the primary key on all members (rotation step 2)'
+      summary: 'Make a key the primary key on this node (rotation step 2)'
       security: *for-operators
       requestBody: *key
       responses: *keys
@@ -1030,7 +1031,7 @@ paths:
     post:
       operationId: ClusterKeysRemove
       tags: [cluster]
-      summary: 'Remove a gossip key from all members (rotation step 3)'
+      summary: 'Remove a gossip key from this node (rotation step 3)'
       security: *for-operators
       requestBody: *key
       responses: *keys

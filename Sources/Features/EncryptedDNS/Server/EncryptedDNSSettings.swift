@@ -19,7 +19,7 @@ package enum EncryptedDNSSettings {
         help: "Private key for --dns-tls-cert (PEM, unencrypted).")
     static let queriesOnHTTPPort = Setting(
         "http-dns-query", "BOOL", .boolean, default: "true", reloadable: true,
-        help: "Also serve /dns-query on the --http port, where it needs no token. With --dns off, the default is false."
+        help: "Also serve /dns-query on the --http port, where it needs no token. The default is false if --dns is off."
     )
 
     /// All settings, in help order.
