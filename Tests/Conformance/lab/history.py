@@ -122,6 +122,8 @@ class History:
         self.begin, self.quiet, self.healed, self.end = begin, quiet, healed, end
         self.keys, self.rivals, self.massed = [], set(), set()
         self.events, self.requests = [], []
+        # The seconds by which a node's clock is off during the whole run.
+        self.offsets = {}
         self.series = {}
         self.answers = [None]
         self.known = {None: 0}
@@ -197,6 +199,13 @@ class History:
         shown = self.shows(written.node, life.key, last) if last >= 0 else None
         known = self.showed(written.node, life.key, earlier.write, earlier.start - 1, written.start)
         return not known or shown is None or earlier.write in shown
+
+    def is_outranked(self, delete, life):
+        """Whether a delete is earlier than the write by the clocks of their nodes, and its node lacked the write."""
+        written = life.written
+        if written is None or self.showed(delete.node, life.key, life.write, life.first, delete.start):
+            return False
+        return delete.end + self.offsets.get(delete.node, 0) < written.start + self.offsets.get(written.node, 0)
 
     def showed(self, node, key, write, start, end):
         """Whether a node answered a write at any time of a span."""

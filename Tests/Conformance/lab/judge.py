@@ -280,6 +280,8 @@ def stayed_away(history):
         over = life.last + history.lease
         request = life.deleted
         deletes += request is not None
+        if request and history.is_outranked(request, life):
+            request = None
         for node in history.nodes:
             for start, end in history.lives_through(node):
                 check_returns(history, verdict, life, node, start, end, over)

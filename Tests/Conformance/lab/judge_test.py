@@ -131,6 +131,22 @@ class Skewed(Made):
         return (NONE, 0) if key == STEADY and node == 1 and 16 <= at < 17 else super().says(node, key, at)
 
 
+class Outranked(Made):
+    """A delete follows its write by 1 s at a node that has not got the write, and whose clock is behind."""
+    def __init__(self, behind=3):
+        super().__init__()
+        self.behind = behind
+        self.ask(CHURNER, 1, "delete", 1, 32.0)
+
+    def says(self, node, key, at):
+        return (NONE, 0) if key == CHURNER and node == 1 and 31 <= at < 32.15 else super().says(node, key, at)
+
+    def history(self):
+        made = super().history()
+        made.offsets = {1: -self.behind}
+        return made
+
+
 class MassKept(Made):
     """The mass falls silent for good, and one node keeps it."""
     def __init__(self):
@@ -166,7 +182,8 @@ class Moved(Made):
 
 
 WELL = {"a run where all is well": Made, "a write without a reply": Unfinished, "a node that begins anew": Moved,
-        "a woken node that does not know yet": Doubting}
+        "a woken node that does not know yet": Doubting,
+        "a delete that is earlier than its write by the clocks": Outranked}
 PLANTED = [
     ("C1", "one node has another answer 12 s after the last fault", lambda: lies(2, RIVAL, 48, 52, writes(RIVAL, 1))),
     ("C1", "one node is silent 12 s after the last fault", lambda: lies(3, RIVAL, 48, 52, (2, frozenset()))),
@@ -177,6 +194,7 @@ PLANTED = [
     ("C3", "a TTL beyond the lease", lambda: lies(1, MORTAL, 52, 53, writes(MORTAL, 1), ttl=60)),
     ("C4", "what was deregistered comes back once", lambda: lies(2, CHURNER, 29, 29.06, writes(CHURNER, 0))),
     ("C4", "the node that deregistered it still answers it", lambda: lies(1, CHURNER, 28, 28.3, writes(CHURNER, 0))),
+    ("C4", "a delete loses although it is later by the clocks", lambda: Outranked(behind=0.5)),
     ("C4", "what was over comes back once", lambda: lies(1, MORTAL, 45, 45.06, writes(MORTAL, 0))),
     ("C5", "one node sees two writes the other way round", lambda: lies(3, RIVAL, 2, 3, writes(RIVAL, 1))),
     ("C6", "a registration is lost while a clock is wrong", Skewed),

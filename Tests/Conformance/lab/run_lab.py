@@ -252,6 +252,7 @@ class Run:
         history.keys = [key.index for key in self.instances]
         history.rivals, history.massed = self.rivals, self.massed
         history.events = list(self.events)
+        history.offsets = {number: node.offset for number, node in self.nodes.items()}
         for node in self.lab.nodes:
             with open(os.path.join(self.folder, f"recorder-{node}.out"), "rb") as file:
                 recording = pickle.load(file)
