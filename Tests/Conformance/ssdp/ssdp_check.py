@@ -238,7 +238,8 @@ def programs():
     end(registry.process)
     consul = Server("consul")
     writer = Server(
-        "writer", "-address", consul.fields["http"], program=("registry",), line="registry: writes", variables=home)
+        "writer", "-address", consul.fields["http"], program=("registry",), line="registry: registering",
+        variables=home)
     expect("with one it writes there, for a node and for the agent", lambda: len(consul.places()), 2)
     check("the device is a node", "typed 10.77.0.1:9090" in consul.places(), consul.places())
     end(thing)
