@@ -39,6 +39,9 @@ def flatten(value, path):
         for name in ("_regdns", "Agent"):
             stored.get("extra", {}).pop(name, None)
         yield from flatten(stored, path)
+    elif path.endswith(".health.reason"):
+        # The reason repeats the field "pending".
+        yield path, value.replace(" has not passed yet", " is critical")
     elif not (path.startswith(".v2") and path.endswith(".ttl")):
         yield path, value
 
