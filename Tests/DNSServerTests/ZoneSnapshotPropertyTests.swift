@@ -178,7 +178,10 @@ private struct SnapshotRun {
             if records[apex]?.contains(where: { $0.type == .ns }) != true { problems.append("\(apex) has no NS") }
         }
         previous = update.zones
+        let targets = records.values.joined().map { ViewHarness.text($0).split(separator: " ").last }
         for name in try allNames().union(records.keys) where update.zones.keys.contains(where: name.isSubdomain(of:)) {
+            // A fallback name outlives its collision, for the clients that cached it. A later replica never gave it out.
+            if records[name] == nil, "\(name)".contains(/-[0-9a-f]{16}\./), !targets.contains("\(name)") { continue }
             problems += try compare(name, records[name] ?? [])
         }
         return problems
@@ -192,6 +195,14 @@ private struct SnapshotRun {
         let reverse = try (1...6).map { try OwnerName("\($0).0.0.10.in-addr.arpa") }
         return Set(names.compactMap { name in (try? OwnerName(wire: name)).flatMap { $0.wire == name ? $0 : nil } })
             .union(reverse)
+    }
+
+    /// Whether the hosts of the last name in `chain` lead to a loop of two or more aliases.
+    private func leadsToLoop(_ chain: [String]) throws -> Bool {
+        guard let name = chain.last else { return false }
+        let records = try server.sendQuery(name, .srv, tcp: true).answers.filter { "\($0.owner)" == name }
+        let hosts = Set(records.compactMap { ViewHarness.text($0).split(separator: " ").last.map(String.init) })
+        return try hosts.subtracting([name]).contains { try chain.contains($0) || leadsToLoop(chain + [$0]) }
     }
 
     private func compare(_ name: OwnerName, _ records: [ResourceRecord]) throws -> [String] {
@@ -218,7 +229,10 @@ private struct SnapshotRun {
             // A transfer has only the addresses of a flattened alias's host.
             let mayBeFlattened = server.view.configuration.flattensAliases && records.contains { $0.type == .srv }
             if mayBeFlattened, own.isEmpty, [.txt, .mx].contains(type) { return nil }
-            let hasSameTTL = isAlias || own.allSatisfy { $0.ttl == answers.map(\.ttl).min() }
+            let ttl = answers.map(\.ttl).min() ?? 0
+            // A snapshot goes around a loop of aliases more than once, so their TTLs limit more addresses.
+            let hasSameTTL =
+                try isAlias || own.allSatisfy { try $0.ttl == ttl || $0.ttl < ttl && leadsToLoop(["\(name)"]) }
             let expected = Set(answers.map { RDATA.canonical(type: type, $0.rdata) })
             guard Set(own.map { RDATA.canonical(type: type, $0.rdata) }) != expected || !hasSameTTL else { return nil }
             return "\(name) \(type): \(answers.map { "\(ViewHarness.text($0)) \($0.ttl)" }), but the zone has \(shown)"
