@@ -353,6 +353,21 @@ final class ReplicaModel {
             nodes[index].deletes[key] = max(version, nodes[index].deletes[key] ?? version)
         }
         try after(receipt.changes, at: index)
+        for operation in operations where operation.version.kind == .write {
+            noteSilentExpiry(of: operation, at: index)
+        }
+    }
+
+    /// Records the expiry of a rewrite that reached its lease's owner too late. The owner's observers see no change.
+    private func noteSilentExpiry(of write: RemoteOperation, at index: Int) {
+        let (registry, key) = (nodes[index].registry, number(ofKey: write.key))
+        guard let version = registry.operation(namespace: .default, key: write.key)?.version,
+            version.kind == .expiry, version.origin == registry.origin, version.hlc == write.version.hlc,
+            expired[version.dot] == nil
+        else { return }
+        history.append((key, version))
+        expired[version.dot] = write.version
+        nodes[index].known[key] = max(version, nodes[index].known[key] ?? version)
     }
 
     private func deliverPackets() throws {

@@ -32,6 +32,9 @@ struct ReplicaModelPropertyTests {
         #expect(late * 4 < runs)
     }
 
+    @Test("A restarted owner that expires a late rewrite of its own entry violates no invariant")
+    func lateRewrite() throws { try ReplicaModel(seed: 12_660_354_278_388_666_009).run() }
+
     @Test("Every planted fault is detected", arguments: ModelFault.allCases)
     func plantedFaults(fault: ModelFault) throws {
         // Discarded tombstones only matter if partitions outlast them. A run without the fault may then fail too, in
