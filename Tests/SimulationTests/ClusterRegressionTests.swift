@@ -19,6 +19,14 @@ struct ClusterRegressionTests {
         faults=split@23978+7266:0,2,7;pause@32028+3031:0,3,0;split@33907+12520:0,2,14;late@48180+8157:3,1,1769;\
         split@48765+10259:3,0,10
         """,
+        "a node amends an entry whose tombstone has expired": """
+        seed=159799868123552 nodes=3 tick=75 latency=2000 jitter=50 warmup=6000 chaos=83000 tombstones=28 page=1 \
+        queue=8388608 rate=65536 renewing=1 putting=3 permanent=4 granted=2 contested=0 lease=15000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=true varied=true consul=true \
+        faults=babble@0+149000:0,0,5;loss@0+89000:0,0,30;leave@22332+29026:1,0,0;leave@36022+6540:1,2,0;\
+        cut@40544+13904:0,1,0;leave@40766+12213:1,2,0;cut@72200+5480:0,1,0
+        """,
         "a clock is further ahead than tombstones are retained": """
         seed=173733691768684 nodes=3 tick=100 latency=500 jitter=100 warmup=6000 chaos=69000 tombstones=23 page=3 \
         queue=1500 rate=65536 renewing=4 putting=1 permanent=3 granted=0 contested=0 lease=15000 actions=60 \
