@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/scratch.sh
 source scripts/scratch.sh
 scripts/install-build.sh
-scripts/build.sh --product regdnsPackageTests
+scripts/build.sh --build-tests
 export REGDNS_FRESH_SEEDS=1 SILENT_SECONDS=${SILENT_SECONDS:-86400}
 suites='PropertyTests|MalformedQueryTests|YAMLReaderTests|ZoneFileParserTests|JSONTests|SkyDNSMessageTests'
 suites+='|KeyLayoutTests|HTTPServerTests.ConnectionTests|EtcdAPITests.TextTests|RESPTests.ReaderTests'
