@@ -180,7 +180,7 @@ private struct SnapshotRun {
         previous = update.zones
         let targets = records.values.joined().map { ViewHarness.text($0).split(separator: " ").last }
         for name in try allNames().union(records.keys) where update.zones.keys.contains(where: name.isSubdomain(of:)) {
-            // A fallback name outlives its collision, for the clients that cached it. A later replica never gave it out.
+            // A fallback name outlives its collision for clients that cached it. A later replica never used it.
             if records[name] == nil, "\(name)".contains(/-[0-9a-f]{16}\./), !targets.contains("\(name)") { continue }
             problems += try compare(name, records[name] ?? [])
         }
