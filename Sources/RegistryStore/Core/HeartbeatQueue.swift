@@ -46,7 +46,7 @@ extension StoreCore {
         let id = leases.id(slot)
         // The batch that renewed the lease may also have ended it.
         guard id.rawValue != 0 else { return false }
-        leases.recordHeartbeat(slot, now: now)
+        leases.recordHeartbeat(slot, at: now.monotonic)
         forwarding?.add(ForwardedHeartbeat(id: id, ownerNode: leases.ownerNodeName(slot), at: now.monotonic))
         return true
     }

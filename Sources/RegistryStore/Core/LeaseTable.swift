@@ -227,7 +227,7 @@ struct LeaseTable {
     }
 
     /// Records a heartbeat for a lease that another node owns.
-    mutating func recordHeartbeat(_ slot: UInt32, now: Moment) { heartbeats[slot] = now.monotonic }
+    mutating func recordHeartbeat(_ slot: UInt32, at monotonic: Int64) { heartbeats[slot] = monotonic }
 
     /// For a lease that another node owns, returns the milliseconds since this node last received a heartbeat, or nil
     /// if there was none within the lease's duration.

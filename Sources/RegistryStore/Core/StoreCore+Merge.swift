@@ -119,8 +119,8 @@ extension StoreCore {
     /// Applies a remote delete or expiry to an entry.
     ///
     /// If a client is still renewing the expired lease at this node, the entry is rewritten instead, so that only the
-    /// owner's clock can expire it. A node that recently forwarded a heartbeat takes ownership, because the old owner
-    /// may have failed or be partitioned from the node that expired the lease.
+    /// owner's clock can expire it. A node that recently received a heartbeat takes ownership, because the heartbeat
+    /// may never have reached the node that expired the lease.
     ///
     /// The expiry of a later write that this node never saw always removes the entry. A rewrite would let the older
     /// content beat that later write.
@@ -294,6 +294,10 @@ extension StoreCore {
             guard isFree else { return (nil, LeaseDeadlines.none) }
             batch.slotsToRelease.removeAll { $0 == slot }
             guard leases.claimOwnership(slot, of: version), restarts else { return (lease.id, slot) }
+            // The new owner does not know of the last renewal here, which may be later than its takeover.
+            if ownerNode != 0, let previous, previous.deadlineSlot == slot, isRenewedLocally(previous, now: now) {
+                leases.recordHeartbeat(slot, at: leases.deadlines.deadline(slot) &- leases.length(slot))
+            }
             leases.setOwnerNode(slot, ownerNode)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
             return (lease.id, slot)

@@ -127,6 +127,24 @@ struct LeaseOwnershipTests {
         #expect(pair.b.inconsistency == nil)
     }
 
+    @Test("A heartbeat still counts after its node learns of an earlier takeover", arguments: [true, false])
+    func heartbeatBeforeNewsOfTakeover(isRenewed: Bool) throws {
+        let (pair, lease) = try Self.pair()
+        pair.clock.advance(milliseconds: 1000)
+        try pair.b.registry.adopt(lease)
+        pair.clock.advance(milliseconds: 7000)
+        if isRenewed { _ = try pair.a.registry.keepAlive(lease) }
+        try SyncPair.sync(pair.b.registry, to: pair.a.registry)
+        #expect(pair.a.registry.lease(lease)?.ownerNode == "b")
+        pair.clock.advance(milliseconds: 3000)
+        pair.b.registry.expireDue()
+        try #require(pair.b.entry(id: "i") == nil)
+        try SyncPair.sync(pair.b.registry, to: pair.a.registry)
+        #expect(pair.a.registry.lease(lease)?.remainingMilliseconds == (isRenewed ? 7000 : nil))
+        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
+        #expect([pair.a, pair.b].allSatisfy { ($0.entry(id: "i") != nil) == isRenewed && $0.inconsistency == nil })
+    }
+
     @Test("A rejected batch forwards no heartbeat")
     func rolledBack() throws {
         let (pair, _) = try Self.pair()
