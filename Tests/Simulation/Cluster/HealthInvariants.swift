@@ -103,8 +103,10 @@ extension ClusterWorld {
         let id = entry.identity?.id ?? ""
         let recorded = process.registry.drain(for: entry)
         let hasNewDrain = newDrains.contains { $0 == .instance(id: id) || $0 == entry.host.map { .host($0) } }
-        if isFromReturningNode, !hasNewDrain, before.drain == recorded, after.drain != recorded {
-            fail(.healing, "n\(node.number) takes an outdated drain of \(id) from \(writer?.name ?? "")")
+        if isFromReturningNode, !hasNewDrain, before.drain == recorded, after.drain != recorded, let writer,
+            !hasNewerDrainRecord(writer, than: node, for: entry)
+        {
+            fail(.healing, "n\(node.number) takes an outdated drain of \(id) from \(writer.name)")
         }
         guard !before.checks.isEmpty, !before.isFailing, after.isFailing, let number = Int(id.dropFirst()) else {
             return
@@ -112,8 +114,10 @@ extension ClusterWorld {
         let backend = health.backends[number]
         let isSilence = after.results.contains { $0.failure ?? .response != .response }
         let wasAway = ledger.made[change.version.dot]?.at ?? 0 <= writer.flatMap { process.missedAt[$0.name] } ?? 0
+        // A node has not reached the backend until it has finished a probe since its own isolation.
+        let probedSince: Int64 = now - SimulatedBackend.interval - SimulatedBackend.timeout
         if isFromReturningNode, wasAway, isSilence, before.node == node.name, backend.state == .up,
-            hasRoute(from: node, to: backend)
+            hasRoute(from: node, to: backend), isolation(of: node.number, at: probedSince) == nil
         {
             fail(.healing, "n\(node.number) takes a failure of \(id), which it reaches, from \(writer?.name ?? "")")
         }
@@ -123,6 +127,16 @@ extension ClusterWorld {
             isQuiet(backend, calm: calm, routesMayChange: true)
         else { return }
         fail(.confirmation, "\(id) fails at n\(node.number), although only one node cannot reach it")
+    }
+
+    /// Returns whether the writer has seen a drain or undrain of the entry that has yet to reach the node.
+    private func hasNewerDrainRecord(_ writer: ClusterNode, than node: ClusterNode, for entry: Entry) -> Bool {
+        let targets: [DrainRecord.Target] = [.instance(id: entry.identity?.id ?? ""), .host(entry.host ?? .none)]
+        return targets.contains { target in
+            let key: Int = ledger.number(of: target.key, in: entry.namespace.with(.health))
+            guard let theirs = ledger.known[writer.number][key] else { return false }
+            return ledger.known[node.number][key].map { $0 < theirs } ?? true
+        }
     }
 
     func checkFinalHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
