@@ -54,8 +54,8 @@ extension Registry {
 
     /// Expires leases on behalf of the node that owns them.
     ///
-    /// Skips leases that have since changed owner or that are still running here. Each expiry is tied to the version
-    /// that it removes.
+    /// Skips leases that have since changed owner, are still running here, or had a heartbeat here within their
+    /// duration. Each expiry is tied to the version that it removes.
     @discardableResult
     package func expire(_ ids: [LeaseID], ownedBy ownerNode: String) -> Receipt {
         var changes: [Change] = []

@@ -120,6 +120,28 @@ struct ClusterRegressionTests {
         serf=false sealed=false disk=false varied=true consul=false \
         faults=offset@0+16270:0,0,2328;offset@0+16270:1,0,88455;offset@0+16270:2,0,-2848
         """,
+        "a former successor receives a heartbeat just before its deadline": """
+        seed=156409131465471 nodes=4 tick=100 latency=40000 jitter=10 warmup=6000 chaos=52000 tombstones=86400 \
+        page=1024 queue=8388608 rate=65536 renewing=3 putting=0 permanent=0 granted=0 contested=1 lease=6000 \
+        actions=10 writers=0 preservation=2000 preservedmax=20000 checked=2 seeds=64 metadata=0 origins=4096 \
+        timing=fast serf=false sealed=false disk=false varied=true consul=false \
+        faults=silence@19906+25723:1,0,0;stop@21480+28960:1,3,1;stop@24403+20606:0,2,0;ring@30779+19092:1,2,0
+        """,
+        "a drain's amendment arrives before its record": """
+        seed=156409131465706 nodes=3 tick=75 latency=150 jitter=50 warmup=6000 chaos=38000 tombstones=86400 page=16 \
+        queue=8388608 rate=65536 renewing=1 putting=3 permanent=0 granted=0 contested=1 lease=6000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=true varied=true consul=true \
+        faults=cut@14567+26695:2,0,0;oldDisk@15699+9267:1,0,0;crash@18657+4055:0,2,0;leave@23966+2228:0,1,0;\
+        leave@26706+15442:1,2,0;leave@40770+3230:2,0,0
+        """,
+        "an isolated runner returns before its next probe": """
+        seed=156409131466037 nodes=5 tick=100 latency=150 jitter=50 warmup=6000 chaos=28666 tombstones=86400 page=16 \
+        queue=8388608 rate=65536 renewing=0 putting=0 permanent=0 granted=0 contested=0 lease=15000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=false varied=true consul=false \
+        faults=cut@18282+1759:0,1,0;isolate@25603+9063:0,3,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

@@ -146,7 +146,7 @@ extension StoreCore {
     }
 
     /// Expires leases on behalf of their owner. Leases that this node owns are skipped unless their deadline has
-    /// passed.
+    /// passed, and so are those with a recent heartbeat here, which may still be on its way to another successor.
     ///
     /// - Parameter maxKeys: Processing stops once this many keys have been removed.
     /// - Returns: The outcomes, and the number of leases examined.
@@ -159,7 +159,7 @@ extension StoreCore {
             count += 1
             guard let slot = slot(of: id, ownedBy: ownerNode) else { continue }
             if leases.isOwnedLocally(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
-            guard let outcome = expire(slot, now: now) else { continue }
+            guard leases.heartbeatAge(slot, now: now) == nil, let outcome = expire(slot, now: now) else { continue }
             keys += outcome.receipt.changes.count
             outcomes.append(outcome)
         }

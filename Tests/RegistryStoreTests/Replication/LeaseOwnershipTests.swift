@@ -145,6 +145,16 @@ struct LeaseOwnershipTests {
         #expect([pair.a, pair.b].allSatisfy { ($0.entry(id: "i") != nil) == isRenewed && $0.inconsistency == nil })
     }
 
+    @Test("A successor does not expire a lease within one duration of a heartbeat that it acknowledged")
+    func heartbeatBeforeSuccessorExpires() throws {
+        let (pair, lease) = try Self.pair()
+        _ = try pair.b.registry.keepAlive(lease)
+        pair.clock.advance(milliseconds: 9999)
+        #expect(pair.b.registry.expire([lease], ownedBy: "a").changes.isEmpty)
+        pair.clock.advance(milliseconds: 1)
+        #expect(pair.b.registry.expire([lease], ownedBy: "a").changes.count == 1)
+    }
+
     @Test("A rejected batch forwards no heartbeat")
     func rolledBack() throws {
         let (pair, _) = try Self.pair()
