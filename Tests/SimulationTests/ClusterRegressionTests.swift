@@ -142,6 +142,14 @@ struct ClusterRegressionTests {
         serf=false sealed=false disk=false varied=true consul=false \
         faults=cut@18282+1759:0,1,0;isolate@25603+9063:0,3,0
         """,
+        "a runner has not yet noticed that its backend is back": """
+        seed=238509017502315 nodes=7 tick=50 latency=150 jitter=100 warmup=6000 chaos=22666 tombstones=86400 page=16 \
+        queue=8388608 rate=65536 renewing=2 putting=0 permanent=4 granted=2 contested=1 lease=15000 actions=10 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=false disk=true varied=true consul=true \
+        faults=late@12160+13766:1,6,1465;leave@13506+10162:1,4,0;ring@13533+12228:3,2,0;leave@15447+7282:0,0,0;\
+        late@16168+3458:3,2,934;slow@17800+591:4,3,322;jump@23782+2487:2,0,-90000
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

@@ -138,7 +138,8 @@ package enum ClusterBug: String, CaseIterable, Sendable {
         case .stewardAtOnce:
             scenario.lease = 15_000
             scenario.timing = .fast
-            scenario.faults = [ClusterFault(.pause, at: warm + 4_000, length: 25_000, node: 0)]
+            // Heartbeats at other nodes count only once a client has been renewing for a whole lease.
+            scenario.faults = [ClusterFault(.pause, at: warm + 16_000, length: 13_000, node: 0)]
         case .deathsUnheard:
             scenario.nodes = 4
             scenario.renewing += 6

@@ -135,7 +135,7 @@ extension ClusterWorld {
     }
 
     private func outcome(ofProbing key: CheckKey, from node: ClusterNode) -> (ProbeOutcome, duration: Int64) {
-        let backend = health.backends[Int(key.instance.split(separator: "h").last ?? "") ?? 0]
+        let backend = health.backends[key.backend]
         return backend.probe(from: node.number, hasRoute: hasRoute(from: node, to: backend))
     }
 

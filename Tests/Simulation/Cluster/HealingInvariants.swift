@@ -84,7 +84,7 @@ extension ClusterWorld {
         if !isFailing, backend.state != .up { fail(.inference, "n\(node.number) takes a pass of \(id) that \(writer)") }
     }
 
-    func isolation(of node: Int, at time: Int64) -> ClusterFault? {
+    private func isolation(of node: Int, at time: Int64) -> ClusterFault? {
         scenario.faults.first { $0.kind == .isolate && $0.node == node && $0.at..<$0.end ~= time / 1_000 }
     }
 }

@@ -114,10 +114,8 @@ extension ClusterWorld {
         let backend = health.backends[number]
         let isSilence = after.results.contains { $0.failure ?? .response != .response }
         let wasAway = ledger.made[change.version.dot]?.at ?? 0 <= writer.flatMap { process.missedAt[$0.name] } ?? 0
-        // A node has not reached the backend until it has finished a probe since its own isolation.
-        let probedSince: Int64 = now - SimulatedBackend.interval - SimulatedBackend.timeout
         if isFromReturningNode, wasAway, isSilence, before.node == node.name, backend.state == .up,
-            hasRoute(from: node, to: backend), isolation(of: node.number, at: probedSince) == nil
+            hasRoute(from: node, to: backend), process.probes.hasReached(backend: number)
         {
             fail(.healing, "n\(node.number) takes a failure of \(id), which it reaches, from \(writer?.name ?? "")")
         }

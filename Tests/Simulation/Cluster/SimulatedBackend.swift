@@ -35,6 +35,7 @@ struct SimulatedBackend {
     static let bridge = ContainerBridges.Network(address: 0xffff_ac11_0001, mask: ~0xffff)
     static let interval: Int64 = 1_000_000
     static let timeout: Int64 = 500_000
+    static let passing = ProbeOutcome(.passing, "probe: Success")
 
     static func hasBridge(node: Int) -> Bool { node == bridgeHost || !node.isMultiple(of: 2) }
 
@@ -43,12 +44,11 @@ struct SimulatedBackend {
 
     /// Returns the outcome of a probe, and how long it takes.
     func probe(from node: Int, hasRoute: Bool) -> (outcome: ProbeOutcome, duration: Int64) {
-        let passing = ProbeOutcome(.passing, "probe: Success")
         let silence = (ProbeOutcome(.timeout, "probe: no response within 500ms"), Self.timeout)
-        if isShadowed(on: node) { return (passing, 0) }
+        if isShadowed(on: node) { return (Self.passing, 0) }
         guard hasRoute else { return pathsStall ? silence : (ProbeOutcome(.critical, "probe: no route to host"), 0) }
         return switch state {
-        case .up: (passing, kind == .repeating ? Self.timeout / 2 : 0)
+        case .up: (Self.passing, kind == .repeating ? Self.timeout / 2 : 0)
         case .down: (ProbeOutcome(.critical, "probe: connection refused"), 0)
         case .failingRequests: (.errorResponse("probe: 500 Internal Server Error"), 0)
         case .hung: silence

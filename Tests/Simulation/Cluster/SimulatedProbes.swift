@@ -10,6 +10,7 @@ final class SimulatedProbes: ProbeScheduling {
         var state: CheckState
         var due: Int64 = 0
         var running: (outcome: ProbeOutcome, endsAt: Int64)?
+        var lastOutcome: ProbeOutcome?
     }
 
     let policy = TargetPolicy()
@@ -19,10 +20,18 @@ final class SimulatedProbes: ProbeScheduling {
         _ key: CheckKey, target: ProbeTarget, initial: CheckResult?,
         onTransition: @escaping @Sendable (CheckTransition) -> Void
     ) {
-        checks.withLock { $0[key] = Check(target: target, report: onTransition, state: CheckState(initial)) }
+        checks.withLock {
+            let last: ProbeOutcome? = $0[key]?.lastOutcome
+            $0[key] = Check(target: target, report: onTransition, state: CheckState(initial), lastOutcome: last)
+        }
     }
 
     func remove(_ key: CheckKey) { checks.withLock { $0[key] = nil } }
+
+    /// Returns whether the last finished probe of a backend passed.
+    func hasReached(backend number: Int) -> Bool {
+        checks.withLock { $0.first { $0.key.backend == number }?.value.lastOutcome } == SimulatedBackend.passing
+    }
 
     /// Starts the probes that are due at a time in microseconds, and finishes those that have ended.
     func probe(at now: Int64, _ start: (CheckKey) -> (ProbeOutcome, duration: Int64)) {
@@ -34,11 +43,16 @@ final class SimulatedProbes: ProbeScheduling {
             }
             var transition: CheckTransition?
             if let (outcome, endsAt) = check.running, endsAt <= now {
-                check.running = nil
+                (check.running, check.lastOutcome) = (nil, outcome)
                 transition = check.state.record(outcome, of: check.target, at: key)
             }
             checks.withLock { $0[key] = check }
             if let transition { check.report(transition) }
         }
     }
+}
+
+extension CheckKey {
+    /// The number of the backend that is probed.
+    var backend: Int { Int(instance.split(separator: "h").last ?? "") ?? 0 }
 }
