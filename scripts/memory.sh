@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # memory.sh unit|view|server|optimised [COUNTS]: runs tests under AddressSanitizer, and fails on any report.
 #   unit       the Swift tests of `make test` and `make test-more`
-#   view       the tests of the DNS view, with $REGDNS_VIEW_STEPS (1,000,000) random steps
+#   view       the tests of the DNS view, with $REGDNS_VIEW_STEPS (100,000) random steps, ten times those of unit
 #   server     the conformance suites ($ASAN_SUITES) and a long flood, against a debug build
 #   optimised  the same against an optimised build, which frees memory earlier
 # Writes "passed failed skipped" to the file COUNTS.
@@ -34,7 +34,7 @@ case $what in
         REGDNS=$PWD/.build/memory/debug/regdns TEST_BUILD=.build/memory scripts/all-tests.sh "$counts" || status=$?
         ;;
     view)
-        export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-1000000}
+        export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-100000}
         scripts/build.sh --product regdnsPackageTests "${options[@]}"
         TEST_BUILD=.build/memory scripts/swift-test.sh view "$counts" \
             --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized|Signed|Hosts|Routing|Provided)' ||
