@@ -25,7 +25,8 @@ FULL = """
     --node full --gossip 127.0.0.1:0 --gossip-profile fast --join {gossip} --data-dir data --memory-limit 1GiB
     --etcd 127.0.0.1:0 --metrics 127.0.0.1:0 --dns-tls 127.0.0.1:0 --dns-https 127.0.0.1:0
     --tls-cert cert.pem --tls-key key.pem --auth jwt --jwt-secret-file secret --namespace-rate 100
-    --forward {dns} --hosts hosts --blocklist blocklist --zone signed.test=zone --dnssec-key dnssec
+    --forward {dns} --hosts hosts --blocklist blocklist --allowlist allowlist
+    --zone signed.test=zone --dnssec-key dnssec
     --tsig-key-file tsig --update-policy tsig-key=skydns.local --transfer tsig-key --notify {dns}
     --consul-config-dir empty --catalog-files empty --query-log all --dnstap dnstap
 """
@@ -93,6 +94,7 @@ class Servers(contextlib.ExitStack):
         (self.directory / "empty").mkdir()
         (self.directory / "hosts").write_text("192.0.2.1 host.test\n")
         (self.directory / "blocklist").write_text("ads.test\n")
+        (self.directory / "allowlist").write_text("good.ads.test\n")
         (self.directory / "zone").write_text(SIGNED_ZONE)
         for arguments in ("token --out secret", "tsig --out tsig", "dnssec --out dnssec"):
             self.run(f"keygen {arguments}")
