@@ -74,6 +74,7 @@ extension ReplicaModel {
             sessionsCompleted += 1
             if session.receiver.resetContext != nil {
                 resets += 1
+                if !hasLongPartitions, rewritesDeletedEntry(progress.receipt, in: session) { hasLateArrival = true }
                 // The sender knew the version that superseded each entry that the reset removed.
                 for (key, version) in nodes[session.from].known.sorted(by: { $0.key < $1.key }) {
                     nodes[index].known[key] = max(version, nodes[index].known[key] ?? version)
@@ -84,6 +85,16 @@ extension ReplicaModel {
         if progress.isComplete, sessionsCompleted.isMultiple(of: 16) { try checkContexts() }
         // A void session also ends, and a later one starts from scratch.
         return progress.state != .open
+    }
+
+    /// Returns whether a reset made its receiver rewrite a leased entry whose delete it missed for longer than the
+    /// tombstone retention time. Nodes that still have the tombstone then differ until the replicator repairs them.
+    private func rewritesDeletedEntry(_ receipt: MergeReceipt, in session: Session) -> Bool {
+        receipt.changes.contains { change in
+            guard let delete = nodes[session.from].deletes[number(ofKey: change.key)] else { return false }
+            return change.kind == .write && change.version.origin == nodes[session.to].registry.origin
+                && change.version < delete
+        }
     }
 
     // MARK: Checks

@@ -183,7 +183,7 @@ final class ReplicaModel {
         }
         try checkContexts()
         try settle()
-        try checkEnd()
+        if !hasLateArrival { try checkEnd() }
     }
 
     private var isQuietSoon: Bool { now >= Self.length - 50 }

@@ -35,6 +35,13 @@ struct ReplicaModelPropertyTests {
     @Test("A restarted owner that expires a late rewrite of its own entry violates no invariant")
     func lateRewrite() throws { try ReplicaModel(seed: 12_660_354_278_388_666_009).run() }
 
+    @Test("A delete that reaches a renewing owner only through a reset is a late arrival")
+    func lateDelete() throws {
+        let model = try ReplicaModel(seed: 4_481_905_255_272_998_709)
+        try model.run()
+        #expect(model.hasLateArrival && model.now == 859)
+    }
+
     @Test("Every planted fault is detected", arguments: ModelFault.allCases)
     func plantedFaults(fault: ModelFault) throws {
         // Discarded tombstones only matter if partitions outlast them. A run without the fault may then fail too, in
