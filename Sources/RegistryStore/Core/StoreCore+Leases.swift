@@ -146,7 +146,7 @@ extension StoreCore {
     }
 
     /// Expires leases on behalf of their owner. Leases that this node owns are skipped unless their deadline has
-    /// passed, and so are those with a recent heartbeat here, which may still be on its way to another successor.
+    /// passed. Another node's lease is skipped after a recent heartbeat here, which may still be queued for forwarding.
     ///
     /// - Parameter maxKeys: Processing stops once this many keys have been removed.
     /// - Returns: The outcomes, and the number of leases examined.
