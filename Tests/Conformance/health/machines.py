@@ -54,6 +54,7 @@ class Machine(Server):
 
 class MachinesTest(HealthTest):
     store_host = HUB
+    gossip_profile = "local"
 
     def machine(self, number, *flags, binary=None):
         """Starts a node and adds it to `nodes`."""
@@ -66,7 +67,7 @@ class MachinesTest(HealthTest):
 
     def member(self, number, *flags, binary=None):
         """Starts a gossip node with a data directory, and waits until all nodes list each other."""
-        gossip = "--gossip", f"10.78.0.{number}:7946", "--gossip-profile", "local"
+        gossip = "--gossip", f"10.78.0.{number}:7946", "--gossip-profile", self.gossip_profile
         seeds = [word for node in getattr(self, "nodes", []) for word in ("--join", node.gossip)]
         node = self.machine(number, *gossip, *seeds, "--data-dir", self.directory(), *flags, binary=binary)
         self.wait_for_members(self.nodes)

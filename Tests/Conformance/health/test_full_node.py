@@ -13,6 +13,9 @@ def setUpModule():
 
 
 class FullNodeTest(MachinesTest):
+    # The node must restart before its peer declares it failed and takes over its checks.
+    gossip_profile = "wan"
+
     def setUp(self):
         super().setUp()
         self.full, self.peer = self.member(1, "--memory-limit", "64MiB"), self.member(2, "--memory-limit", "off")
