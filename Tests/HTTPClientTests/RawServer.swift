@@ -30,6 +30,8 @@ final class RawServer: Sendable {
     /// Runs a server while `body` runs. Each connection is closed after its steps, or immediately if it has none.
     static func run(_ connections: [[Step]], _ body: (RawServer) async throws -> Void) async throws {
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            // The kernel drops connection attempts beyond the backlog, and clients retry them only after seconds.
+            .serverChannelOption(.backlog, value: 1024)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .bind(host: "127.0.0.1", port: 0) { channel in
