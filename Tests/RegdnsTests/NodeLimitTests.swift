@@ -75,10 +75,11 @@ struct NodeLimitTests {
         _ markers: some Sequence<UInt8>, to node: ClusterNode, untilFree free: Int
     ) async throws {
         let port = try #require(node.gossip.split(separator: ":").last.flatMap { UInt16($0) })
-        // The members have the node's own address, so that its probes reach no other socket.
+        // The members have the node's port, which no other socket has, at an address where the node does not listen.
+        // It would otherwise receive all the gossip that is meant for them.
         let messages = markers.map { marker in
             let alive = Alive(
-                incarnation: 1, node: NodeName("x\(marker)"), address: [127, 0, 0, 1], port: port,
+                incarnation: 1, node: NodeName("x\(marker)"), address: [127, 0, 0, 254], port: port,
                 meta: MemberTags.encode(["role": "regdns", "c": "1", "m": "\(marker)"]), versions: .plain)
             return Message.alive(alive).encoded
         }
@@ -91,10 +92,15 @@ struct NodeLimitTests {
             try PacketCodec(compresses: false).encode(
                 Array(messages[start...].prefix(12)), checksum: false, random: &random)
         }
+        // Packets can be lost, but sending them for every poll would fill the queue of a slow node.
+        var nextSend = ContinuousClock.now
         _ = try await eventually("\(free) markers are free") { () -> Bool? in
-            for packet in packets {
-                try await channel.writeAndFlush(
-                    AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: packet)))
+            if ContinuousClock.now >= nextSend {
+                nextSend = .now + .seconds(5)
+                for packet in packets {
+                    try await channel.writeAndFlush(
+                        AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: packet)))
+                }
             }
             return try await node.metrics().contains("regdns_gossip_revision_markers_free \(free)\n") ? true : nil
         }
