@@ -75,8 +75,8 @@ struct NodeLimitTests {
         _ markers: some Sequence<UInt8>, to node: ClusterNode, untilFree free: Int
     ) async throws {
         let port = try #require(node.gossip.split(separator: ":").last.flatMap { UInt16($0) })
-        // The members have the node's port, which no other socket has, at an address where the node does not listen.
-        // It would otherwise receive all the gossip that is meant for them.
+        // The members use the node's port, so that its probes reach no other socket. Their IP address differs from
+        // the node's, so that it does not receive the gossip that is meant for them.
         let messages = markers.map { marker in
             let alive = Alive(
                 incarnation: 1, node: NodeName("x\(marker)"), address: [127, 0, 0, 254], port: port,
