@@ -247,7 +247,9 @@ def write_archive(binary, target, level):
 def write_root(binary, folder):
     for tree in [system(binary), program(binary)]:
         with tarfile.open(fileobj=io.BytesIO(tree.tar(0))) as archive:
-            archive.extractall(folder, numeric_owner=True, filter="fully_trusted")
+            # Python 3.14 drops owners and modes by default, and Debian 12's Python has no `filter` argument.
+            archive.extraction_filter = lambda member, _: member
+            archive.extractall(folder, numeric_owner=True)
 
 
 def main():

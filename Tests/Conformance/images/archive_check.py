@@ -83,7 +83,8 @@ def check_files(layers, folder):
     for number, layer in enumerate(layers):
         with tarfile.open(fileobj=io.BytesIO(layer)) as archive:
             items |= {one.name: one for one in archive}
-            archive.extractall(f"{folder}/root", filter="fully_trusted")
+            archive.extraction_filter = lambda member, _: member
+            archive.extractall(f"{folder}/root")
             if number == 0:
                 packages = archive.extractfile("var/lib/dpkg/status").read().decode().split("\n\n")
     data = items["var/lib/regdns"]
@@ -104,6 +105,13 @@ def check_files(layers, folder):
             told = run("chroot", "--userspec=65532:65532", f"{folder}/root", f"/usr/bin/{name}")
             # All that it misses there is what an engine mounts.
             check(f"{name} starts there", told.stderr.startswith("regdns: /proc: is not mounted"), told)
+
+
+def check_root(folder):
+    """The Dockerfile's last build step, with the system's Python."""
+    made = run(f"{ROOT}/scripts/image.py", "root", regdns, f"{folder}/image")
+    check("the Dockerfile's step writes the files", made.returncode == 0, made)
+    check("they retain their modes", made.returncode == 0 and os.stat(f"{folder}/image/tmp").st_mode & 0o7777 == 0o1777)
 
 
 def check_words():
@@ -147,6 +155,7 @@ def check_manifest(folder):
 def main():
     with tempfile.TemporaryDirectory(prefix="regdns-archive-") as folder:
         check_files(check_layout(make(folder)), folder)
+        check_root(folder)
         check_manifest(folder)
     check_words()
     print(f"{counts[True]} passed, {counts[False]} failed")
