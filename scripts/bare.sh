@@ -168,7 +168,7 @@ beside() {
 [ "$(id -u)" -eq 0 ] || skip 'a Debian of its own can only be made by root'
 scripts/install-packages.sh debootstrap systemd-container procps iproute2 ||
     skip 'debootstrap or systemd-nspawn cannot be installed'
-make_root "$roots/plain" "$libraries" || skip 'debootstrap cannot make a Debian here'
+make_root "$roots/plain" "systemd,systemd-sysv,$libraries" || skip 'debootstrap cannot make a Debian here'
 if [ -n "$package" ]; then
     install -D --mode=644 "$package" "$work/packages/regdns.deb"
     boot "$roots/plain" "${options[@]}" "--bind-ro=$work/packages:/packages" ||
@@ -177,7 +177,7 @@ if [ -n "$package" ]; then
     check "the binary has the package's version" is "regdns $(dpkg-deb --field "$package" Version)" regdns --version
     finish
 fi
-make_root "$roots/others" "$libraries,dnsmasq,bind9,dbus,systemd-resolved" ||
+make_root "$roots/others" "systemd,systemd-sysv,$libraries,dnsmasq,bind9,dbus,systemd-resolved" ||
     skip 'debootstrap cannot make a Debian here'
 for unit in dnsmasq named systemd-resolved; do systemctl --quiet --root="$roots/others" disable "$unit"; done
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Boots Debian with its own systemd, in namespaces of its own: sourced by bare.sh. Nothing that happens in there is
-# kept. Needs root and $work, a folder for the console.
+# Boots Debian with its own systemd, in namespaces of its own: sourced by bare.sh and clean-machine.sh. Nothing that
+# happens in there is kept. Needs root and $work, a folder for the console.
 : "${work:?}"
 container='' container_init=''
 
@@ -10,7 +10,7 @@ make_root() {
     rm -rf "$1"
     mkdir -p "$1"
     echo "== making a Debian in $1"
-    debootstrap --variant=minbase --include="systemd,systemd-sysv,$2" bookworm "$1" >"$1.log" 2>&1 ||
+    debootstrap --variant=minbase --include="$2" bookworm "$1" >"$1.log" 2>&1 ||
         { tail -n 5 "$1.log" && return 1; }
     echo "$2" >"$1/made"
 }

@@ -5,6 +5,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 binary=${REGDNS:-}
 if [ -z "$binary" ]; then
     scripts/install-build.sh
+    # The commands below and the tutorial use these two programs.
+    command -v dig >/dev/null || scripts/install-packages.sh bind9-dnsutils
+    command -v curl >/dev/null || scripts/install-packages.sh curl
     echo '== Building regdns. The first build compiles all dependencies and takes a few minutes.'
     export CONFIGURATION=${CONFIGURATION:-debug}
     scripts/build.sh --product regdns

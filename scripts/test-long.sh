@@ -38,6 +38,7 @@ list_stages() {
     "$1" cost 10 scripts/answer-cost.sh "$counts"
     "$1" elsewhere 10 scripts/elsewhere.sh "$counts"
     "$1" small 10 scripts/small-server.sh "$counts"
+    "$1" clean 25 scripts/clean-machine.sh "$counts"
     "$1" bare 25 scripts/bare.sh "$counts"
     "$1" memory 20 "${release[@]}" "${suites[@]}" memory
     "$1" crash 20 "${release[@]}" CRASH_ROUNDS=20 "${suites[@]}" crash

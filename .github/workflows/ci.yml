@@ -65,6 +65,7 @@ jobs:
       matrix:
         stages:
           - tests properties store conformance lab engines elsewhere small
+          - clean
           - bare memory crash chaos soak
           - sim scale fuzz asan-optimised
           - asan-unit asan-view asan-server
