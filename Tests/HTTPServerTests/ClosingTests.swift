@@ -32,23 +32,16 @@ struct ClosingTests {
         return recorder.modes.first
     }
 
-    @Test(arguments: [last, "GET / HTTP/1.0\r\n\r\n", "PUT / HTTP/1.0\r\nContent-Length: 2\r\n\r\nab"])
-    func closesAtOnceAfterTheClientsLastRequest(_ request: String) throws {
-        #expect(try firstClose(after: request) == .all)
-    }
-
     @Test(arguments: [
-        last + "GET /more",
+        last, "GET / HTTP/1.0\r\n\r\n", "PUT / HTTP/1.0\r\nContent-Length: 2\r\n\r\nab", last + "GET /more",
         "GET / HTTP/1.1\r\nHost: x\r\nConnection: close, upgrade\r\nUpgrade: websocket\r\n\r\n",
         "PUT / HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 99999999\r\n\r\n",
     ])
-    func lingersIfMoreInputMayFollow(_ request: String) throws {
+    func lingersBecauseMoreInputMayFollow(_ request: String) throws {
         #expect(try firstClose(after: request) == .output)
     }
 
     @Test func lingersAfterALongResponse() throws {
-        let limit = HTTPConnection.maxBytesWithoutLinger
-        #expect(try firstClose(after: Self.last, responseBytes: limit) == .all)
-        #expect(try firstClose(after: Self.last, responseBytes: limit + 1) == .output)
+        #expect(try firstClose(after: Self.last, responseBytes: 100_000) == .output)
     }
 }

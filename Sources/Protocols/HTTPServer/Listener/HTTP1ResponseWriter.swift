@@ -5,8 +5,6 @@ struct Exchange {
     var isHTTP10 = false
     var isHead = false
     var keepAlive = false
-    /// Whether the client has announced that no further request follows (RFC 9112 section 9.6).
-    var isLast: Bool = false
 
     /// Returns the body bytes to send: none for HEAD or for a status that has no body.
     func body(of response: HTTPResponse) -> [UInt8] { isHead || !response.status.mayHaveBody ? [] : response.bytes }

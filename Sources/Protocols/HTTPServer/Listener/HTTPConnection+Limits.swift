@@ -8,9 +8,6 @@ extension HTTPConnection {
     static let maxUnconfirmedBytes = 32_768
     /// The assumed size of a response head, for the two limits above.
     static let estimatedHeadBytes = 512
-    /// The largest response after which a connection may close without lingering. It fits into TCP's initial window,
-    /// so it has been sent before unexpected input could reset the connection.
-    static let maxBytesWithoutLinger: Int = 8_192
     /// How much input is buffered while a request is being handled, before reading pauses.
     static let maxUnreadBytes = 65_536
 }

@@ -46,8 +46,6 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var isClosed = false
     /// Whether the server is shutting down, so the connection closes after the requests already received.
     private var isStopping = false
-    /// Whether the last response needs no lingering close, because the client will send nothing more.
-    private var mayCloseAtOnce: Bool = false
     /// A handle to this connection for other threads. Nil after the handler is removed.
     private var loopBoundSink: LoopBoundSink?
     private var origin = HTTPCall.Origin()
@@ -89,7 +87,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         isReading = true
-        guard state != .finished else { return mayCloseAtOnce = false }
+        guard state != .finished else { return }
         requests.append(unwrapInboundIn(data))
         processRequests(context)
     }
@@ -201,8 +199,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         // After an upgrade request or CONNECT, the client may continue in another protocol.
         let staysHTTP: Bool = !head.requestsUpgrade && head.method.text != "CONNECT"
         exchange = Exchange(
-            isHTTP10: head.isHTTP10, isHead: head.method == .head, keepAlive: head.keepAlive && staysHTTP,
-            isLast: !head.keepAlive && staysHTTP)
+            isHTTP10: head.isHTTP10, isHead: head.method == .head, keepAlive: head.keepAlive && staysHTTP)
         if let rejectionResponse { return sendAndClose(rejectionResponse, context: context) }
         let (call, plan): (HTTPCall, HTTPPlan)
         switch setup.plan(head, from: origin) {
@@ -295,9 +292,6 @@ final class HTTPConnection: ChannelDuplexHandler {
         let keepAlive = exchange.keepAlive && hasMoreRequests && !isStopping
         guard keepAlive, batch.bytes + Self.estimatedHeadBytes + size <= Self.maxBatchBytes else {
             state = keepAlive ? .sending : .finished
-            // A TLS client may still send its closure alert.
-            mayCloseAtOnce =
-                exchange.isLast && !requests.hasBegun && !origin.isTLS && size <= Self.maxBytesWithoutLinger
             return send(response, keepAlive: keepAlive, context)
         }
         writer.write(response, to: exchange, keepAlive: true, into: &output)
@@ -438,9 +432,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func responseWritten(keepAlive: Bool, _ context: ChannelHandlerContext) {
         release(reservedBytes - batch.reserved)
         guard context.channel.isActive else { return }
-        if isStopping || mayCloseAtOnce { return close(context) }
+        if isStopping { return close(context) }
         guard keepAlive, hasMoreRequests else {
             state = .finished
+            // Even a client that has announced its last request may still send a blank line (RFC 9112 §2.2, §9.6).
             return connectionGuard.linger()
         }
         state = .idle
