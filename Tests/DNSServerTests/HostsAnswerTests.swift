@@ -32,6 +32,23 @@ extension ViewHarness {
         for name in ["www.nas.test", "test"] { #expect(try server.sendQuery(name, .a).rcode == .refused) }
     }
 
+    @Test(arguments: ["127.0.0.1", "127.0.0.2", "::1"], [16, 17])
+    func loopbackAddressesOfOneFileDoNotOverrideEachOther(shared: String, siteCount: Int) throws {
+        let server = try ViewHarness()
+        let sites = (1...siteCount).map { "\(shared) site\($0).test\n" }.joined()
+        let own = sites + "127.0.0.1 site1.test\n127.0.0.2 site1.test\n::1 site1.test"
+        server.serveHosts("0.0.0.0 site1.test", own)
+        #expect(
+            try server.sendQuery("site1.test", .a).texts.sorted() == [1, 2].map { "site1.test. A 127.0.0.\($0)" })
+        #expect(try server.sendQuery("site1.test", .aaaa).texts == ["site1.test. AAAA ::1"])
+    }
+
+    @Test func anOwnLoopbackAddressOverridesAnotherFilesBlockingOne() throws {
+        let server = try ViewHarness()
+        server.serveHosts((1...17).map { "127.0.0.1 ads\($0).test\n" }.joined(), "127.0.0.2 ads1.test")
+        #expect(try server.sendQuery("ads1.test", .a).texts == ["ads1.test. A 127.0.0.2"])
+    }
+
     @Test func aReloadReplacesCachedResponses() throws {
         let server = try ViewHarness()
         try server.add("web", 1)

@@ -128,7 +128,7 @@ struct HostsIndex: Sendable {
     /// Whether all addresses of an entry are for blocking.
     func isBlocked(_ entry: Int) -> Bool {
         var next = entries[entry].link
-        while next != Self.none, links[Int(next)].isBlocking { next = links[Int(next)].next }
+        while next != Self.none, blocks(links[Int(next)], of: entry) { next = links[Int(next)].next }
         return next == Self.none
     }
 
@@ -137,9 +137,22 @@ struct HostsIndex: Sendable {
         var next = entries[entry].link
         while next != Self.none {
             let link = links[Int(next)]
-            if link.address.isIPv4 == isIPv4, link.isBlocking == isBlocking { addresses.insert(link.address) }
+            if link.address.isIPv4 == isIPv4, blocks(link, of: entry) == isBlocking { addresses.insert(link.address) }
             next = link.next
         }
+    }
+
+    /// Whether one of an entry's addresses is for blocking. If any of its loopback addresses is, all of them are, so
+    /// that `::1` does not override the 127.0.0.1 that many local sites share.
+    private func blocks(_ link: Link, of entry: Int) -> Bool {
+        guard !link.isBlocking, link.address.isLoopback else { return link.isBlocking }
+        var next = entries[entry].link
+        while next != Self.none {
+            let other = links[Int(next)]
+            if other.isBlocking, other.address.isLoopback { return true }
+            next = other.next
+        }
+        return false
     }
 
     /// Returns the entry that the PTR record of the lowest address in `range` points to.
