@@ -83,13 +83,16 @@ extension ViewHarness {
         #expect(try ["x1.db.east", "x2.db.east", "db.east"].map { try server.negativeTTL($0) } == [60, 5, 5])
     }
 
-    @Test("A zone file's wildcard covers a removed service at once")
-    func removedUnderWildcard() throws {
+    @Test("A zone file's wildcard covers a removed service at once", arguments: ["web", "WEB"])
+    func removedUnderWildcard(service: String) throws {
         let server: ViewHarness = try ViewHarness()
         try server.serveZone("skydns.local", "* A 10.9.9.9")
-        try server.set("web", 1)
-        try server.remove("web", 1)
-        #expect(try server.sendQuery("web.skydns.local", .a).answers.map(\.rdata) == [[10, 9, 9, 9]])
+        for status in ["UP", "DOWN", "DOWN"] {
+            try server.add(service, 1, status: status)
+            #expect(try server.sendQuery("web.skydns.local", .a).answers.map(\.rdata) != [[10, 9, 9, 9]])
+            try server.remove(service, 1)
+            #expect(try server.sendQuery("web.skydns.local", .a).answers.map(\.rdata) == [[10, 9, 9, 9]])
+        }
     }
 
     @Test func theOldestRemovedServiceOfTheSameTenantIsEvictedAtTheLimit() throws {

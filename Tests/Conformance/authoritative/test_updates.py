@@ -144,6 +144,18 @@ class NsupdateTest(UpdateTest):
             server.call("PUT", "/api/v1/hosts/10.0.0.8/drain", {})
             self.assertEqual(resolve(server, "web"), [])
 
+    def test_a_removed_service_frees_its_name(self):
+        server = self.server(*self.flags, "--update-policy", f"dhcp={DOMAIN}")
+        for name, services in (("orders", ["ORDERS"]), ("my-app", ["My.App", "MY-APP"]), ("xn--1lqs71d", ["東京"])):
+            update = f"add {name}.{DOMAIN} 60 A 10.0.0.2"
+            # The second time, the services return to names that are still reserved against tags.
+            for _ in range(2):
+                for instance in [server.register(each, "10.0.0.8:80", status="OUT_OF_SERVICE") for each in services]:
+                    self.assertEqual(self.nsupdate(server, update), "REFUSED", name)
+                    server.call("DELETE", f"/api/v1/instances/{instance}")
+            self.assertEqual(self.nsupdate(server, update), "NOERROR", name)
+            self.assertEqual(server.addresses(name), ["10.0.0.2"])
+
     def test_a_reverse_zone_as_a_domain_is_found_by_nsupdate(self):
         server = self.server(*self.flags, "--domain", DOMAIN, "--domain", "10.in-addr.arpa")
         self.assertEqual(self.nsupdate(server, f"add 1.0.0.10.in-addr.arpa 60 PTR a.{DOMAIN}."), "NOERROR")

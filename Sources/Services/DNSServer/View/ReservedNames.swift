@@ -17,6 +17,12 @@ package struct ReservedNames {
         let serial: UInt64
     }
 
+    /// How many reserved names a name is derived from, and how many of those have instances.
+    private struct Origins {
+        var reserved: UInt32 = 0
+        var held: UInt32 = 0
+    }
+
     /// One tenant's names without instances.
     private struct Queue {
         /// Oldest first. An item is obsolete unless `serials` has its serial.
@@ -45,8 +51,8 @@ package struct ReservedNames {
     package let limit: Int
     /// The number of entries that hold each reservation, by its ID; 0 while it is retained.
     private var holders: [Int: UInt32] = [:]
-    /// The names derived from reserved names (`redis` from `REDIS`), each with the number of those.
-    private var derived: [Int: UInt32] = [:]
+    /// The names derived from reserved names (`redis` from `REDIS`), by reservation ID.
+    private var derived: [Int: Origins] = [:]
     /// By tenant number.
     private var queues: [Queue]
     private var lastSerial: UInt64 = 0
@@ -70,10 +76,12 @@ package struct ReservedNames {
     /// Whether exactly this name is reserved by an entry that still exists.
     package func isHeld(_ reservation: Reservation) -> Bool { holders[reservation.id] ?? 0 > 0 }
 
-    /// Whether a service with instances has this name, or it is derived from a reserved name of a service.
-    package func isServiceName(_ name: [UInt8]) -> Bool {
-        let reservation: Reservation = Reservation(.service, name)
-        return isHeld(reservation) || derived[reservation.id] != nil
+    /// Whether a service with instances has this name, or a name that it is derived from.
+    package func isServiceName(_ name: [UInt8]) -> Bool { isInUse(Reservation(.service, name)) }
+
+    /// Like `covers`, but ignores retained names.
+    private func isInUse(_ reservation: Reservation) -> Bool {
+        isHeld(reservation) || derived[reservation.id]?.held ?? 0 > 0
     }
 
     /// Whether this name is reserved, or is derived from a reserved name.
@@ -82,7 +90,7 @@ package struct ReservedNames {
     /// Whether a reservation of any kind covers a name.
     func covers(_ name: [UInt8], includingRetained: Bool = true) -> Bool {
         [Reservation(.service, name), Reservation(.namespace, name)].contains {
-            includingRetained ? covers($0) : isHeld($0) || derived[$0.id] != nil
+            includingRetained ? covers($0) : isInUse($0)
         }
     }
 
@@ -91,9 +99,11 @@ package struct ReservedNames {
         let before = holders[reservation.id]
         holders[reservation.id] = (before ?? 0) &+ count
         if before == 0 { queues[tenant(of: reservation)].serials[reservation.id] = nil }
-        guard before == nil else { return [] }
+        guard before ?? 0 == 0 else { return [] }
         let others = derivedNames(of: reservation)
-        for other in others { derived[other.id, default: 0] += 1 }
+        for other in others { derived[other.id, default: Origins()].held += 1 }
+        guard before == nil else { return [] }
+        for other in others { derived[other.id]?.reserved += 1 }
         let names = [reservation.name] + others.map(\.name)
         listed?.formUnion(names)
         return names
@@ -104,6 +114,7 @@ package struct ReservedNames {
         guard let before = holders[reservation.id], before > 0 else { return [] }
         holders[reservation.id] = before - 1
         guard before == 1 else { return [] }
+        for other in derivedNames(of: reservation) { derived[other.id]?.held -= 1 }
         let tenant = tenant(of: reservation)
         lastSerial += 1
         queues[tenant].serials[reservation.id] = lastSerial
@@ -136,7 +147,10 @@ package struct ReservedNames {
     private mutating func forget(_ reservation: Reservation) -> [[UInt8]] {
         holders[reservation.id] = nil
         let others = derivedNames(of: reservation)
-        for other in others { derived[other.id] = derived[other.id].flatMap { $0 > 1 ? $0 - 1 : nil } }
+        for other in others {
+            derived[other.id]?.reserved -= 1
+            if derived[other.id]?.reserved == 0 { derived[other.id] = nil }
+        }
         let names = [reservation.name] + others.map(\.name)
         for name in names where listed != nil && !covers(name) { listed?.remove(name) }
         return names
