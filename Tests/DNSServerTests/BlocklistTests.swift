@@ -61,6 +61,17 @@ import Testing
         #expect(file.warnings.map { $0.hasPrefix("list:2: ") && $0.contains(message) } == [true], "\(file.warnings)")
     }
 
+    @Test(arguments: [
+        ("ads.test", 1), (" ADS.test. # comment", 1), ("ads.test#comment", 1), ("*.ads.test", 3), (".ads.test", 3),
+        ("||ads.test^", 3), ("ads.test^", 3), ("ads.test$all", 3), ("local=/ads.test/", 3),
+    ])
+    func onlyPlainNamesCanBeExact(rule: String, count: Int) throws {
+        var parser = BlocklistParser(path: "list", isAllowlist: false, plainNames: .name)
+        parser.parse(Array(rule.utf8))
+        let file = parser.finish()
+        #expect(try blocked(file) == Array(Self.names.prefix(count)))
+    }
+
     @Test func theStrongestRuleOfAllFilesApplies() throws {
         let (exception, important) = (list("@@||ads.test^"), list("||b.ads.test^$important"))
         #expect(try blocked(list("||test^\nwww.ads.test"), exception) == ["bads.test"])

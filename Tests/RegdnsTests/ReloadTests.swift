@@ -64,6 +64,7 @@ struct ReloadTests {
             "dns-tls-cert": "\(folder)/cert", "dns-tls-key": "\(folder)/key", "http-dns-query": "false",
             "dns-client-connections": "8",
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",
+            "plain-names": "exact",
             "blocklist": "\(folder)/hosts", "allowlist": "\(folder)/hosts",
             "flatten-aliases": "true",
             "forward-zone": "lan=127.0.0.1:1", "forward-ca": "/etc/ssl/certs/ca-certificates.crt",

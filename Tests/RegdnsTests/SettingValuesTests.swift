@@ -43,7 +43,8 @@ struct SettingValuesTests {
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             dns-https dns-https-plain dns-tls-cert dns-tls-key http-dns-query dns-client-connections
             kubernetes-dns kubernetes-dns-server kubernetes-dns-ttl
-            hosts blocklist allowlist hosts-ttl subtree-answers flatten-aliases ptr-names tsig-key-file update-policy
+            hosts blocklist allowlist plain-names hosts-ttl
+            subtree-answers flatten-aliases ptr-names tsig-key-file update-policy
             transfer notify transfer-refresh transfer-id transfer-max-rrset
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
             forward-zone forward-ca cache-prefetch forward-concurrency cache-max-negative-ttl

@@ -13,6 +13,7 @@ struct BlocklistParser: HostsFileParser {
     private static let systemNames = ["localhost", "localhost.localdomain", "local", "broadcasthost", "0.0.0.0"]
 
     private let isAllowlist: Bool
+    private let plainNames: RuleKind.Scope
     private let byteCount: Int
     private let maxRules: Int
     private var builders: [(kind: RuleKind, builder: HostsIndex.Builder)] = []
@@ -25,9 +26,15 @@ struct BlocklistParser: HostsFileParser {
     /// Whether the file starts with an HTML tag. A line of such a page may look like a domain.
     private var isWebPage = false
 
-    /// - Parameter byteCount: The size of the file, if it is known.
-    init(path: String, isAllowlist: Bool, byteCount: Int = 0, maxRules: Int = HostsIndex.Builder.defaultMaxNames) {
+    /// - Parameters:
+    ///   - plainNames: What a line with only a name matches. Lists disagree about that.
+    ///   - byteCount: The size of the file, if it is known.
+    init(
+        path: String, isAllowlist: Bool, plainNames: RuleKind.Scope = .nameAndSubdomains, byteCount: Int = 0,
+        maxRules: Int = HostsIndex.Builder.defaultMaxNames
+    ) {
         self.isAllowlist = isAllowlist
+        self.plainNames = plainNames
         self.byteCount = byteCount
         self.maxRules = maxRules
         skipped = SkippedEntries(path: path)
@@ -163,6 +170,9 @@ struct BlocklistParser: HostsFileParser {
         guard !isPartial, !name.isSingleLabel || isTopLevel else {
             return skip(rule, expected: "a whole domain, such as example.com or ||com^")
         }
+        let suffix: Text = rule[domain.endIndex...]
+        let isPlain: Bool = domain.startIndex == rule.startIndex && (suffix.isEmpty || suffix.isComment)
+        if isPlain { return addName(action, plainNames, rule: rule) }
         // In a list of domains, `*.example.com` includes example.com, whereas in an Adblock rule it does not.
         let isBelow = hasWildcard && (hasAnchor || isExact || hasEnd)
         addName(action, isBelow ? .subdomains : isExact ? .name : .nameAndSubdomains, rule: rule)

@@ -9,6 +9,8 @@ package struct HostsConfiguration: Sendable {
 
     /// The distinct files, in the configured order.
     let files: [File]
+    /// What a plain name in a list matches.
+    let plainNames: RuleKind.Scope
     /// The TTL of all records, in seconds.
     let ttl: UInt32
 
@@ -18,6 +20,7 @@ package struct HostsConfiguration: Sendable {
         files += values.list(HostsSettings.allowlists).map { File(path: $0, role: .allowlist) }
         var seen: Set<File> = []
         self.files = files.filter { seen.insert($0).inserted }
+        plainNames = values.value(HostsSettings.plainNames) == "exact" ? .name : .nameAndSubdomains
         ttl = UInt32(values.value(HostsSettings.ttl) ?? 60)
     }
 
@@ -30,7 +33,9 @@ package struct HostsConfiguration: Sendable {
     /// startup, a file that is unreadable or has only invalid entries is an error.
     package func checkFiles() throws(UserError) -> [String] {
         var warnings: [String] = []
-        for file in files { warnings += try HostsFile(reading: file.path, as: file.role).skipped.warnings }
+        for file in files {
+            warnings += try HostsFile(reading: file.path, as: file.role, plainNames: plainNames).skipped.warnings
+        }
         return warnings
     }
 }

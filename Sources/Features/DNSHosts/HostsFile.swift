@@ -40,7 +40,7 @@ protocol HostsFileParser {
 extension HostsFile {
     /// - Throws: If the file is unreadable, or if it has entries and none of them is valid. Such a file has another
     ///   format, or is the error page of a failed download.
-    init(reading path: String, as role: Role) throws(UserError) {
+    init(reading path: String, as role: Role, plainNames: RuleKind.Scope) throws(UserError) {
         let byteCount = min(FileStatus(path)?.size ?? 0, Self.maxBytes)
         let remedy =
             role == .hosts
@@ -50,7 +50,7 @@ extension HostsFile {
         var parser: any HostsFileParser =
             role == .hosts
             ? HostsParser(path: path, byteCount: byteCount)
-            : BlocklistParser(path: path, isAllowlist: role == .allowlist, byteCount: byteCount)
+            : BlocklistParser(path: path, isAllowlist: role == .allowlist, plainNames: plainNames, byteCount: byteCount)
         var decoder = TextDecoder(invalidBytes: .keep)
         // A crash can leave a file filled with NUL bytes. Nil until a byte has been read.
         var hasOnlyZeros: Bool?

@@ -40,6 +40,7 @@ package final class HostsPart: Service, ServerPart {
     private struct State {
         var sources: [Source] = []
         var ttl: UInt32?
+        var plainNames: RuleKind.Scope?
         var hostsLoads = Loads()
         var listLoads = Loads()
         /// Whether the last scan replaced a table, whose memory the view has released since.
@@ -73,7 +74,7 @@ package final class HostsPart: Service, ServerPart {
         guard
             change.concerns(
                 HostsSettings.files.spec, HostsSettings.blocklists.spec, HostsSettings.allowlists.spec,
-                HostsSettings.ttl.spec)
+                HostsSettings.plainNames.spec, HostsSettings.ttl.spec)
         else { return nil }
         let next = HostsConfiguration(change.values)
         return {
@@ -164,12 +165,13 @@ package final class HostsPart: Service, ServerPart {
         var hasRead = false
         if !configuration.files.isEmpty, configuration.ttl != old.ttl { hasChanged = true }
         next.ttl = configuration.ttl
+        next.plainNames = configuration.plainNames
         next.sources = []
         for file in configuration.files {
             let known = old.sources.first { $0.path == file.path && $0.role == file.role }
             var source = known ?? Source(path: file.path, role: file.role)
-            if all || known == nil || FileStatus(file.path) != source.status {
-                hasChanged = read(&source) || hasChanged
+            if all || known == nil || next.plainNames != old.plainNames || FileStatus(file.path) != source.status {
+                hasChanged = read(&source, plainNames: configuration.plainNames) || hasChanged
                 hasRead = true
                 next[keyPath: file.role == .hosts ? \State.hostsLoads : \.listLoads].count(
                     isSuccess: source.error == nil)
@@ -186,12 +188,12 @@ package final class HostsPart: Service, ServerPart {
     }
 
     /// Reads a file, logs the outcome and returns whether its names have changed.
-    private func read(_ source: inout Source) -> Bool {
+    private func read(_ source: inout Source, plainNames: RuleKind.Scope) -> Bool {
         // Record the metadata before reading, so that a concurrent write is detected as a change.
         source.status = FileStatus(source.path)
         let file: HostsFile
         do {
-            file = try HostsFile(reading: source.path, as: source.role)
+            file = try HostsFile(reading: source.path, as: source.role, plainNames: plainNames)
         } catch {
             let isNew = error != source.error
             source.error = error

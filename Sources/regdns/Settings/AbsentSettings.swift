@@ -32,7 +32,7 @@ enum AbsentSettings {
             "store", "store-address", "store-ca", "store-cert", "store-key", "store-user", "store-password-file",
             "store-sentinel-user", "store-sentinel-password-file",
         ],
-        "HostsFiles": ["hosts", "blocklist", "allowlist", "hosts-ttl"],
+        "HostsFiles": ["hosts", "blocklist", "allowlist", "plain-names", "hosts-ttl"],
         "Telemetry": [
             "query-log", "query-log-file", "dnstap", "traces", "traces-ca", "traces-cert", "traces-key",
             "traces-service", "traces-sample",

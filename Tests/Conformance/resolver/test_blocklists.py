@@ -49,6 +49,21 @@ class BlocklistTest(ListTest):
         self.assertEqual(server.metric(f'regdns_blocklist_skipped_rules{{file="{blocklist}",kind="blocklist"}}'), 1)
         wait_for(lambda: server.metric("regdns_blocklist_responses_total") == 9, "the responses are counted")
 
+    def test_plain_names_can_be_exact(self):
+        settings = self.file("plain-names: exact")
+        server = self.server(
+            *("--forward", self.upstream("192.0.2.1").address, "--config", settings),
+            *("--blocklist", self.file("tv.test", "ads.cloud.test"), "--allowlist", self.file("cloud.test")),
+        )
+
+        def results():
+            return [addresses(server.query(name)) for name in ("tv.test", "time.tv.test", "ads.cloud.test")]
+
+        self.assertEqual(results(), [BLOCKED, PUBLIC, BLOCKED])
+        settings.write_text("plain-names: subdomains")
+        server.reload()
+        wait_for(lambda: results() == [BLOCKED, BLOCKED, PUBLIC], "both lists include subdomains")
+
     def test_applies_only_to_forwarded_names(self):
         upstream = self.upstream("192.0.2.1")
         zone = self.file("$TTL 60", "@ SOA ns h 1 1h 30m 2w 30", "@ NS ns", "www A 10.0.0.2")
