@@ -97,7 +97,8 @@ import Testing
     @Test func aBlockedNameNeedsNoComposing() throws {
         let server = try ViewHarness { $0.forwards = true }
         server.serveHosts()
-        server.view.setHosts(HostsTable(files: list("ads.test").indexes, ttl: 7))
+        server.view.setHosts(HostsTable(files: list("ads.test\nlocal=/canary.test/").indexes, ttl: 7))
+        #expect(try server.sendQuery("canary.test", .a, edns: 1_232).rcode == .nxDomain)
         #expect(try server.sendQuery("www.ads.test", .aaaa).texts == ["www.ads.test. AAAA ::"])
         #expect(server.composedCount == 0)
     }

@@ -193,21 +193,26 @@ struct BlocklistParser: HostsFileParser {
             _ = domain.remove(prefix: ".")
             add(
                 domain, isDefault && !isAddress ? .except : .block, isBelow ? .subdomains : .nameAndSubdomains,
-                rule: rule)
+                response: target.isEmpty ? .nxDomain : .unspecifiedAddress, rule: rule)
         }
     }
 
     // MARK: Results
 
-    private mutating func add(_ domain: Text, _ action: RuleKind.Action, _ scope: RuleKind.Scope, rule: Text) {
+    private mutating func add(
+        _ domain: Text, _ action: RuleKind.Action, _ scope: RuleKind.Scope,
+        response: BlockResponse = .unspecifiedAddress, rule: Text
+    ) {
         if let expected = name.encode(domain) { return skip(rule, expected: expected) }
-        addName(action, scope, rule: rule)
+        addName(action, scope, response: response, rule: rule)
     }
 
     /// Adds a rule for the name that was encoded last.
-    private mutating func addName(_ action: RuleKind.Action, _ scope: RuleKind.Scope, rule: Text) {
+    private mutating func addName(
+        _ action: RuleKind.Action, _ scope: RuleKind.Scope, response: BlockResponse = .unspecifiedAddress, rule: Text
+    ) {
         guard ruleCount < maxRules else { return skip(rule, expected: "at most \(maxRules) rules in a file") }
-        let kind = RuleKind(action: isAllowlist ? .allow : action, scope: scope)
+        let kind = RuleKind(action: isAllowlist ? .allow : action, scope: scope, response: response)
         let position = builders.firstIndex { $0.kind == kind } ?? builders.count
         if position == builders.count {
             // Only the ordinary rules are numerous enough to reserve memory for.

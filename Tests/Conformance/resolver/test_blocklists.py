@@ -22,7 +22,8 @@ class ListTest(ResolverTest):
 class BlocklistTest(ListTest):
     def test_blocks_each_syntax_unless_a_name_is_allowed(self):
         upstream = self.upstream("192.0.2.1")
-        rules = "0.0.0.0 hosts.test", "plain.test", "||adblock.test^", "@@||ok.adblock.test^", "local=/dnsmasq.test/"
+        rules = "0.0.0.0 hosts.test", "plain.test", "||adblock.test^", "@@||ok.adblock.test^"
+        rules += ("address=/dnsmasq.test/#",)
         blocklist, allowlist = self.file(*rules, "news.test##.banner"), self.file("# Mine", "ok.plain.test")
         server = self.server(
             *("--forward", upstream.address, "--blocklist", blocklist, "--allowlist", allowlist),
@@ -48,6 +49,31 @@ class BlocklistTest(ListTest):
         self.assertIn("5 rules in 1 file, 1 rule skipped", str(server.call("GET", "/healthz")))
         self.assertEqual(server.metric(f'regdns_blocklist_skipped_rules{{file="{blocklist}",kind="blocklist"}}'), 1)
         wait_for(lambda: server.metric("regdns_blocklist_responses_total") == 9, "the responses are counted")
+
+    def test_dnsmasq_rules_without_an_address_give_nxdomain(self):
+        upstream = self.upstream(serving({"cloak.test": "a.test", "a.test": "192.0.2.1", "ok.b.test": "192.0.2.1"}))
+        rules = "server=/a.test/", "local=/b.test/", "address=/c.test/", "address=/ads.b.test/#", "server=/ok.b.test/#"
+        server = self.server(
+            "--forward", upstream.address, "--blocklist", self.file("||a.test^"), "--blocklist", self.file(*rules)
+        )
+        for name in ("a.test", "www.b.test", "c.test"):
+            for record_type in ("A", "AAAA", "HTTPS", "PTR", "ANY"):
+                message = server.query(name, record_type)
+                self.assertEqual((message["rcode_name"], message["an"]), ("NXDOMAIN", []), (name, record_type))
+            document, _ = explain(server, name)
+            self.assertEqual((document["rcode"], document["source"]), ("NXDOMAIN", "blocklist"))
+        self.assertEqual(upstream.names, [])
+        self.assertEqual(addresses(server.query("ads.b.test")), BLOCKED)
+        self.assertEqual(addresses(server.query("ok.b.test")), PUBLIC)
+        alias = server.query("cloak.test")
+        self.assertEqual((alias["rcode_name"], [answer[4] for answer in alias["an"]]), ("NXDOMAIN", ["a.test."]))
+
+    def test_a_local_domain_exists_if_a_hosts_file_has_names_in_it(self):
+        flags = "--blocklist", self.file("local=/home.test/"), "--hosts", self.file("10.0.0.1 nas.home.test")
+        server = self.server("--forward", self.upstream("192.0.2.1").address, *flags)
+        self.assertEqual(addresses(server.query("nas.home.test")), ["10.0.0.1"])
+        for record_type in ("A", "PTR"):
+            self.assert_no_data(server.query("home.test", record_type))
 
     def test_plain_names_can_be_exact(self):
         settings = self.file("plain-names: exact")

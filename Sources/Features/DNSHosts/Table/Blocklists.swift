@@ -1,3 +1,5 @@
+import DNSServer
+
 /// The rules of all blocklists and allowlists. They apply only to names that would be forwarded.
 struct Blocklists: Sendable {
     /// A rule that matches a name. It holds no references, so that the worker threads can use it.
@@ -6,6 +8,8 @@ struct Blocklists: Sendable {
         let index: Int
         let entry: Int
         let action: RuleKind.Action
+        /// Nil if the rule allows the name.
+        let response: BlockResponse?
     }
 
     private let indexes: [HostsIndex]
@@ -14,7 +18,10 @@ struct Blocklists: Sendable {
 
     /// - Parameter indexes: Those without a `ruleKind` are ignored.
     init(_ indexes: [HostsIndex]) {
-        self.indexes = indexes.filter { $0.ruleKind != nil }
+        // The first of two rules for one name applies, and another list must not undo a rule for NXDOMAIN.
+        self.indexes = [BlockResponse.nxDomain, .unspecifiedAddress].flatMap { response in
+            indexes.filter { $0.ruleKind?.response == response }
+        }
         isActive = indexes.contains { $0.ruleKind?.action.blocks == true }
     }
 
@@ -32,7 +39,8 @@ struct Blocklists: Sendable {
                 guard let kind = indexes[index].ruleKind, kind.scope != excluded else { continue }
                 if let best, best.action >= kind.action { continue }
                 guard let entry = indexes[index].find(suffix, hash: hash) else { continue }
-                best = Match(index: index, entry: entry, action: kind.action)
+                best = Match(
+                    index: index, entry: entry, action: kind.action, response: kind.action.blocks ? kind.response : nil)
             }
             offset += 1 + Int(name[offset])
         }

@@ -81,10 +81,7 @@ extension HostsTable {
             resolver.mayUse(resolver.router.forwardRoute(of: lookup.queryName), &lookup)
         else { return nil }
         if !rule.action.blocks { note(rule, at: lookup.queryName, lookup) }
-        var sections = blockedSections(of: lookup.queryName, types: [lookup.type], &lookup, using: resolver)
-        // There is no SOA for a negative response outside our zones.
-        sections?.end = .notQueried
-        return sections
+        return blockedSections(of: lookup.queryName, types: [lookup.type], &lookup, using: resolver)
     }
 
     func blockedSections(of owner: [UInt8], types: Set<RRType>, _ lookup: inout Lookup, using resolver: Resolver)
@@ -95,6 +92,9 @@ extension HostsTable {
             return nil
         }
         note(rule, at: name, lookup)
+        if rule.response == .nxDomain {
+            return Sections(end: .denied(hasNames(atOrBelow: name.span) ? .noError : .nxDomain, zone: nil))
+        }
         var sections = Sections(unifiesTTL: false)
         for type in [RRType.a, .aaaa] where types.contains(type) || (types.contains(.any) && type == .a) {
             let address = HostsAddress.unspecified(isIPv4: type == .a)

@@ -70,11 +70,11 @@ final class HostsTable: HostsLookup {
         files[listing.file].names[files[listing.file].nameRange(of: listing.entry)]
     }
 
-    func blocks(_ name: Span<UInt8>) -> Bool { blocklists.match(name)?.action.blocks == true }
+    func blockResponse(for name: Span<UInt8>) -> BlockResponse? { blocklists.match(name)?.response }
 
     /// Allowing a name also allows the targets of its CNAMEs, because it would not resolve otherwise.
     func blocks(_ name: [UInt8], queryName: [UInt8]) -> Bool {
-        blocks(name.span) && blocklists.match(queryName.span)?.action.blocks != false
+        blockResponse(for: name.span) != nil && blocklists.match(queryName.span)?.action.blocks != false
     }
 
     func forEachName(_ body: ([UInt8]) -> Void) {

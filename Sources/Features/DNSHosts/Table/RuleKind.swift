@@ -1,3 +1,5 @@
+import DNSServer
+
 /// What the rules of one `HostsIndex` of a blocklist or an allowlist do.
 struct RuleKind: Equatable, Sendable {
     /// The effect of a rule. Of all rules that match a name, the greatest action applies, as in AdGuard Home.
@@ -23,9 +25,6 @@ struct RuleKind: Equatable, Sendable {
 
     let action: Action
     let scope: Scope
-
-    init(action: Action, scope: Scope) {
-        self.action = action
-        self.scope = scope
-    }
+    /// Applies only if the action blocks.
+    let response: BlockResponse
 }

@@ -341,8 +341,8 @@ package struct AnswerEngine: ~Copyable {
                 if parsed.qtype == .ptr {
                     return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
                 }
-                if zones.hasHosts, isOnBlocklist(parsed) {
-                    return unsafe answerBlocked(parsed, query: query, to: output, client: client())
+                if zones.hasHosts, let response = blockResponse(for: parsed) {
+                    return unsafe answerBlocked(parsed, with: response, query: query, to: output, client: client())
                 }
                 return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
                     ?? deferToForwarder(parsed)

@@ -47,19 +47,20 @@ extension AnswerEngine {
         return unsafe write(addresses, ttl: hosts.ttl, for: parsed, query: query, to: output)
     }
 
-    /// Whether a blocklist has the query name, and no exception applies.
+    /// Returns nil unless a blocklist has the query name, and no exception applies.
     @inline(never)
-    func isOnBlocklist(_ parsed: ParsedQuery) -> Bool {
-        guard let hosts = zones.hosts else { return false }
+    func blockResponse(for parsed: ParsedQuery) -> BlockResponse? {
+        guard let hosts = zones.hosts else { return nil }
         let bytes = unsafe foldedBytes.assumingMemoryBound(to: UInt8.self)
         let name = unsafe Span(_unsafeStart: bytes, count: parsed.nameLength)
-        return hosts.blocks(name)
+        return hosts.blockResponse(for: name)
     }
 
-    /// Answers a query for a name outside our zones that `isOnBlocklist`. Returns nil if it would not be forwarded.
+    /// Answers a query for a blocked name outside our zones. Returns nil if it would not be forwarded.
     @inline(never)
     mutating func answerBlocked(
-        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: IPAddress
+        _ parsed: ParsedQuery, with response: BlockResponse, query: UnsafeRawPointer, to output: ResponseBuffer,
+        client: IPAddress
     ) -> AnswerResult? {
         guard forwards, let hosts = zones.hosts else { return nil }
         if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
@@ -67,11 +68,17 @@ extension AnswerEngine {
         if zones.forwardsOnlyZones, view.configuration.forwarding.zone(containing: foldedName(parsed)) == nil {
             return nil
         }
+        counters.blocked &+= 1
+        if response == .nxDomain {
+            let rcode: UInt8 = isAboveHostsName(parsed) ? WireFormat.Header.noError : WireFormat.Header.nxDomain
+            return unsafe finishHostsResponse(
+                rcode: rcode, answers: 0, of: 0, end: parsed.bodyOffset, for: parsed, query: query,
+                to: output.bytes)
+        }
         var addresses = HostsAddressSet()
         if parsed.qtype == .a || parsed.qtype == .aaaa || parsed.qtype == .any {
             addresses.insert(.unspecified(isIPv4: parsed.qtype != .aaaa))
         }
-        counters.blocked &+= 1
         return unsafe write(addresses, ttl: hosts.ttl, for: parsed, query: query, to: output)
     }
 
@@ -166,17 +173,23 @@ extension AnswerEngine {
 
     /// Writes the header, the question section and the OPT record around the answers, which end at `end`.
     private mutating func finishHostsResponse(
-        answers: Int, of total: Int, end: Int, for parsed: ParsedQuery, query: UnsafeRawPointer,
-        to out: UnsafeMutableRawPointer
+        rcode: UInt8 = WireFormat.Header.noError, answers: Int, of total: Int, end: Int, for parsed: ParsedQuery,
+        query: UnsafeRawPointer, to out: UnsafeMutableRawPointer
     ) -> AnswerResult {
         typealias Header = WireFormat.Header
         unsafe out.copyMemory(from: query, byteCount: parsed.bodyOffset)
         unsafe writeHeader(
-            to: out, query: query, rcode: Header.noError,
+            to: out, query: query, rcode: rcode,
             flags: Header.authoritative | (answers < total ? Header.truncated : 0), answers: answers, authorities: 0,
             additionals: parsed.optCount)
         if answers < total { counters.truncated &+= 1 }
-        if total == 0 { counters.nodata &+= 1 } else { counters.answered &+= 1 }
+        if rcode == Header.nxDomain {
+            counters.nxdomain &+= 1
+        } else if total == 0 {
+            counters.nodata &+= 1
+        } else {
+            counters.answered &+= 1
+        }
         return unsafe .response(length: appendOPT(for: parsed, to: out, at: end))
     }
 }

@@ -16,8 +16,8 @@ package protocol HostsLookup: AnyObject, Sendable {
     func name(of listing: HostsListing) -> ArraySlice<UInt8>
     /// Whether a name is listed, or is above a listed name that is not a blocklist entry.
     func hasNames(atOrBelow name: Span<UInt8>) -> Bool
-    /// Whether a blocklist has the name, and no exception applies.
-    func blocks(_ name: Span<UInt8>) -> Bool
+    /// Returns nil unless a blocklist has the name, and no exception applies.
+    func blockResponse(for name: Span<UInt8>) -> BlockResponse?
 
     // MARK: For the resolver. An `owner` may be in any letter case.
 
@@ -27,7 +27,7 @@ package protocol HostsLookup: AnyObject, Sendable {
     func sections(of owner: [UInt8], types: Set<RRType>, _ lookup: inout Lookup, using resolver: Resolver) -> Sections?
     /// Whether a name is blocked if a query for `queryName` leads to it.
     func blocks(_ name: [UInt8], queryName: [UInt8]) -> Bool
-    /// Returns 0.0.0.0, `::` or NODATA for a name that the client may have forwarded, or nil if it is not blocked.
+    /// Returns the `BlockResponse` for a name that the client may have forwarded, or nil if it is not blocked.
     func blockedSections(of owner: [UInt8], types: Set<RRType>, _ lookup: inout Lookup, using resolver: Resolver)
         -> Sections?
     /// Returns the response to a query that would be forwarded, or nil if its name is not blocked for the client.
@@ -44,6 +44,13 @@ package protocol HostsLookup: AnyObject, Sendable {
 extension HostsLookup {
     /// Whether a name is listed.
     package func contains(_ name: [UInt8]) -> Bool { listing(of: name.span) != nil }
+}
+
+/// The response to a query for a blocked name.
+package enum BlockResponse: Sendable {
+    /// 0.0.0.0 or `::`, and NODATA for other types.
+    case unspecifiedAddress
+    case nxDomain
 }
 
 /// Where a name first gets its addresses. It holds no references, so that the worker threads can use it.

@@ -46,8 +46,12 @@ extension Resolver {
         case .nxdomain(let zone): return .nxdomain(zone: zone)
         case .forward:
             // Blocklists apply only to names that would be forwarded.
-            let blocked = zones.hosts?.blockedResponse(&lookup, using: self)
-            return blocked.map { finish($0, location: nil, &lookup) } ?? .forward
+            guard let blocked = zones.hosts?.blockedResponse(&lookup, using: self) else { return .forward }
+            // `finish` would turn an empty response into NODATA with an SOA, which only our zones have.
+            var answer: ComposedAnswer = compose(blocked, &lookup)
+            if case .denied(let rcode, _) = blocked.end { answer.rcode = rcode }
+            answer.authoritative = true
+            return .answer(answer, location: nil)
         }
     }
 
