@@ -157,6 +157,7 @@ extension UpstreamConnections {
         var limits = Limits()
         limits.connectTimeout = .seconds(30)
         limits.silenceTimeout = .seconds(30)
+        limits.queueDelay = .seconds(30)
         adjust(&limits)
         let trust = try UpstreamTrust(caBundle: await ScriptedServer.material.value.authorities ?? [])
         return UpstreamConnections(group: MultiThreadedEventLoopGroup.singleton, trust: trust, limits: limits)

@@ -35,8 +35,24 @@ final class PoolState {
         guard let message = QueryMessage(bytes, isPadded: upstream.isEncrypted) else {
             return completion(.failure(UpstreamError(.rejected, "was not queried, because the query is malformed")))
         }
-        let query = PendingQuery(number: number, message: message) { result in
-            self.queries[number] = nil
+        enqueue(message, number: number, to: upstream, deadline: deadline, completion: completion)
+    }
+
+    /// Sends a copy of a query in flight. The original can still complete, which cancels the copy.
+    func copy(_ query: PendingQuery, to upstream: UpstreamAddress, onResponse: @escaping ([UInt8]) -> Void) {
+        query.hasCopy = true
+        counters.update { $0.copies += 1 }
+        enqueue(query.message, number: ~query.number, to: upstream, deadline: query.deadline) { result in
+            if case .success(let response) = result { onResponse(response) }
+        }
+    }
+
+    private func enqueue(
+        _ message: QueryMessage, number: Int, to upstream: UpstreamAddress, deadline: NIODeadline,
+        completion: @escaping (Result<[UInt8], UpstreamError>) -> Void
+    ) {
+        let query = PendingQuery(number: number, message: message, deadline: deadline) { result in
+            if self.queries.removeValue(forKey: number)?.hasCopy == true { self.cancel(~number) }
             completion(result)
         }
         queries[number] = query

@@ -13,6 +13,7 @@ final class ServerPool {
 
     let upstream: UpstreamAddress
     let state: PoolState
+    var detector: QueueDetector
     /// Oldest first. Queries go to the first one that has room, so the others become idle and close.
     private var connections: [UpstreamConnection] = []
     private var waiting: Deque<PendingQuery> = []
@@ -21,10 +22,12 @@ final class ServerPool {
     private var growthPausedUntil = NIODeadline.distantPast
     private var singleUseUntil = NIODeadline.distantPast
     private var isDispatchScheduled = false
+    private var isQueueCheckScheduled: Bool = false
 
     init(_ upstream: UpstreamAddress, state: PoolState) {
         self.upstream = upstream
         self.state = state
+        detector = QueueDetector(limits: state.limits)
     }
 
     /// The error for a query whose deadline passes before it is sent.
@@ -102,21 +105,24 @@ final class ServerPool {
         let now = state.loop.now
         drainSilentConnections(now: now)
         let isSingleUse = now < singleUseUntil
+        let share: Int = detector.spreadsQueries(now: now) ? evenShare(now: now) : .max
         for connection in connections where connection.hasRoom {
-            while connection.hasRoom, let query = waiting.popFirst() {
+            while connection.hasRoom, connection.inFlightCount < share, let query = waiting.popFirst() {
+                if connection.carriesOriginal(of: query) { query.cancel() }
                 guard !query.isComplete else { continue }
                 connection.send(query)
                 if isSingleUse { connection.drain() }
             }
             connection.flush()
         }
+        checkQueuesSoon()
         dropCompletedQueries()
         guard !waiting.isEmpty else {
             if connections.isEmpty { state.remove(self) }
             return
         }
         guard now >= growthPausedUntil || !connections.contains(where: \.isUsable) else { return }
-        let capacity = expectedCapacity.map { isSingleUse ? 1 : $0 } ?? waiting.count
+        let capacity = expectedCapacity.map { isSingleUse ? 1 : min($0, share) } ?? waiting.count
         let needed = (waiting.count + capacity - 1) / capacity - connections.count { !$0.isEstablished }
         for _ in 0..<max(0, min(needed, state.limits.maxConnections - connections.count)) { connect() }
     }
@@ -143,5 +149,44 @@ final class ServerPool {
 
     private func dropCompletedQueries() {
         while waiting.first?.isComplete == true { waiting.removeFirst() }
+    }
+
+    // MARK: Servers that answer one query at a time
+
+    /// The number of queries per connection if all were spread over as many connections as the server may get.
+    private func evenShare(now: NIODeadline) -> Int {
+        let total: Int = connections.reduce(waiting.count) { $0 + ($1.isUsable ? $1.inFlightCount : 0) }
+        let draining: Int = connections.count { $0.isEstablished && !$0.isUsable }
+        let available: Int =
+            now < growthPausedUntil ? connections.count(where: \.isUsable) : state.limits.maxConnections - draining
+        return max(1, (total + available - 1) / max(1, available))
+    }
+
+    private func checkQueuesSoon() {
+        // HTTP/2 streams are independent, and HTTP/1.1 has one query in flight.
+        if case .https = upstream { return }
+        guard !isQueueCheckScheduled, connections.contains(where: { $0.inFlightCount > 1 }) else { return }
+        isQueueCheckScheduled = true
+        state.loop.assumeIsolated().scheduleTask(in: state.limits.queueDelay) {
+            self.isQueueCheckScheduled = false
+            for connection in self.connections { self.copyQueuedQueries(of: connection) }
+            self.checkQueuesSoon()
+        }
+    }
+
+    /// Copies the queries beyond a connection's share to other connections. Moving them would lose them if the server
+    /// accepts no further connection. If all connections are equally busy, nothing is copied.
+    private func copyQueuedQueries(of connection: UpstreamConnection) {
+        let now: NIODeadline = state.loop.now
+        let backlog: [PendingQuery] = connection.backlog
+        guard detector.detectQueue(sendTimes: backlog.map(\.sendTime), now: now) else { return }
+        for query in backlog.dropFirst(evenShare(now: now)) where !query.isComplete && !query.isCopy && !query.hasCopy {
+            guard waiting.count < state.limits.maxWaitingQueries else { return }
+            state.copy(query, to: upstream) { response in
+                self.detector.confirmQueue(now: self.state.loop.now)
+                query.connection?.abandon(query)
+                query.finish(.success(response))
+            }
+        }
     }
 }

@@ -42,6 +42,11 @@ final class UpstreamConnection {
     private var busySince = NIODeadline.distantPast
     /// The number of responses so far.
     private var receivedCount = 0
+    private var sentCount: Int = 0
+    /// The greatest `sequence` of a query that has had a response.
+    private var lastAnswered: Int = 0
+    /// The `sequence` of the query that was sent at `busySince`.
+    private var firstWhileBusy: Int = 0
     /// True from the end of the setup until the waiting queries have been dispatched.
     private var hasJustOpened = false
 
@@ -53,6 +58,14 @@ final class UpstreamConnection {
     var isEstablished: Bool { transport != nil }
     var isUsable: Bool { phase == .usable }
     var hasRoom: Bool { isUsable && inFlight.count < transport?.capacity ?? 0 }
+    var inFlightCount: Int { inFlight.count }
+
+    /// The queries that the server may not have started on, because it has answered no later one. Oldest first.
+    var backlog: [PendingQuery] {
+        inFlight.values.filter { $0.sequence > lastAnswered }.sorted { $0.sequence < $1.sequence }
+    }
+
+    func carriesOriginal(of query: PendingQuery) -> Bool { query.isCopy && inFlight[~query.number] != nil }
 
     /// Since when the connection has owed a response and received none, or nil if no query is in flight.
     var silentSince: NIODeadline? { inFlight.isEmpty ? nil : max(busySince, lastReceived) }
@@ -146,7 +159,13 @@ final class UpstreamConnection {
     // MARK: Queries
 
     func send(_ query: PendingQuery) {
-        if inFlight.isEmpty { busySince = loop.now }
+        sentCount += 1
+        query.sequence = sentCount
+        query.sendTime = loop.now
+        if inFlight.isEmpty {
+            busySince = query.sendTime
+            firstWhileBusy = sentCount
+        }
         inFlight[query.number] = query
         query.connection = self
         query.receivedCountAtSend = receivedCount
@@ -160,8 +179,19 @@ final class UpstreamConnection {
         guard query.connection === self else { return }
         receivedCount += 1
         lastReceived = loop.now
+        if query.sequence == firstWhileBusy { server.detector.record(latencyWithoutQueue: lastReceived - busySince) }
+        if query.sequence < lastAnswered { server.detector.recordReordering() }
+        lastAnswered = max(lastAnswered, query.sequence)
         remove(query)
         query.finish(result)
+    }
+
+    /// Stops waiting for a query whose copy has had a response. The server still has the query in its queue, so further
+    /// ones would wait behind it.
+    func abandon(_ query: PendingQuery) {
+        drain()
+        remove(query)
+        transport?.abandon(query)
     }
 
     /// Sends a query again that the server has declined to process.

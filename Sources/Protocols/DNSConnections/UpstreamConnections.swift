@@ -25,6 +25,8 @@ package final class UpstreamConnections: Sendable {
         package var connectTimeout = TimeAmount.seconds(5)
         /// How long a connection may owe a response and receive none before it gets no further queries.
         package var silenceTimeout = TimeAmount.seconds(1)
+        /// A pipelined query counts as queued once it has taken this much more than twice the server's usual latency.
+        package var queueDelay: TimeAmount = .milliseconds(50)
         /// How long an unused TCP connection stays open (RFC 7766 §6.2.3).
         package var idleTimeout = TimeAmount.seconds(10)
         /// How long an unused TLS or HTTPS connection stays open. These cost more to establish.
@@ -43,6 +45,8 @@ package final class UpstreamConnections: Sendable {
         package var connectionAttempts = 0
         @Metric(.counter("connection_retries", "Queries sent again because their connection closed."))
         package var retries = 0
+        @Metric(.counter("connection_copies", "Queries copied to another connection because they queued on theirs."))
+        package var copies = 0
         @Metric(
             .counter(
                 "connection_rejections",
