@@ -15,6 +15,7 @@ package final class DNSServerService: Service {
     package let view: DNSView
     package let totals = EngineTotals()
     package let protection: ResponseProtection
+    let missingAddresses: MissingAddresses
     private let configuration: DNSServerConfiguration
     package let registry: Registry
     package let clock: RegistryClock
@@ -47,6 +48,7 @@ package final class DNSServerService: Service {
         self.forwarder = forwarder
         self.stubs = stubs
         self.logger = logger
+        missingAddresses = MissingAddresses(logger: logger)
         handlers = HandlerTable(configuration.handlers)
         protection = ResponseProtection(
             configuration.protection,
@@ -79,7 +81,8 @@ package final class DNSServerService: Service {
     /// Adds a handler, which takes precedence over the existing ones. Call this before or after `bind`.
     package func add(_ handler: any MessageHandler) { handlers.add(handler) }
 
-    /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
+    /// Binds UDP and TCP on every address and returns the addresses with their actual ports. At least one of
+    /// them must exist already.
     package func bind() async throws -> [SocketAddress] {
         let slowQueries = SlowQueryQueue(engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
         let signingQueries = SlowQueryQueue(
@@ -91,20 +94,24 @@ package final class DNSServerService: Service {
         let group = MultiThreadedEventLoopGroup.singleton
         let tcp = try await TCPServer(
             group: group, deferred: deferred, totals: totals, clock: clock,
-            limits: configuration.tcp, makeEngine: { try self.makeEngine() })
+            limits: configuration.tcp, missingAddresses: missingAddresses, makeEngine: { try self.makeEngine() })
         var resources = Resources(
             workers: [], tcp: tcp, channels: [], deferred: deferred, spareEngine: try makeEngine(stepBudget: nil))
         let ordinary = configuration.xdp.isEmpty ? nil : OrdinarySockets()
         var addresses: [SocketAddress] = []
+        missingAddresses.allow(ifAnyExists: configuration.listen)
         for wanted in configuration.listen {
+            let isMissing: Bool = missingAddresses.watch(wanted, flag: "--dns")
             let open = configuration.open.filter { $0.address == wanted }
-            let (address, channels) = try await listen(tcp, wanted, open)
+            let (address, channels) = try await listen(tcp, wanted, open, isMissing: isMissing)
             resources.channels += channels
             let shared = open.filter { !$0.isStream }
             for number in 0..<max(1, configuration.threads, shared.count) {
                 let socket = shared.isEmpty ? nil : shared[number % shared.count]
                 resources.workers.append(
-                    try makeWorker(address, deferred, ordinary, sharing: socket, onlyIPv6: isOnlyIPv6(wanted)))
+                    try makeWorker(
+                        address, deferred, ordinary, sharing: socket, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing
+                    ))
             }
             addresses.append(address)
         }
@@ -115,10 +122,16 @@ package final class DNSServerService: Service {
                 resources.workers += workers
             }
         }
-        let interfaces = (try? System.enumerateDevices().compactMap(\.address)) ?? []
-        view.setServerAddresses(listening: addresses, interfaces: interfaces)
+        publishServerAddresses()
         self.resources.withLock { $0 = resources }
         return addresses
+    }
+
+    /// Sets the addresses of the server's own name, which must not send resolvers to a missing address.
+    private func publishServerAddresses() {
+        let interfaces = (try? System.enumerateDevices().compactMap(\.address)) ?? []
+        let listening: [SocketAddress] = configuration.listen.filter { !MissingAddresses.isMissing($0) }
+        view.setServerAddresses(listening: listening, interfaces: interfaces)
     }
 
     /// Whether an IPv6 listener must be IPv6-only because an IPv4 listener uses the same port.
@@ -132,23 +145,27 @@ package final class DNSServerService: Service {
 
     /// Listens on TCP, using inherited sockets if there are any.
     private func listen(
-        _ tcp: TCPServer, _ wanted: SocketAddress, _ open: [OpenSocket]
+        _ tcp: TCPServer, _ wanted: SocketAddress, _ open: [OpenSocket], isMissing: Bool
     ) async throws -> (SocketAddress, [any Channel]) {
         do {
             var channels: [any Channel] = []
             for socket in open where socket.isStream { channels.append(try await tcp.take(socket.descriptor)) }
             if !channels.isEmpty { return (wanted, channels) }
             // An inherited UDP socket has already fixed the port.
-            if !open.isEmpty { return (wanted, [try await tcp.bind(wanted, onlyIPv6: isOnlyIPv6(wanted))]) }
+            if !open.isEmpty {
+                return (wanted, [try await tcp.bind(wanted, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing)])
+            }
         } catch {
             throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
         }
-        let (address, channel) = try await bindTCP(tcp, wanted)
+        let (address, channel) = try await bindTCP(tcp, wanted, isMissing: isMissing)
         return (address, [channel])
     }
 
     /// Finds a port that is free for both UDP and TCP, and listens on TCP.
-    private func bindTCP(_ tcp: TCPServer, _ wanted: SocketAddress) async throws -> (SocketAddress, any Channel) {
+    private func bindTCP(_ tcp: TCPServer, _ wanted: SocketAddress, isMissing: Bool) async throws -> (
+        SocketAddress, any Channel
+    ) {
         var attempts = wanted.port == 0 ? 16 : 1
         while true {
             attempts -= 1
@@ -156,10 +173,11 @@ package final class DNSServerService: Service {
             do {
                 // Bind without port sharing first, to detect another process on the port. The workers' shared sockets
                 // are bound right afterwards.
-                let descriptor = try DatagramSocket.bind(wanted, sharesPort: false, onlyIPv6: isOnlyIPv6(wanted))
+                let descriptor = try DatagramSocket.bind(
+                    wanted, sharesPort: false, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing)
                 address.port = DatagramSocket.port(of: descriptor)
                 DatagramSocket.close(descriptor)
-                return (address, try await tcp.bind(address, onlyIPv6: isOnlyIPv6(wanted)))
+                return (address, try await tcp.bind(address, onlyIPv6: isOnlyIPv6(wanted), isMissing: isMissing))
             } catch {
                 if attempts > 0 { continue }
                 throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
@@ -169,7 +187,7 @@ package final class DNSServerService: Service {
 
     private func makeWorker(
         _ address: SocketAddress, _ deferred: DeferredAnswers, _ ordinary: OrdinarySockets?, sharing open: OpenSocket?,
-        onlyIPv6: Bool
+        onlyIPv6: Bool, isMissing: Bool
     ) throws -> UDPWorker {
         let answerSize = configuration.udpSizes.longest
         do {
@@ -180,7 +198,8 @@ package final class DNSServerService: Service {
                         if let open {
                             try DatagramSocket(sharing: open, answerSize: answerSize)
                         } else {
-                            try DatagramSocket(binding: address, onlyIPv6: onlyIPv6, answerSize: answerSize)
+                            try DatagramSocket(
+                                binding: address, onlyIPv6: onlyIPv6, isMissing: isMissing, answerSize: answerSize)
                         }
                     ordinary?.register(socket, at: address, onlyIPv6: onlyIPv6)
                     return socket
@@ -283,7 +302,7 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// Once a second, frees retired responses (even if there are no writes) and refreshes the AF_XDP interface
+    /// Once a second, frees retired responses (even if there are no writes) and looks for changed interface
     /// addresses.
     private func reclaimRegularly() async {
         var names = view.counts.names
@@ -297,6 +316,7 @@ package final class DNSServerService: Service {
             if now - names > 10_000 + names / 8 { _ = malloc_trim(0) }
             if abs(now - names) > 10_000 + names / 8 { names = now }
             for interface in resources.withLock({ $0?.xdp ?? [] }) { interface.refresh() }
+            if missingAddresses.refresh() { publishServerAddresses() }
         }
     }
 

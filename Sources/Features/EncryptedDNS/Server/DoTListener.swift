@@ -36,7 +36,9 @@ struct DoTListener: Sendable {
                 for socket in open { sockets.append(try await streams.take(socket.descriptor, tls: secure)) }
                 guard open.isEmpty, let address = endpoint.socketAddress else { continue }
                 let sharesPortWithIPv4 = endpoints.contains { !$0.isIPv6 && $0.port == endpoint.port && $0.port != 0 }
-                sockets.append(try await streams.bind(address, onlyIPv6: sharesPortWithIPv4, tls: secure))
+                let isMissing: Bool = streams.missingAddresses.watch(address, flag: "--dns-tls")
+                sockets.append(
+                    try await streams.bind(address, onlyIPv6: sharesPortWithIPv4, isMissing: isMissing, tls: secure))
             } catch {
                 throw .listener("--dns-tls", endpoint.description, HTTPListener.reason(of: error))
             }

@@ -47,12 +47,13 @@ package final class HTTPListener: Service {
     ///   - http2: Configures connections that start with the HTTP/2 preface. If nil, they are rejected.
     ///   - browserGuard: The Origin and Host checks. The default allows no other origin and no extra host name.
     ///   - admit: Decides whether to serve a new connection, which is closed otherwise. Called on its event loop.
+    ///   - allowsMissingAddresses: Whether to bind addresses that the machine does not have yet.
     /// - Throws: `ListenError` if any address cannot be bound. All sockets are then closed.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
         counters: HTTPCounters, budget: MemoryBudget? = nil, hangReport: HangReport = HangReport(),
         tls: TLSHooks? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
-        admit: (@Sendable (any Channel) -> Bool)? = nil,
+        admit: (@Sendable (any Channel) -> Bool)? = nil, allowsMissingAddresses: Bool = false,
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
         let budget = budget ?? MemoryBudget(limit: limits.heldBytes)
@@ -71,7 +72,7 @@ package final class HTTPListener: Service {
             submit: { queue.submit($0) })
         var sockets: [any Channel] = []
         for address in addresses {
-            let bootstrap = bootstrap(eventLoopGroup, onlyIPv6: address.mustExcludeIPv4(among: addresses))
+            var bootstrap = bootstrap(eventLoopGroup, onlyIPv6: address.mustExcludeIPv4(among: addresses))
                 .childChannelInitializer { channel in
                     guard admit?(channel) ?? true else { return channel.close() }
                     return channel.eventLoop.makeCompletedFuture {
@@ -80,6 +81,9 @@ package final class HTTPListener: Service {
                         try setup.configure(channel)
                     }
                 }
+            if allowsMissingAddresses {
+                bootstrap = bootstrap.serverChannelOption(.ipOption(.init(rawValue: IP_FREEBIND)), value: 1)
+            }
             do {
                 sockets.append(try await listen(at: address, bootstrap))
             } catch {

@@ -100,7 +100,9 @@ package final class DNSPart: Service, ServerPart {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }
-    package var degradations: [Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
+    package var degradations: [Degradation] {
+        server.lostSockets.map { .init(what: "dns", why: "\($0)") } + server.missingAddresses.degradations
+    }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         let changesResponses = change.concerns(

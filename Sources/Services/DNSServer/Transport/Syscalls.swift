@@ -41,8 +41,11 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     /// Binds a socket that shares its port with the other threads' sockets.
     ///
     /// - Parameter answerSize: The maximum response size in bytes.
-    convenience init(binding address: SocketAddress, onlyIPv6: Bool, answerSize: Int) throws(SystemCallError) {
-        try self.init(Self.bind(address, sharesPort: true, onlyIPv6: onlyIPv6), at: address, answerSize: answerSize)
+    convenience init(binding address: SocketAddress, onlyIPv6: Bool, isMissing: Bool = false, answerSize: Int)
+        throws(SystemCallError)
+    {
+        let descriptor: Int32 = try Self.bind(address, sharesPort: true, onlyIPv6: onlyIPv6, isMissing: isMissing)
+        try self.init(descriptor, at: address, answerSize: answerSize)
     }
 
     /// Duplicates an inherited socket, which stays open after this one is closed. The kernel delivers each datagram to
@@ -94,15 +97,19 @@ package final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     /// Binds and returns a UDP socket. Without `sharesPort`, it fails if the port is in use.
     ///
-    /// - Parameter onlyIPv6: Keeps an IPv6 wildcard from accepting IPv4, so that IPv4 sockets can use the same port.
+    /// - Parameters:
+    ///   - onlyIPv6: Keeps an IPv6 wildcard from accepting IPv4, so that IPv4 sockets can use the same port.
+    ///   - isMissing: Allows an address that the machine does not have yet.
     static func bind(
-        _ address: SocketAddress, sharesPort: Bool, onlyIPv6: Bool
+        _ address: SocketAddress, sharesPort: Bool, onlyIPv6: Bool, isMissing: Bool = false
     ) throws(SystemCallError) -> Int32 {
         let descriptor = socket(address.family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { throw SystemCallError(call: "socket", code: errno) }
         var one: Int32 = 1
         var isOnlyIPv6: Int32 = onlyIPv6 ? 1 : 0
         if sharesPort { _ = unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEPORT, &one, socklen_t(4)) }
+        // The option applies to IPv6 sockets too.
+        if isMissing { _ = unsafe setsockopt(descriptor, Int32(IPPROTO_IP), IP_FREEBIND, &one, socklen_t(4)) }
         if address.family == AF_INET6 {
             _ = unsafe setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &isOnlyIPv6, socklen_t(4))
         }

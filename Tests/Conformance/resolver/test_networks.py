@@ -1,0 +1,48 @@
+"""Listen addresses that appear late, and clients on directly connected networks."""
+
+import subprocess
+
+from servers import enter_private_network, wait_for
+from support import ResolverTest, addresses
+from test_hosts import run
+
+
+def ip(command):
+    subprocess.run(["ip", *command.split()], check=True, timeout=60)
+
+
+def setUpModule():
+    enter_private_network()
+
+
+class LateAddresses(ResolverTest):
+    def test_are_reported_and_then_served_on_every_transport(self):
+        files, hosts = self.certificate(), ("10.78.0.1", "[fd78::1]")
+        flags = ["--dns", "127.0.0.1:53", "--dns-tls-cert", files.cert, "--dns-tls-key", files.key]
+        for host in hosts:
+            flags += ["--dns", f"{host}:53", "--dns-tls", f"{host}:853", "--dns-https", f"{host}:443"]
+        server = self.server(*flags, "--transfer", "127.0.0.1")
+        server.dns = "127.0.0.1:53"
+        server.register("web", "10.0.0.7:80")
+        self.assertEqual(server.addresses("web"), ["10.0.0.7"])
+        self.assertEqual(server.addresses("ns.dns"), ["127.0.0.1"])
+        self.assertEqual(len(server.call("GET", "/api/v1/status")["degraded"]), 6)
+        wait_for(lambda: "--dns 10.78.0.1:53: this machine has no such address" in server.log(), "it is logged")
+
+        for host in hosts:
+            ip(f"address add {host.strip('[]')} dev lo")
+        wait_for(lambda: not server.call("GET", "/api/v1/status")["degraded"], "the addresses have appeared")
+        wait_for(lambda: server.addresses("ns.dns") == ["10.78.0.1"], "the server's name has the new address")
+        for host in hosts:
+            server.dns = f"{host}:53"
+            for tcp in (False, True):
+                self.assertEqual(addresses(server.query("web.skydns.local", tcp=tcp)), ["10.0.0.7"], (host, tcp))
+            for scheme in ("tls", "https"):
+                result = run("lookup", "web.skydns.local", "--dns", f"{scheme}://{host}#dns.test", "--cacert", files.ca)
+                self.assertEqual(result.stdout, "10.0.0.7\n", result)
+
+    def test_the_server_exits_if_no_address_exists(self):
+        for flags in ("--dns 10.79.0.1:53,[fd79::1]:53", "--dns off --dns-https-plain true --dns-https 10.79.0.1:80"):
+            result = run(*f"serve --http 127.0.0.1:0 --etcd off --forward off {flags}".split())
+            self.assertEqual(result.returncode, 2, result)
+            self.assertIn("choose an address of this machine", result.stderr)
