@@ -22,6 +22,7 @@ package final class Forwarder: QueryForwarder {
     package let connections: UpstreamConnections
     package let maxInFlight: Int
     let loopProbes: LoopProbes = LoopProbes()
+    let refusedNeighbors: RefusedNeighbors = RefusedNeighbors()
     /// A millisecond clock that keeps running during system sleep, so that cached responses still expire.
     private let now: @Sendable () -> Int64
     private let state: Mutex<State>
@@ -90,6 +91,8 @@ package final class Forwarder: QueryForwarder {
     package func interceptLoopProbe(_ query: [UInt8], from client: IPAddress) -> Bool {
         loopProbes.intercept(query, from: client)
     }
+
+    package func recordRefusal(of client: IPAddress) { refusedNeighbors.record(client) }
 
     package func origin(of request: ForwardRequest) -> ForwardOrigin? {
         let time = now()

@@ -11,6 +11,10 @@ def ip(command):
     subprocess.run(["ip", *command.split()], check=True, timeout=60)
 
 
+def missing_addresses(server):
+    return sum("has no such address" in each["why"] for each in server.call("GET", "/api/v1/status")["degraded"])
+
+
 def setUpModule():
     enter_private_network()
 
@@ -26,12 +30,12 @@ class LateAddresses(ResolverTest):
         server.register("web", "10.0.0.7:80")
         self.assertEqual(server.addresses("web"), ["10.0.0.7"])
         self.assertEqual(server.addresses("ns.dns"), ["127.0.0.1"])
-        self.assertEqual(len(server.call("GET", "/api/v1/status")["degraded"]), 6)
+        self.assertEqual(missing_addresses(server), 6)
         wait_for(lambda: "--dns 10.78.0.1:53: this machine has no such address" in server.log(), "it is logged")
 
         for host in hosts:
             ip(f"address add {host.strip('[]')} dev lo")
-        wait_for(lambda: not server.call("GET", "/api/v1/status")["degraded"], "the addresses have appeared")
+        wait_for(lambda: missing_addresses(server) == 0, "the addresses have appeared")
         wait_for(lambda: server.addresses("ns.dns") == ["10.78.0.1"], "the server's name has the new address")
         for host in hosts:
             server.dns = f"{host}:53"
@@ -46,3 +50,24 @@ class LateAddresses(ResolverTest):
             result = run(*f"serve --http 127.0.0.1:0 --etcd off --forward off {flags}".split())
             self.assertEqual(result.returncode, 2, result)
             self.assertIn("choose an address of this machine", result.stderr)
+
+
+class Neighbors(ResolverTest):
+    def test_a_refused_network_is_reported_until_it_is_allowed(self):
+        ip("address add 2001:db8:1::9/128 dev lo")
+        ip("address add 198.51.100.9/25 dev lo")
+        settings = self.directory() / "regdns.yaml"
+        settings.write_text("ttl: 30")
+        server = self.server("--dns", "[::]:53", "--forward", self.upstream("192.0.2.1").address, "--config", settings)
+
+        def warnings():
+            return [text for text in server.call("GET", "/api/v1/status")["warnings"] if "--allow-recursion" in text]
+
+        for host, network in (("[2001:db8:1::9]", "2001:db8:1::/64"), ("198.51.100.9", "198.51.100.0/25")):
+            server.dns = f"{host}:53"
+            self.assertEqual(server.query("www.example.com")["rcode_name"], "REFUSED")
+            wait_for(lambda network=network: network in server.log(), "the network is logged")
+        self.assertEqual((len(warnings()), server.call("GET", "/api/v1/status")["degraded"]), (2, []))
+        settings.write_text("allow-recursion: 2001:db8:1::/64")
+        server.reload()
+        wait_for(lambda: ["198.51.100.0/25" in text for text in warnings()] == [True], "only one network is left")

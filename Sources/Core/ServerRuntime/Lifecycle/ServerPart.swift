@@ -24,6 +24,8 @@ package protocol ServerPart: Sendable {
     var statistics: [(name: String, value: Double)] { get }
     /// Problems that do not stop the node from serving.
     var degradations: [Degradation] { get }
+    /// Likely mistakes in the settings that show only while the server runs. Unlike degradations, they raise no alert.
+    var statusWarnings: [String] { get }
     /// Returns the part's metrics for `/metrics`.
     func metrics() -> [MetricFamily]
 
@@ -51,6 +53,7 @@ extension ServerPart {
     package var statusFields: [StatusField] { [] }
     package var statistics: [(name: String, value: Double)] { [] }
     package var degradations: [Degradation] { [] }
+    package var statusWarnings: [String] { [] }
     package func metrics() -> [MetricFamily] { [] }
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? { nil }
     package func reload() async {}

@@ -138,6 +138,7 @@ package final class ServerParts: Sendable {
     package var statistics: [(name: String, value: Double)] { all.flatMap(\.statistics) }
 
     package var degradations: [Degradation] { all.flatMap(\.degradations) }
+    package var statusWarnings: [String] { all.flatMap(\.statusWarnings) }
 
     package func metrics() -> [MetricFamily] {
         ProcessMetrics.families(notReady: notReady) + metricsOrder.sort(all).flatMap { $0.metrics() }

@@ -109,6 +109,9 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
                 dropped: forwarder.counters.dropped, zone: forwarder.lastDroppedZone, limit: forwarder.maxInFlight,
                 isLimitedByFiles: isLimitedByFiles)
             forwarder.probeUpstreams()
+            for warning in forwarder.refusedNeighbors.update(allowed: forwarder.sharedCache.clients, now: .now) {
+                logger.warning("\(warning)")
+            }
         }
     }
 
@@ -148,6 +151,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         let loops = loopDetector.loops.map(\.description)
         return ([provider.degradation].compactMap { $0 } + loops + failures).map { .init(what: "forwarding", why: $0) }
     }
+
+    package var statusWarnings: [String] { forwarder.refusedNeighbors.warnings }
 
     package func metrics() -> [MetricFamily] {
         forwarder.counters.families() + upstreams.metrics + forwarder.connections.statistics.families() + [

@@ -48,7 +48,7 @@ extension ServerParts {
         providers.livenessFailures = { self.livenessFailures }
         providers.statusFields = { self.statusFields }
         providers.degradations = { self.degradations }
-        providers.warnings = warnings
+        providers.warnings = { warnings() + self.statusWarnings }
         providers.statistics = { self.statistics }
         providers.metrics = [{ self.metrics() }]
         return providers

@@ -32,7 +32,7 @@ package final class ForwardCache: Sendable {
     // MARK: Writer side
 
     /// The client networks that are allowed recursion.
-    var clients: [IPNetwork] {
+    package var clients: [IPNetwork] {
         get { state.withLock { $0.clients } }
         set {
             state.withLock { $0.clients = newValue }

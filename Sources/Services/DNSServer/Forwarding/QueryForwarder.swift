@@ -18,6 +18,8 @@ package protocol QueryForwarder: AnyObject, Sendable {
     func isDown(_ request: ForwardRequest, to zone: StubZone?) -> Bool
     /// Whether `query` was sent upstream to detect a loop, and has come back. It must not be forwarded again.
     func interceptLoopProbe(_ query: [UInt8], from client: IPAddress) -> Bool
+    /// Notes that a client wanted recursion and is not allowed it. Never waits.
+    func recordRefusal(of client: IPAddress)
 
     /// Returns the result if no upstream query is needed. Never waits.
     func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome?

@@ -20,7 +20,11 @@ extension DeferredAnswers {
         request?.rotatesAddresses = snapshot.rotatesAddresses
         guard let request else { return complete(query, with: failure(.formErr, nil, query)) }
         switch decision(for: request, of: query, snapshot) {
-        case .respond(let outcome): complete(query, with: outcome, snapshot)
+        case .respond(let outcome):
+            if case .failure(.refused, .prohibited) = outcome, request.recursionDesired, snapshot.isRecursionAvailable {
+                forwarder.recordRefusal(of: query.client)
+            }
+            complete(query, with: outcome, snapshot)
         case .forward(let zone):
             forwarder.forward(request, to: zone) { self.complete(query, with: $0, snapshot) }
         }
