@@ -88,6 +88,18 @@ struct ForwardSettingsTests {
         #expect(error?.line.contains(expected) == true, "\(error?.line ?? "")")
     }
 
+    @Test(
+        "A forward zone that was meant as a network causes a warning",
+        arguments: [
+            ("192.168.1", "192.168.1.0/24"), ("10.", "10.0.0.0/8"), ("10.0.0.300", "192.168.1.0/24"),
+            ("10.1.2.0", "10.1.2.0/24"), ("fd00::", "fd00::/64"), ("10.in-addr", "append .arpa"),
+            ("10.in-addr.arpa", nil), ("10.1.2.0/24", nil), ("10.1.2.3", nil), ("1.lan", nil), ("dn42", nil),
+        ] as [(String, String?)])
+    func zoneThatCannotMatch(zone: String, remedy: String?) throws {
+        let warnings = try Self.configuration(["forward-zone": ["\(zone)=192.0.2.9"]]).warnings
+        #expect(warnings.map { $0.hasSuffix(remedy ?? "") } == (remedy == nil ? [] : [true]), "\(warnings)")
+    }
+
     @Test("A plaintext upstream on port 853 causes a warning")
     func plaintextOnTLSPort() throws {
         let warnings = try Self.configuration(["forward": ["192.0.2.9:853"]]).warnings

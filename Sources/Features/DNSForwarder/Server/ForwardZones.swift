@@ -78,6 +78,28 @@ enum ForwardZones {
         return table
     }
 
+    /// Returns warnings about zones that were probably meant as networks, and match no name that clients query.
+    static func warnings(_ values: SettingValues) -> [String] {
+        let location: String = values.location(of: ForwardSettings.zone.spec.name)
+        return Set(values.list(ForwardSettings.zone).compactMap(\.domain)).sorted().compactMap { text in
+            problem(with: text).map { "\(location): \(PlainText.quoted(text)) \($0)" }
+        }
+    }
+
+    private static func problem(with text: String) -> String? {
+        if let network = IPNetwork.parse(text) {
+            guard !text.contains("/"), text.hasSuffix(".0") || text.hasSuffix("::") else { return nil }
+            return "matches only that one address; add the prefix length, as in \(text)/\(network.isIPv4 ? 24 : 64)"
+        }
+        let labels: [Substring] = text.lowercased().split(separator: ".")
+        if labels.last == "in-addr" || labels.last == "ip6" { return "matches no reverse lookup; append .arpa" }
+        // A top-level domain is never numeric (RFC 3696 §2).
+        guard labels.last?.allSatisfy(\.isNumber) == true else { return nil }
+        let address: String = (labels + ["0", "0", "0"]).prefix(4).joined(separator: ".")
+        let example: String = IPNetwork.parse("\(address)/\(8 * labels.count)")?.description ?? "192.168.1.0/24"
+        return "is read as a domain, and matches no reverse lookup; write a network as in \(example)"
+    }
+
     /// Returns the zone of a domain, or the reverse zones of a network.
     private static func apexes(of text: String, location: String) throws(UserError) -> [OwnerName] {
         func invalid(_ why: String, _ remedy: String) -> UserError {

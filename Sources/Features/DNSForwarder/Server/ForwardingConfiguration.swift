@@ -41,6 +41,7 @@ package struct ForwardingConfiguration: Sendable {
     let ndots: Int
     /// This server's own DNS addresses, which are never used as upstreams.
     let listeners: [SocketEndpoint]
+    private let zoneWarnings: [String]
     private let concurrency: Int?
     /// Whether `--forward` is set.
     private let isExplicit: Bool
@@ -53,6 +54,7 @@ package struct ForwardingConfiguration: Sendable {
     package init(_ values: SettingValues, served: [OwnerName] = []) throws(UserError) {
         target = try Self.target(values)
         zones = try ForwardZones.table(values, served: served)
+        zoneWarnings = ForwardZones.warnings(values)
         caBundle = CertificateFiles.File(ForwardSettings.caBundle, values)
         trust = try Self.readTrust(caBundle)
         policy = values.value(ForwardSettings.policy).flatMap(ForwardPolicy.init)
@@ -96,7 +98,7 @@ package struct ForwardingConfiguration: Sendable {
     package var warnings: [String] {
         var servers = zones.sorted { $0.key < $1.key }.flatMap(\.value)
         if case .servers(let defaults) = target { servers = defaults + servers }
-        var warnings: [String] = []
+        var warnings: [String] = zoneWarnings
         if let caBundle, !servers.contains(where: \.isEncrypted) {
             warnings.append("\(caBundle.location) has no effect: no upstream uses tls:// or https://")
         }
