@@ -1217,7 +1217,7 @@ components:
         dns_names: {$ref: '#/components/schemas/Names'}
         health: {$ref: '#/components/schemas/Health'}
         holders: {type: array, items: {type: string}, description: 'All holders of the instance; present only if the request names one'}
-        warnings: {type: array, items: {type: string}, description: 'The unknown fields of the request, which were ignored'}
+        warnings: {type: array, items: {type: string}, description: 'The unknown fields of the request, which were ignored, and an endpoint that clients cannot reach'}
         replaced:
           type: object
           description: The instance of another service that had the ID

@@ -23,6 +23,8 @@ struct InstanceView {
     /// Whether failover holds the instance in reserve. Set it if the fields `needsStandby`.
     var isStandby: Bool = false
 
+    var host: ServiceHost { registration.host }
+
     /// Returns nil if the entry's value or key does not describe a service instance.
     init?(_ entry: Entry, in registry: Registry, names: DNSNames?) {
         guard let registration = entry.registration, let identity = registry.identity(of: entry) else { return nil }

@@ -319,7 +319,10 @@ package struct InstancesAPI: Sendable {
             json.endObject()
             links.instance?.writeRegistrationExtensions(into: &json)
             if !grant.holders.isEmpty { json.member("holders", grant.holders) }
-            let warnings = body.unknownFields.warnings(id: id)
+            var warnings = body.unknownFields.warnings(id: id)
+            if let problem = links.instance?.host.listenAddressProblem {
+                warnings.append("endpoint.value: \(problem); register an address that clients can reach")
+            }
             if !warnings.isEmpty { json.member("warnings", warnings) }
             guard let replaced = grant.replaced else { return }
             json.name("replaced")

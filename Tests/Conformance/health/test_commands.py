@@ -69,6 +69,14 @@ class CommandTest(ServerTest):
         self.assert_reports(server, ("get", "web-2"), 1, "did you mean 'web/web-2'?")
         self.assertEqual(self.document(server, "delete", "team/db/pod/1"), {"deleted": ["pod/1"]})
 
+    def test_registration_warns_about_a_listen_address(self):
+        server = self.server()
+        for endpoint in ("0.0.0.0:8000", "[::]:8000", "http://0.0.0.0/", "[::ffff:0.0.0.0]:80"):
+            body = {"service_name": "web", "instance_id": "a", "endpoint": {"type": "tcp", "value": endpoint}}
+            for method, path in (("POST", "/api/v1/instances"), ("PUT", "/api/v1/instances/a")):
+                self.assertIn("is a listen address", str(server.call(method, path, body).get("warnings")), endpoint)
+            self.assert_reports(server, ("add", "web", endpoint), 0, "is a listen address")
+
     def test_registration_warns_about_unknown_fields(self):
         server = self.server()
         body = {"service_name": "web", "instance_id": "a", "endpoint": {"type": "tcp", "value": "10.0.0.1"}}

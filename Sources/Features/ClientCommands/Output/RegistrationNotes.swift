@@ -29,19 +29,27 @@ struct RegistrationNotes: Sendable {
 
     /// Returns one line per notice, for standard error.
     func lines(now: Date = .now) -> [String] {
-        [dnsNotice, healthNotice, expiryNotice(now)].compactMap { $0?.description }
+        [addressNotice, dnsNotice, healthNotice, expiryNotice(now)].compactMap { $0?.description }
     }
 
     /// The notices of `regdns run`.
     var runLines: [String] {
         let registered = UserError(
             what: what, why: "stays registered while the program runs", remedy: "send SIGTERM to drain and stop it")
-        return [dnsNotice, healthNotice, registered].compactMap { $0?.description }
+        return [addressNotice, dnsNotice, healthNotice, registered].compactMap { $0?.description }
     }
 
     /// The subject of each notice. Notices use `UserError` only for its message format.
     private var what: String { "\(service)/\(id)" }
     private var scope: String { namespace.map { " --namespace \($0)" } ?? "" }
+
+    /// A notice that the endpoint is the address that the program listens on, such as `0.0.0.0:8000`.
+    private var addressNotice: UserError? {
+        guard case .parsed(let host, _) = EndpointAddress(endpoint), let problem = host.listenAddressProblem else {
+            return nil
+        }
+        return UserError(what: what, why: problem, remedy: "register an address that clients can reach instead")
+    }
 
     /// A notice that the instance does not resolve or resolves under an unexpected name. Nil if neither applies.
     private var dnsNotice: UserError? {
