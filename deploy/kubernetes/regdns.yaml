@@ -48,6 +48,15 @@ spec:
   - {name: gossip, port: 7946, protocol: TCP}
   - {name: gossip-udp, port: 7946, protocol: UDP}
 ---
+# Draining machines evicts one pod at a time, so the others keep serving.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: regdns, namespace: regdns}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: regdns}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -72,6 +81,8 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
+        # Otherwise each mount would open the private files in the data directory to the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
         podAntiAffinity:
@@ -133,10 +144,14 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: gossip-key, mountPath: /run/secrets/regdns, readOnly: true}
-        # Survives container restarts. A replacement pod gets its data from the other nodes.
         - {name: data, mountPath: /var/lib/regdns}
       volumes:
-      - name: data
-        emptyDir: {sizeLimit: 2Gi}
       - name: gossip-key
         secret: {secretName: regdns-gossip, defaultMode: 0440}
+  # Registrations survive the loss of all pods at once, which no budget prevents. This needs a default storage class.
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec:
+      accessModes: [ReadWriteOnce]
+      resources:
+        requests: {storage: 2Gi}

@@ -27,6 +27,7 @@ SERVICE_NETWORKS = "10.96.0.0/16,fd00:96::/112"
 SLICES = "/apis/discovery.k8s.io/v1"
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 CONTROLLERS = "endpointslice-controller,endpointslice-mirroring-controller,garbage-collector-controller"
+CONTROLLERS += ",statefulset-controller,disruption-controller"
 
 
 def port(name, number, protocol="TCP"):
