@@ -21,7 +21,10 @@ jobs:
 
   build:
     needs: tag
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix:
+        architecture: [amd64, arm64]
+    runs-on: ${{ matrix.architecture == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     container:
       image: swift:6.3-bookworm
       options: --init
@@ -34,20 +37,26 @@ jobs:
       - name: Test the binary
         run: TIER=quick REGDNS=$PWD/.build/release/regdns scripts/conformance.sh - released skydns archive
       - name: Build the package, the tarball and the image
+        env:
+          ARCHITECTURE: ${{ matrix.architecture }}
         run: |
           REGDNS=$PWD/.build/release/regdns make package image
           cd .build/package
-          sha256sum -- *.deb *.tar.gz *.tar >SHA256SUMS
+          [ "$ARCHITECTURE" = amd64 ] || mv regdns-image.tar "regdns-image-$ARCHITECTURE.tar"
+          sha256sum -- *.deb *.tar.gz *.tar >"$ARCHITECTURE.sha256"
       - uses: actions/upload-artifact@v7
         with:
-          name: release
+          name: release-${{ matrix.architecture }}
           path: .build/package/*
           include-hidden-files: true
           if-no-files-found: error
 
   install:
     needs: build
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix:
+        architecture: [amd64, arm64]
+    runs-on: ${{ matrix.architecture == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     container:
       image: swift:6.3-bookworm
       # The script boots a Debian without Swift in systemd-nspawn, as in the long tests of ci.yml.
@@ -57,7 +66,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/download-artifact@v8
         with:
-          name: release
+          name: release-${{ matrix.architecture }}
           path: .build/package
       - run: BARE_PACKAGE=$(echo .build/package/*.deb) scripts/bare.sh
 
@@ -68,14 +77,31 @@ jobs:
     timeout-minutes: 10
     permissions:
       contents: write
+      packages: write
     env:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
       - uses: actions/download-artifact@v8
         with:
-          name: release
-      - run: sha256sum --check SHA256SUMS
+          pattern: release-*
+          merge-multiple: true
+      - name: Verify the files
+        run: |
+          cat ./*.sha256 >SHA256SUMS
+          rm ./*.sha256
+          sha256sum --check SHA256SUMS
+      - name: Log in to the repository's container registry
+        run: buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
+      - name: Push one image for both architectures
+        run: |
+          # Image names must be in lowercase.
+          image=ghcr.io/${GH_REPO,,}
+          buildah manifest create release
+          for archive in regdns-image*.tar; do buildah manifest add release "oci-archive:$PWD/$archive"; done
+          buildah manifest push --all release "docker://$image:${GITHUB_REF_NAME#v}"
+          # A version such as 1.0.0-rc1 is a prerelease.
+          [[ $GITHUB_REF_NAME == *-* ]] || buildah manifest push --all release "docker://$image:latest"
       - name: Attach the files to the tag's release
         run: |
           if gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1; then
