@@ -71,7 +71,7 @@ lint:
 	@scripts/lint.sh
 
 format:
-	@swift format --in-place --parallel --recursive Package.swift Sources Tests
+	@scripts/swift-format.sh --in-place
 	@echo 'formatted Package.swift, Sources and Tests'
 
 generate:

@@ -24,7 +24,7 @@ scripts/install-build.sh && scripts/install-python.sh scripts/requirements.txt |
 source scripts/lanes.sh
 one() { start_lane "$1" scripts/check.sh --one "$1" "$lane_counts/$1" "${@:2}"; }
 start_lane lint scripts/lint.sh "$lane_counts/lint"
-one format swift format lint --strict --parallel --recursive Package.swift Sources Tests
+one format scripts/swift-format.sh lint --strict
 one links .venv/bin/python -B Tests/Manual/run.py --links-only
 one generated scripts/generate.sh --check api alerts protobuf
 # The tidy tests use the same directory as `make test`, which needs the same packages.
