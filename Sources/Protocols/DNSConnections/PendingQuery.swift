@@ -31,6 +31,7 @@ final class PendingQuery {
     }
 
     var isCopy: Bool { number < 0 }
+    var canBeCopied: Bool { !isComplete && !isCopy && !hasCopy }
 
     /// Whether the caller has its result.
     var isComplete: Bool { completion == nil }

@@ -8,16 +8,19 @@ final class PipelinedTransport: QueryTransport, ChannelInboundHandler {
     let capacity = 256
     private let connection: UpstreamConnection
     private let channel: any Channel
+    private let isEncrypted: Bool
     /// The queries in flight, by the ID that they have on this connection. The callers' IDs may collide.
     private var queries: [UInt16: PendingQuery] = [:]
     /// IDs are consecutive, so the ID of a query that timed out is reused as late as possible.
     private var lastID = UInt16.random(in: .min ... .max)
 
     init(
-        _ connection: UpstreamConnection, channel: any Channel, position: ChannelPipeline.SynchronousOperations.Position
+        _ connection: UpstreamConnection, channel: any Channel, isEncrypted: Bool,
+        position: ChannelPipeline.SynchronousOperations.Position
     ) throws {
         self.connection = connection
         self.channel = channel
+        self.isEncrypted = isEncrypted
         try channel.pipeline.syncOperations.addHandler(ByteToMessageHandler(MessageFrameDecoder()), position: position)
         try channel.pipeline.syncOperations.addHandler(self, position: position)
     }
@@ -29,6 +32,8 @@ final class PipelinedTransport: QueryTransport, ChannelInboundHandler {
         frame.writeInteger(UInt16(truncatingIfNeeded: query.message.length))
         query.message.write(id: lastID, to: &frame)
         channel.write(frame, promise: nil)
+        // A flush ends the TLS record. dnsdist 1.7 reads only the first query of a record, and then waits for the next.
+        if isEncrypted { channel.flush() }
     }
 
     func abandon(_ query: PendingQuery) {

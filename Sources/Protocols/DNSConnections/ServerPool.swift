@@ -8,6 +8,7 @@ final class ServerPool {
     private static let maxRetries = 2
     /// How long no further connection is attempted after the server has declined one while others are open.
     private static let growthPause = TimeAmount.seconds(1)
+    private static let maxGrowthPause: TimeAmount = .seconds(30)
     /// How long a server that closed its connection after one response gets one query per connection.
     private static let singleUsePeriod = TimeAmount.seconds(60)
 
@@ -17,9 +18,13 @@ final class ServerPool {
     /// Oldest first. Queries go to the first one that has room, so the others become idle and close.
     private var connections: [UpstreamConnection] = []
     private var waiting: Deque<PendingQuery> = []
+    /// Copies of queries in flight, at most one of each. They wait separately, because they need another connection.
+    private var waitingCopies: Deque<PendingQuery> = []
     /// The capacity of the latest connection. Until the first one is established, there is only one attempt at a time.
     private var expectedCapacity: Int?
     private var growthPausedUntil = NIODeadline.distantPast
+    /// Doubles whenever further connections lose queries, until one of them responds.
+    private var nextGrowthPause: TimeAmount = ServerPool.growthPause
     private var singleUseUntil = NIODeadline.distantPast
     private var isDispatchScheduled = false
     private var isQueueCheckScheduled: Bool = false
@@ -35,7 +40,9 @@ final class ServerPool {
 
     func enqueue(_ query: PendingQuery) {
         dropCompletedQueries()
-        if waiting.count < state.limits.maxWaitingQueries {
+        if query.isCopy {
+            waitingCopies.append(query)
+        } else if waiting.count < state.limits.maxWaitingQueries {
             waiting.append(query)
         } else {
             state.counters.update { $0.rejectedQueries += 1 }
@@ -49,7 +56,7 @@ final class ServerPool {
         guard !query.isComplete, query.retryCount < Self.maxRetries else { return query.finish(.failure(error)) }
         query.retryCount += 1
         state.counters.update { $0.retries += 1 }
-        waiting.prepend(query)
+        if query.isCopy { waitingCopies.prepend(query) } else { waiting.prepend(query) }
         dispatchSoon()
     }
 
@@ -73,17 +80,43 @@ final class ServerPool {
     func connectionClosed(_ connection: UpstreamConnection, setupError: UpstreamError?) {
         connections.removeAll { $0 === connection }
         state.counters.update { $0.openConnections -= 1 }
+        // A server that limits its connections now has room for another.
+        if connection.hasResponded { growthPausedUntil = .distantPast }
         if let setupError {
             if connections.contains(where: \.isUsable) {
                 growthPausedUntil = state.loop.now + Self.growthPause
             } else if connections.allSatisfy(\.isEstablished) {
-                while let query = waiting.popFirst() { query.finish(.failure(setupError)) }
+                while let query = waiting.popFirst() ?? waitingCopies.popFirst() { query.finish(.failure(setupError)) }
             } else {
                 // Wait for the remaining attempts instead of replacing this one.
                 expectedCapacity = nil
             }
         }
         dispatchSoon()
+    }
+
+    /// Called when a connection has lost queries without ever responding. If another one works, the server probably
+    /// limits its connections, so only those that have responded are used for a while. Returns whether that is so.
+    func fallBackToWorkingConnections() -> Bool {
+        guard connections.contains(where: \.isWorking) else { return false }
+        if state.loop.now >= growthPausedUntil {
+            growthPausedUntil = state.loop.now + nextGrowthPause
+            nextGrowthPause = min(nextGrowthPause * 2, Self.maxGrowthPause)
+        }
+        return true
+    }
+
+    /// Called for a connection's first response.
+    func connectionResponded() { nextGrowthPause = Self.growthPause }
+
+    /// Called for the response to a query that was sent on an idle connection.
+    func receivedWithoutQueue(_ query: PendingQuery, latency: TimeAmount) {
+        detector.record(latencyWithoutQueue: latency)
+        guard query.isCopy else { return }
+        let now: NIODeadline = state.loop.now
+        for connection in connections {
+            detector.finishProbe(latency: latency, ages: connection.backlog.map { now - $0.sendTime }, now: now)
+        }
     }
 
     /// Called when the server turns out to close each connection after its first response.
@@ -93,7 +126,7 @@ final class ServerPool {
 
     /// Dispatches after the current event, so that connections are never reentered and queries share a flush.
     func dispatchSoon() {
-        guard !isDispatchScheduled, !waiting.isEmpty || connections.isEmpty else { return }
+        guard !isDispatchScheduled, !waiting.isEmpty || !waitingCopies.isEmpty || connections.isEmpty else { return }
         isDispatchScheduled = true
         state.loop.assumeIsolated().execute {
             self.isDispatchScheduled = false
@@ -105,10 +138,9 @@ final class ServerPool {
         let now = state.loop.now
         drainSilentConnections(now: now)
         let isSingleUse = now < singleUseUntil
-        let share: Int = detector.spreadsQueries(now: now) ? evenShare(now: now) : .max
-        for connection in connections where connection.hasRoom {
-            while connection.hasRoom, connection.inFlightCount < share, let query = waiting.popFirst() {
-                if connection.carriesOriginal(of: query) { query.cancel() }
+        let share: Int? = detector.spreadsQueries(now: now) ? evenShare(now: now) : nil
+        for connection in eligibleConnections(now: now) where connection.hasRoom {
+            while connection.hasRoom, let query = nextQuery(for: connection, share: share) {
                 guard !query.isComplete else { continue }
                 connection.send(query)
                 if isSingleUse { connection.drain() }
@@ -117,14 +149,31 @@ final class ServerPool {
         }
         checkQueuesSoon()
         dropCompletedQueries()
-        guard !waiting.isEmpty else {
+        let count: Int = waiting.count + waitingCopies.count
+        guard count > 0 else {
             if connections.isEmpty { state.remove(self) }
             return
         }
         guard now >= growthPausedUntil || !connections.contains(where: \.isUsable) else { return }
-        let capacity = expectedCapacity.map { isSingleUse ? 1 : min($0, share) } ?? waiting.count
-        let needed = (waiting.count + capacity - 1) / capacity - connections.count { !$0.isEstablished }
+        // Probes get one untried connection at a time.
+        guard !waiting.isEmpty || share != nil || connections.dropFirst().allSatisfy(\.hasResponded) else { return }
+        let capacity = expectedCapacity.map { isSingleUse ? 1 : min($0, share ?? .max) } ?? count
+        let needed = (count + capacity - 1) / capacity - connections.count { !$0.isEstablished }
         for _ in 0..<max(0, min(needed, state.limits.maxConnections - connections.count)) { connect() }
+    }
+
+    private func eligibleConnections(now: NIODeadline) -> [UpstreamConnection] {
+        now < growthPausedUntil && connections.contains(where: \.isWorking)
+            ? connections.filter(\.isWorking) : connections
+    }
+
+    /// - Parameter share: The limit per connection while queries are spread. Otherwise a copy needs an idle connection.
+    private func nextQuery(for connection: UpstreamConnection, share: Int?) -> PendingQuery? {
+        if let copy = waitingCopies.first, connection.inFlightCount < share ?? 1, !connection.carriesOriginal(of: copy)
+        {
+            return waitingCopies.popFirst()
+        }
+        return connection.inFlightCount < share ?? .max ? waiting.popFirst() : nil
     }
 
     /// A NAT or a change of address drops connections without notice, and usually all of them. So once one has gone
@@ -149,23 +198,28 @@ final class ServerPool {
 
     private func dropCompletedQueries() {
         while waiting.first?.isComplete == true { waiting.removeFirst() }
+        while waitingCopies.first?.isComplete == true { waitingCopies.removeFirst() }
     }
 
     // MARK: Servers that answer one query at a time
 
     /// The number of queries per connection if all were spread over as many connections as the server may get.
     private func evenShare(now: NIODeadline) -> Int {
-        let total: Int = connections.reduce(waiting.count) { $0 + ($1.isUsable ? $1.inFlightCount : 0) }
+        let total: Int = connections.reduce(waiting.count + waitingCopies.count) {
+            $0 + ($1.isUsable ? $1.inFlightCount : 0)
+        }
         let draining: Int = connections.count { $0.isEstablished && !$0.isUsable }
         let available: Int =
-            now < growthPausedUntil ? connections.count(where: \.isUsable) : state.limits.maxConnections - draining
+            now < growthPausedUntil
+            ? eligibleConnections(now: now).count(where: \.isUsable) : state.limits.maxConnections - draining
         return max(1, (total + available - 1) / max(1, available))
     }
 
     private func checkQueuesSoon() {
         // HTTP/2 streams are independent, and HTTP/1.1 has one query in flight.
         if case .https = upstream { return }
-        guard !isQueueCheckScheduled, connections.contains(where: { $0.inFlightCount > 1 }) else { return }
+        guard !isQueueCheckScheduled, connections.contains(where: { $0.inFlightCount > ($0.hasResponded ? 1 : 0) })
+        else { return }
         isQueueCheckScheduled = true
         state.loop.assumeIsolated().scheduleTask(in: state.limits.queueDelay) {
             self.isQueueCheckScheduled = false
@@ -174,19 +228,36 @@ final class ServerPool {
         }
     }
 
-    /// Copies the queries beyond a connection's share to other connections. Moving them would lose them if the server
-    /// accepts no further connection. If all connections are equally busy, nothing is copied.
+    /// Copies queries that are stuck on a connection to other ones. Moving them would lose them if the server accepts
+    /// no further connection.
     private func copyQueuedQueries(of connection: UpstreamConnection) {
         let now: NIODeadline = state.loop.now
         let backlog: [PendingQuery] = connection.backlog
-        guard detector.detectQueue(sendTimes: backlog.map(\.sendTime), now: now) else { return }
-        for query in backlog.dropFirst(evenShare(now: now)) where !query.isComplete && !query.isCopy && !query.hasCopy {
-            guard waiting.count < state.limits.maxWaitingQueries else { return }
-            state.copy(query, to: upstream) { response in
-                self.detector.confirmQueue(now: self.state.loop.now)
-                query.connection?.abandon(query)
-                query.finish(.success(response))
+        let ages: [TimeAmount] = backlog.map { now - $0.sendTime }
+        guard let age = ages.first, age >= detector.overdueAge else { return }
+        if !detector.spreadsQueries(now: now) {
+            if let last = backlog.last(where: \.canBeCopied), detector.startProbe(ages: ages, now: now) { copy(last) }
+        } else if !connection.hasResponded, age >= state.limits.silenceTimeout, connection !== connections.first {
+            // The kernel also accepts connections that a server at its limit never reads.
+            guard backlog.contains(where: { $0.canBeCopied || $0.isCopy }), fallBackToWorkingConnections() else {
+                return
             }
+            for query in backlog where query.isCopy {
+                connection.abandon(query)
+                retry(query, after: .timeout)
+            }
+            for query in backlog { copy(query) }
+        } else if connections.contains(where: { $0.isWorking && 2 * $0.inFlightCount < backlog.count }) {
+            // If all connections were equally busy, copies would only add to the load.
+            for query in backlog.dropFirst(evenShare(now: now)) { copy(query) }
+        }
+    }
+
+    private func copy(_ query: PendingQuery) {
+        guard query.canBeCopied else { return }
+        state.copy(query, to: upstream) { response in
+            query.connection?.abandon(query)
+            query.finish(.success(response))
         }
     }
 }

@@ -58,6 +58,8 @@ final class UpstreamConnection {
     var isEstablished: Bool { transport != nil }
     var isUsable: Bool { phase == .usable }
     var hasRoom: Bool { isUsable && inFlight.count < transport?.capacity ?? 0 }
+    var hasResponded: Bool { receivedCount > 0 }
+    var isWorking: Bool { isUsable && hasResponded }
     var inFlightCount: Int { inFlight.count }
 
     /// The queries that the server may not have started on, because it has answered no later one. Oldest first.
@@ -65,7 +67,7 @@ final class UpstreamConnection {
         inFlight.values.filter { $0.sequence > lastAnswered }.sorted { $0.sequence < $1.sequence }
     }
 
-    func carriesOriginal(of query: PendingQuery) -> Bool { query.isCopy && inFlight[~query.number] != nil }
+    func carriesOriginal(of copy: PendingQuery) -> Bool { inFlight[~copy.number] != nil }
 
     /// Since when the connection has owed a response and received none, or nil if no query is in flight.
     var silentSince: NIODeadline? { inFlight.isEmpty ? nil : max(busySince, lastReceived) }
@@ -140,7 +142,9 @@ final class UpstreamConnection {
         let position = ChannelPipeline.SynchronousOperations.Position.before(observer)
         let transport: any QueryTransport =
             switch server.upstream {
-            case .plain, .tls: try PipelinedTransport(self, channel: channel, position: position)
+            case .plain, .tls:
+                try PipelinedTransport(
+                    self, channel: channel, isEncrypted: server.upstream.isEncrypted, position: position)
             case .https(let url) where applicationProtocol == "h2":
                 try HTTP2Transport(self, endpoint: url, channel: channel, position: position)
             case .https(let url): try HTTP1Transport(self, endpoint: url, channel: channel, position: position)
@@ -177,17 +181,17 @@ final class UpstreamConnection {
     /// Completes a query with what the server sent for it.
     func complete(_ query: PendingQuery, with result: Result<[UInt8], UpstreamError>) {
         guard query.connection === self else { return }
+        if !hasResponded { server.connectionResponded() }
         receivedCount += 1
         lastReceived = loop.now
-        if query.sequence == firstWhileBusy { server.detector.record(latencyWithoutQueue: lastReceived - busySince) }
+        if query.sequence == firstWhileBusy { server.receivedWithoutQueue(query, latency: lastReceived - busySince) }
         if query.sequence < lastAnswered { server.detector.recordReordering() }
         lastAnswered = max(lastAnswered, query.sequence)
         remove(query)
         query.finish(result)
     }
 
-    /// Stops waiting for a query whose copy has had a response. The server still has the query in its queue, so further
-    /// ones would wait behind it.
+    /// Stops waiting for a query. The server still has it in its queue, so further ones would wait behind it.
     func abandon(_ query: PendingQuery) {
         drain()
         remove(query)
@@ -233,7 +237,8 @@ final class UpstreamConnection {
     }
 
     /// Closes the connection. Queries in flight are sent again, because a server may close a connection at any time
-    /// (RFC 7766 §6.2.4). If it has never responded on this one, only a plain close is retried, and only once.
+    /// (RFC 7766 §6.2.4). If it has never responded on this one and no other works, only a plain close is retried, and
+    /// only once.
     func close(_ error: UpstreamError) {
         guard phase != .closed else { return }
         // If the server closes each connection before a query can be sent, reconnecting would be a busy loop.
@@ -248,9 +253,10 @@ final class UpstreamConnection {
         if receivedCount == 1, error.kind == .closed, lost.contains(where: { $0.receivedCountAtSend == 0 }) {
             server.disablePipelining()
         }
+        let hasFallback: Bool = !hasResponded && !lost.isEmpty && server.fallBackToWorkingConnections()
         for query in lost {
             query.connection = nil
-            let isRetried = receivedCount > 0 || error.kind == .closed && query.retryCount == 0
+            let isRetried = hasResponded || hasFallback || error.kind == .closed && query.retryCount == 0
             if isRetried { server.retry(query, after: error) } else { query.finish(.failure(error)) }
         }
         server.connectionClosed(self, setupError: setupError)

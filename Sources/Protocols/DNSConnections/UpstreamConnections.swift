@@ -25,7 +25,7 @@ package final class UpstreamConnections: Sendable {
         package var connectTimeout = TimeAmount.seconds(5)
         /// How long a connection may owe a response and receive none before it gets no further queries.
         package var silenceTimeout = TimeAmount.seconds(1)
-        /// A pipelined query counts as queued once it has taken this much more than twice the server's usual latency.
+        /// A pipelined query is overdue once it has taken this much more than twice the server's usual latency.
         package var queueDelay: TimeAmount = .milliseconds(50)
         /// How long an unused TCP connection stays open (RFC 7766 §6.2.3).
         package var idleTimeout = TimeAmount.seconds(10)

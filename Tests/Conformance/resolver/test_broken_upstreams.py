@@ -5,8 +5,11 @@ import socketserver
 import ssl
 import struct
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
-from support import ResolverTest
+import dnsraw
+from servers import wait_for
+from support import ResolverTest, response
 
 SERVFAIL = 2
 HEADERS, SETTINGS, GOAWAY = 1, 4, 7
@@ -39,8 +42,8 @@ class Session:
 
 
 class BrokenUpstreamTests(ResolverTest):
-    def assert_fails(self, scheme, script, reason):
-        """Forwards a query to a server that calls `script` before it sends the end of its handshake."""
+    def forward_to(self, scheme, script):
+        """Starts regdns with an upstream that calls `script` before it sends the end of its handshake."""
         certificate = self.certificate()
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate.cert, certificate.key)
@@ -61,10 +64,31 @@ class BrokenUpstreamTests(ResolverTest):
         threading.Thread(target=upstream.serve_forever, args=(0.02,), daemon=True).start()
         self.addCleanup(upstream.shutdown)
         url = f"{scheme}://127.0.0.1:{upstream.server_address[1]}"
-        server = self.server("--forward", url, "--forward-ca", certificate.ca)
+        return self.server("--forward", url, "--forward-ca", certificate.ca)
+
+    def assert_fails(self, scheme, script, reason):
+        server = self.forward_to(scheme, script)
         self.assertEqual(server.query("www.example.com")["rcode"], SERVFAIL)
         self.assertLessEqual(server.metric("regdns_forward_connection_attempts_total"), 4)
         self.assertIn(reason, server.call("GET", "/api/v1/status")["upstreams"][0]["last_error"])
+
+    def test_a_server_that_reads_one_query_per_tls_record(self):
+        all_are_waiting, extra_bytes = threading.Event(), []
+
+        def respond(session):
+            all_are_waiting.wait(20)
+            while data := session.complete(lambda: session.tls.read(16384)):
+                end = 2 + int.from_bytes(data[:2], "big")
+                extra_bytes.append(len(data) - end)
+                message = response(dnsraw.parse(data[2:end]))
+                session.tls.write(len(message).to_bytes(2, "big") + message)
+
+        server = self.forward_to("tls", respond)
+        with ThreadPoolExecutor(5) as pool:
+            responses = pool.map(server.query, [f"n{number}.example.com" for number in range(5)])
+            wait_for(lambda: server.metric("regdns_dns_deferred_in_flight") == 5, "all wait for the handshake")
+            all_are_waiting.set()
+            self.assertEqual(({message["rcode"] for message in responses}, set(extra_bytes)), ({0}, {0}))
 
     def test_close_after_the_handshake_does_not_cause_a_reconnect_loop(self):
         self.assert_fails("tls", lambda session: session.complete(session.tls.unwrap), "closed the connection")
