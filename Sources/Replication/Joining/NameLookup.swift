@@ -27,17 +27,18 @@ package struct NameLookup: Sendable {
             services: { try await SeedResolver(servers: servers()).services($0) },
             addresses: { host in
                 var found = try await SeedResolver(servers: servers()).addresses(host)
-                if let own = try await resolved(host), !found.contains(own) { found.append(own) }
+                for own in await resolved(host) where !found.contains(own) { found.append(own) }
                 return found
             })
     }
 
-    /// Returns the first result of `getaddrinfo`, or nil if there is none.
-    private static func resolved(_ host: String) async throws -> [UInt8]? {
-        try await NIOThreadPool.singleton.runIfActive {
-            guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: 1) else { return nil }
-            return GossipAddress(address)?.ip
-        }
+    /// Returns all results of `getaddrinfo`. The first one is often IPv6, although the seed listens only on IPv4.
+    private static func resolved(_ host: String) async -> [[UInt8]] {
+        let resolver = NIORandomizedDNSResolver(loop: MultiThreadedEventLoopGroup.singleton.any())
+        let both = resolver.initiateAQuery(host: host, port: 1).and(resolver.initiateAAAAQuery(host: host, port: 1))
+        // A seed's name need not exist yet, and the joiner looks it up again.
+        guard let (ipv4, ipv6) = try? await both.get() else { return [] }
+        return (ipv4 + ipv6).compactMap { GossipAddress($0)?.ip }
     }
 
     // MARK: Seeds

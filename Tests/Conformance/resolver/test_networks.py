@@ -1,9 +1,9 @@
-"""Listen addresses that appear late, and clients on directly connected networks."""
+"""Listen addresses that appear late, clients on directly connected networks, and dual-stack host names."""
 
 import subprocess
 
 from servers import enter_private_network, wait_for
-from support import ResolverTest, addresses
+from support import ResolverTest, addresses, response
 from test_hosts import run
 
 
@@ -71,3 +71,18 @@ class Neighbors(ResolverTest):
         settings.write_text("allow-recursion: 2001:db8:1::/64")
         server.reload()
         wait_for(lambda: ["198.51.100.0/25" in text for text in warnings()] == [True], "only one network is left")
+
+
+class DualStackNames(ResolverTest):
+    def test_a_seed_is_dialed_at_each_address_in_the_hosts_file(self):
+        # These mounts exist only in the namespace of this test.
+        for name, text in (("hosts", "127.0.0.1 seed.test\n::1 seed.test\n"), ("host.conf", "multi on\n")):
+            path = self.directory() / name
+            path.write_text(text)
+            subprocess.run(["mount", "--bind", path, f"/etc/{name}"], check=True, timeout=60)
+        upstream = self.upstream(lambda query: response(query, rcode=3))
+        for host in ("127.0.0.1", "[::1]"):
+            flags = "--gossip", f"{host}:0", "--forward", upstream.address
+            seed = self.server(*flags, node="n1")
+            self.server(*flags, "--join", f"seed.test:{seed.gossip.rpartition(':')[2]}", node="n2")
+            wait_for(lambda seed=seed: "2 alive" in str(seed.call("GET", "/healthz")), "the node has joined")
