@@ -96,7 +96,7 @@ let services: [Target] = [
     module(
         "Services/HealthChecks",
         [
-            "Basics", "Cryptography", "DNSWire", "Files", "GRPC", "HTTPClient", "JSON", "Metrics", "RegistryStore",
+            "Basics", "Cryptography", "DNSClient", "DNSWire", "Files", "GRPC", "HTTPClient", "JSON", "Metrics", "RegistryStore",
             "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),
     module(

@@ -1,6 +1,7 @@
 import DNSServer
 import NIOCore
 import Testing
+import DNSClient
 
 @testable import DNSForwarder
 

@@ -179,7 +179,7 @@ struct ProbeTests {
 
     @Test("The system resolver returns both address families", arguments: ["127.0.0.1", "::1"])
     func systemResolver(_ address: String) {
-        guard case .addresses(let found) = SystemResolver.lookUp(address) else {
+        guard case .addresses(let found) = NameLookupResult.fromSystem(address) else {
             Issue.record("\(address) did not resolve")
             return
         }

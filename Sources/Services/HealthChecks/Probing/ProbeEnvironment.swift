@@ -5,7 +5,7 @@ import TLS
 /// How probes reach the outside world. Tests replace it.
 struct ProbeNetwork: Sendable {
     /// Resolves a name. Called on a thread that may block.
-    var lookUp: @Sendable (_ name: String) -> NameLookupResult = SystemResolver.lookUp
+    var lookUp: @Sendable (_ name: String) -> NameLookupResult = NameLookupResult.fromSystem
     /// Starts the connection of a TCP probe, and returns its descriptor.
     var openSocket: @Sendable (SocketAddress) -> Result<Int32, IOError> = TCPConnector.openSocket
     /// Makes the connection of an HTTP or gRPC probe.

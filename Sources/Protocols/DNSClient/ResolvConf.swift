@@ -1,4 +1,3 @@
-import DNSClient
 package import NIOCore
 
 /// The name servers and query options of a `resolv.conf` file (resolv.conf(5)).
@@ -19,16 +18,17 @@ package struct ResolvConf: Sendable {
     package private(set) var timeout: Duration?
     /// The `attempts` option: how many times each server is tried.
     package private(set) var attempts: Int?
+    /// The domains that are appended to short names, from the last `search` or `domain` line.
+    package private(set) var searchDomains: [String] = []
     /// Lines with an invalid name server or option, or an unknown keyword.
     package private(set) var ignored: [IgnoredLine] = []
 
+    package static let systemPath: String = "/etc/resolv.conf"
     /// Further name servers are ignored, as in other resolvers.
     package static let maxNameservers = 3
     /// Larger option values are clamped to these, as in glibc.
     private static let maxTimeout = 30
     private static let maxAttempts = 5
-    /// The limit on the total time for one query, whatever the options.
-    private static let maxTotalTimeout = Duration.seconds(30)
     /// The maximum number of ignored lines reported.
     private static let maxIgnored = 16
     private static let otherKeywords: Set<Substring> = ["domain", "search", "sortlist", "lookup", "family"]
@@ -41,6 +41,7 @@ package struct ResolvConf: Sendable {
         for (index, line) in lines.enumerated() {
             let words = line.split(whereSeparator: \.isWhitespace)
             guard let keyword = words.first, !keyword.hasPrefix("#"), !keyword.hasPrefix(";") else { continue }
+            if keyword == "search" || keyword == "domain" { result.searchDomains = words.dropFirst().map(String.init) }
             if otherKeywords.contains(keyword) { continue }
             if keyword == "options" {
                 for option in words.dropFirst() { result.take(option, line: index + 1) }
@@ -62,20 +63,9 @@ package struct ResolvConf: Sendable {
         return result
     }
 
-    /// Returns the upstreams to use. Like other resolvers, it falls back to 127.0.0.1 if the file lists no servers.
-    ///
-    /// - Parameter policy: Overrides the file's policy.
-    package func upstreams(policy: ForwardPolicy?) -> Upstreams {
-        let loopback = (try? SocketAddress(ipAddress: "127.0.0.1", port: 53)).map { [$0] } ?? []
-        var upstreams = Upstreams(
-            servers: (nameservers.isEmpty ? loopback : nameservers).map { .plain($0) },
-            policy: policy ?? (rotates ? .rotate : .sequential))
-        guard timeout != nil || attempts != nil else { return upstreams }
-        if let timeout { upstreams.queryTimeout = timeout }
-        upstreams.attempts = attempts
-        let tries = attempts.map { $0 * upstreams.servers.count } ?? upstreams.servers.count + 1
-        upstreams.totalTimeout = min(Self.maxTotalTimeout, upstreams.queryTimeout * tries)
-        return upstreams
+    /// Whether `address` is one of systemd-resolved's stub listeners.
+    package static func isResolvedStub(_ address: SocketAddress) -> Bool {
+        address.port == 53 && ["127.0.0.53", "127.0.0.54"].contains(address.ipAddress)
     }
 
     /// Applies one word of an `options` line. Options that only concern stub resolvers are ignored.
