@@ -101,8 +101,8 @@ package final class DNSServerService: Service {
         var addresses: [SocketAddress] = []
         missingAddresses.allow(ifAnyExists: configuration.listen)
         for wanted in configuration.listen {
-            let isMissing: Bool = missingAddresses.watch(wanted, flag: "--dns")
             let open = configuration.open.filter { $0.address == wanted }
+            let isMissing: Bool = missingAddresses.watch(wanted, flag: "--dns", isInherited: !open.isEmpty)
             let (address, channels) = try await listen(tcp, wanted, open, isMissing: isMissing)
             resources.channels += channels
             let shared = open.filter { !$0.isStream }

@@ -1,10 +1,24 @@
 """Listen addresses that appear late, clients on directly connected networks, and dual-stack host names."""
 
 import subprocess
+import sys
 
-from servers import enter_private_network, wait_for
+from servers import Server, enter_private_network, wait_for
 from support import ResolverTest, addresses, response
 from test_hosts import run
+
+# Runs the server as a socket unit with FreeBind=yes does.
+ACTIVATE = """
+import os, socket, sys
+sockets = [socket.socket(type=kind) for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM)]
+for each in sockets:
+    each.setsockopt(socket.IPPROTO_IP, 15, 1)
+    each.bind(("10.80.0.1", 53))
+    each.set_inheritable(True)
+sockets[0].listen()
+os.environ.update(LISTEN_PID=str(os.getpid()), LISTEN_FDS="2", LISTEN_FDNAMES="dns:dns")
+os.execv(sys.argv[1], sys.argv[1:])
+"""
 
 
 def ip(command):
@@ -45,6 +59,14 @@ class LateAddresses(ResolverTest):
                 result = run("lookup", "web.skydns.local", "--dns", f"{scheme}://{host}#dns.test", "--cacert", files.ca)
                 self.assertEqual(result.stdout, "10.0.0.7\n", result)
 
+    def test_an_inherited_socket_needs_no_other_address(self):
+        server = Server(self.directory(), "--transfer", "127.0.0.1")
+        server.launcher = [sys.executable, "-c", ACTIVATE]
+        self.addCleanup(server.stop)
+        server.start()
+        ip("address add 10.80.0.1 dev lo")
+        wait_for(lambda: server.addresses("ns.dns") == ["10.80.0.1"], "the server's name has the new address")
+
     def test_the_server_exits_if_no_address_exists(self):
         for flags in ("--dns 10.79.0.1:53,[fd79::1]:53", "--dns off --dns-https-plain true --dns-https 10.79.0.1:80"):
             result = run(*f"serve --http 127.0.0.1:0 --etcd off --forward off {flags}".split())
@@ -68,6 +90,7 @@ class Neighbors(ResolverTest):
             self.assertEqual(server.query("www.example.com")["rcode_name"], "REFUSED")
             wait_for(lambda network=network: network in server.log(), "the network is logged")
         self.assertEqual((len(warnings()), server.call("GET", "/api/v1/status")["degraded"]), (2, []))
+        self.assertEqual(["198.51.100.9" in text for text in (server.log(), str(warnings()))], [True, False])
         settings.write_text("allow-recursion: 2001:db8:1::/64")
         server.reload()
         wait_for(lambda: ["198.51.100.0/25" in text for text in warnings()] == [True], "only one network is left")

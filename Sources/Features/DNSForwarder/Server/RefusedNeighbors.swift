@@ -43,14 +43,15 @@ final class RefusedNeighbors: Sendable {
             refusals = refusals.filter { _, refusal in
                 now - refusal.time < Self.retention && !allowed.contains { $0.contains(refusal.client) }
             }
-            return refusals.filter { !known.contains($0.key) }.map(Self.warning)
+            return refusals.filter { !known.contains($0.key) }.map { Self.warning($0, client: "\($1.client)") }
         }
     }
 
-    var warnings: [String] { refusals.withLock { $0.map(Self.warning) }.sorted() }
+    /// Omits the clients' addresses, because every tenant can read the status.
+    var warnings: [String] { refusals.withLock { $0.keys.map { Self.warning($0, client: "a client") } }.sorted() }
 
-    private static func warning(_ network: IPNetwork, _ refusal: Refusal) -> String {
-        "\(refusal.client), on the directly connected network \(network), gets REFUSED for external names; to serve "
+    private static func warning(_ network: IPNetwork, client: String) -> String {
+        "\(client) on the directly connected network \(network) gets REFUSED for external names; to serve "
             + "that network, list it in --allow-recursion together with loopback and your other networks"
     }
 

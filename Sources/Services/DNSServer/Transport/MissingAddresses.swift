@@ -26,14 +26,16 @@ package final class MissingAddresses: Sendable {
 
     /// Whether a socket cannot be bound to an IP address. The list of interfaces would not show that: it omits most of
     /// 127.0.0.0/8, and includes IPv6 addresses that are still tentative.
-    package static func isMissing(_ address: SocketAddress) -> Bool {
+    package static func isMissing(_ address: SocketAddress) -> Bool { bindError(address) == EADDRNOTAVAIL }
+
+    private static func bindError(_ address: SocketAddress) -> Int32? {
         var anyPort: SocketAddress = address
         anyPort.port = 0
         do {
             DatagramSocket.close(try DatagramSocket.bind(anyPort, sharesPort: false, onlyIPv6: false))
-            return false
+            return nil
         } catch {
-            return error.code == EADDRNOTAVAIL
+            return error.code
         }
     }
 
@@ -43,8 +45,10 @@ package final class MissingAddresses: Sendable {
     }
 
     /// Returns whether an address of the setting `flag` is missing and allowed. It is then reported until it appears.
-    package func watch(_ address: SocketAddress, flag: String) -> Bool {
-        guard hasExistingAddress.load(ordering: .relaxed), Self.isMissing(address) else { return false }
+    ///
+    /// - Parameter isInherited: Whether systemd has bound the address, which always allows it.
+    package func watch(_ address: SocketAddress, flag: String, isInherited: Bool = false) -> Bool {
+        guard isInherited || hasExistingAddress.load(ordering: .relaxed), Self.isMissing(address) else { return false }
         let listener = Listener(flag: flag, address: address)
         listeners.withLock { $0.append(listener) }
         logger.warning("\(listener.problem)")
@@ -53,7 +57,7 @@ package final class MissingAddresses: Sendable {
 
     /// Stops reporting the addresses that have appeared, and returns whether there are any.
     func refresh() -> Bool {
-        let appeared: [Listener] = listeners.withLock { $0 }.filter { !Self.isMissing($0.address) }
+        let appeared: [Listener] = listeners.withLock { $0 }.filter { Self.bindError($0.address) == nil }
         listeners.withLock { $0.removeAll(where: appeared.contains) }
         for listener in appeared { logger.notice("\(listener.name): the address has appeared and is served") }
         return !appeared.isEmpty
