@@ -96,7 +96,8 @@ let services: [Target] = [
     module(
         "Services/HealthChecks",
         [
-            "Basics", "Cryptography", "DNSClient", "DNSWire", "Files", "GRPC", "HTTPClient", "JSON", "Metrics", "RegistryStore",
+            "Basics", "Cryptography", "DNSClient", "DNSWire", "Files", "GRPC", "HTTPClient", "JSON", "Metrics",
+            "RegistryStore",
             "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),
     module(

@@ -9,7 +9,7 @@ requirements=(scripts/requirements.txt)
 if [ "$tier" != quick ]; then
     packages+=(jq sqlite3 etcd-server strace nginx-light haproxy caddy prometheus golang-go fstrm-bin dnstap-ldns)
     packages+=(knot knot-dnsutils unbound dnsperf bind9 bind9-utils nsd kea-dhcp-ddns-server)
-    packages+=(dpkg-dev lintian man-db systemd zsh)
+    packages+=(dpkg-dev lintian man-db systemd zsh nftables)
     requirements+=(scripts/requirements-more.txt)
 fi
 if [ "$tier" = long ]; then packages+=(protobuf-compiler serf gcc libc6-dev); fi

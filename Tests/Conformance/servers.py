@@ -50,13 +50,13 @@ class Server:
 
     def __init__(self, directory, *flags):
         self.directory, self.flags, self.process = Path(directory), list(flags), None
+        self.defaults = {"--dns": "127.0.0.1:0", "--http": "127.0.0.1:0", "--etcd": "off", "--forward": "off"}
         self.launcher = []  # A command that executes the server's command line, such as `env A=1`.
 
     def start(self, *flags):
         """Starts or restarts the server, and waits until it is ready. The flags apply to this start only."""
         flags = [*self.flags, *map(str, flags)]
-        defaults = {"--dns": "127.0.0.1:0", "--http": "127.0.0.1:0", "--etcd": "off", "--forward": "off"}
-        flags += [word for name, value in defaults.items() if name not in flags for word in (name, value)]
+        flags += [word for name, value in self.defaults.items() if name not in flags for word in (name, value)]
         with open(self.directory / "server.log", "ab") as log:
             self.process = subprocess.Popen(
                 [*self.launcher, os.environ["REGDNS"], "serve", *flags],

@@ -1,7 +1,7 @@
+import DNSClient
 import DNSServer
 import NIOCore
 import Testing
-import DNSClient
 
 @testable import DNSForwarder
 

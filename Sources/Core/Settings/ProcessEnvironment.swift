@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Synchronization
 
-/// Information about the process and its host: environment variables, executable path, host name and resolver file.
+/// Information about the process and its host: environment variables, executable path and host name.
 package enum ProcessEnvironment {
     /// The process environment, merged with the variables that were translated from the command line of a program that
     /// regdns emulates.
@@ -23,15 +23,6 @@ package enum ProcessEnvironment {
     /// The path of the running executable.
     package static var binary: String {
         (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "regdns"
-    }
-
-    /// Returns the path of the resolv.conf file that lists the host's upstream DNS servers.
-    ///
-    /// If `path` links to systemd-resolved's stub file, this returns the file that lists resolved's own upstreams.
-    /// Querying those directly avoids a loop when resolved forwards to regdns.
-    package static func resolverFile(_ path: String = "/etc/resolv.conf") -> String {
-        let target = (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? ""
-        return target.hasSuffix("run/systemd/resolve/stub-resolv.conf") ? "/run/systemd/resolve/resolv.conf" : path
     }
 
     /// The host name, or `localhost` if it is empty.

@@ -17,6 +17,13 @@ final class LoopProbes: Sendable {
     private let isProbing = Atomic(false)
     private let probes = Mutex<[Probe]>([])
 
+    /// Returns nil if the zone's name is too long.
+    static func randomName(below zone: OwnerName) -> DomainName? {
+        // Two labels, because many forwarders do not pass on single-label names.
+        let labels: [String] = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }
+        return try? DomainName(labels.joined(separator: ".") + "." + (zone.isRoot ? "" : zone.description))
+    }
+
     /// Starts watching for `name`. The caller limits the number of probes, and calls `end` for each.
     func begin(_ name: DomainName) {
         probes.withLock { probes in

@@ -52,12 +52,12 @@ def unused_port():
 class Upstream:
     """A UDP server. `respond` maps a parsed query to a response or None, and `names` lists the queried names."""
 
-    def __init__(self, respond):
+    def __init__(self, respond, address=("127.0.0.1", 0)):
         self.respond, self.names, self.is_running = respond, [], True
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
-        self.socket.bind(("127.0.0.1", 0))
+        self.socket.bind(address)
         self.socket.settimeout(0.1)
-        self.address = f"127.0.0.1:{self.socket.getsockname()[1]}"
+        self.address = f"{address[0]}:{self.socket.getsockname()[1]}"
         self.thread = threading.Thread(target=self.serve, daemon=True)
         self.thread.start()
 

@@ -18,10 +18,9 @@ package struct ForwardingConfiguration: Sendable {
         case servers([UpstreamAddress])
         /// The path of a resolv.conf file that lists the upstream servers.
         case file(String)
+        /// The machine's upstream servers, which is the default.
+        case system
     }
-
-    /// The resolv.conf file that supplies the upstreams when `--forward` is not set.
-    static let resolverFile = ProcessEnvironment.resolverFile()
 
     let target: Target
     /// The servers of each forward zone.
@@ -40,11 +39,9 @@ package struct ForwardingConfiguration: Sendable {
     let serveStale: Duration
     let ndots: Int
     /// This server's own DNS addresses, which are never used as upstreams.
-    let listeners: [SocketEndpoint]
+    let listeners: [SocketAddress]
     private let zoneWarnings: [String]
     private let concurrency: Int?
-    /// Whether `--forward` is set.
-    private let isExplicit: Bool
     private let caBundle: CertificateFiles.File?
 
     /// Whether there are neither upstreams nor forward zones.
@@ -68,8 +65,7 @@ package struct ForwardingConfiguration: Sendable {
         prefetches = values.value(ForwardSettings.cachePrefetch) ?? true
         serveStale = values.value(ForwardSettings.serveStale) ?? .seconds(86_400)
         ndots = values.value(DNSSettings.ndots) ?? 2
-        listeners = values.endpoints(DNSSettings.listen)
-        isExplicit = values.entry(ForwardSettings.forward.spec.name) != nil
+        listeners = values.endpoints(DNSSettings.listen).compactMap(\.socketAddress)
         guard cacheMinTTL <= cacheMaxTTL else {
             throw UserError(
                 what: values.location(of: "cache-min-ttl"),
@@ -88,6 +84,11 @@ package struct ForwardingConfiguration: Sendable {
     func wantedInFlight(memory: MemoryPlan) -> Int {
         // A query and its socket take a few KiB, which come out of the tenth of the limit that is reserved.
         concurrency ?? min(4096, (memory.limit ?? .max) / (64 << 10))
+    }
+
+    /// The path of the file in `--forward`, or else of the one that currently lists the machine's upstreams.
+    func resolverPath() -> String {
+        if case .file(let path) = target { path } else { SystemUpstreams().path(listeners: listeners) }
     }
 
     var recursion: RecursionPolicy {
@@ -120,9 +121,7 @@ package struct ForwardingConfiguration: Sendable {
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it for `check-config`.
     package func checkFiles() throws(UserError) -> [String] {
-        let warnings = try UpstreamProvider.check(self)
-        // The machine's own resolv.conf is not part of the configuration that is being checked.
-        return isExplicit ? warnings : []
+        try UpstreamProvider.check(self)
     }
 
     /// Reads `--forward-ca` again.
@@ -156,6 +155,6 @@ package struct ForwardingConfiguration: Sendable {
                 return .file(path)
             }
         }
-        return servers.isEmpty ? .file(resolverFile) : .servers(servers)
+        return servers.isEmpty ? .system : .servers(servers)
     }
 }

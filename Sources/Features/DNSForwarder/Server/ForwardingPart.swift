@@ -21,6 +21,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     /// Whether the open file limit allows fewer queries in flight than the settings.
     private let isLimitedByFiles: Bool
     private let loopDetector: LoopDetector
+    private let rotation: RotationWarning
     private let logger: Logger
 
     /// The forwarder has no upstreams until `loadUpstreams` is called.
@@ -39,7 +40,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
             await Self.sendProbe($0, to: $1, over: forwarder.connections)
         }
         initialRecursion = settings.recursion
-        usesSystemResolvers = settings.target == .file(ForwardingConfiguration.resolverFile)
+        usesSystemResolvers = settings.target == .system || settings.target == .file(ResolvConf.systemPath)
+        rotation = RotationWarning(listeners: settings.listeners, logger: logger)
     }
 
     private static func configuration(_ settings: ForwardingConfiguration) -> ForwarderConfiguration {
@@ -94,6 +96,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await provider.watchFile() }
+                group.addTask { await rotation.watch() }
                 group.addTask { await detectLoops() }
                 group.addTask { await watchUpstreams() }
             }
@@ -152,7 +155,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
         return ([provider.degradation].compactMap { $0 } + loops + failures).map { .init(what: "forwarding", why: $0) }
     }
 
-    package var statusWarnings: [String] { forwarder.refusedNeighbors.warnings }
+    package var statusWarnings: [String] { forwarder.refusedNeighbors.warnings + rotation.warnings }
 
     package func metrics() -> [MetricFamily] {
         forwarder.counters.families() + upstreams.metrics + forwarder.connections.statistics.families() + [

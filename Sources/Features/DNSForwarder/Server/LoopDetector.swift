@@ -110,10 +110,7 @@ final class LoopDetector: Sendable {
     }
 
     private func probe(_ route: Route) async -> Loop? {
-        // Two labels, because many forwarders do not pass on single-label names.
-        let labels = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }
-        let text = labels.joined(separator: ".") + "." + (route.zone.isRoot ? "" : route.zone.description)
-        guard let name = try? DomainName(text) else { return nil }
+        guard let name = LoopProbes.randomName(below: route.zone) else { return nil }
         probes.begin(name)
         await send(Question(name: name, type: .txt), route.upstream)
         return probes.end(name).map { Loop(route: route, client: $0) }

@@ -24,10 +24,9 @@ final class UpstreamProvider: Sendable {
     }
 
     private static let pollInterval: Duration = .seconds(2)
-    /// The maximum size of the file, in bytes.
-    private static let maxFileBytes = 1 << 20
 
     private let forwarder: Forwarder
+    private let ownUpstreams = OwnUpstreams()
     private let logger: Logger
     private let state: Mutex<State>
 
@@ -40,7 +39,10 @@ final class UpstreamProvider: Sendable {
 
     /// Reloads the file periodically until the task is cancelled.
     func watchFile() async {
-        while (try? await Task.sleep(for: Self.pollInterval)) != nil { reload(acceptsEmptyFile: false) }
+        repeat {
+            await ownUpstreams.verify(with: forwarder.loopProbes)
+            reload(acceptsEmptyFile: false)
+        } while (try? await Task.sleep(for: Self.pollInterval)) != nil
     }
 
     /// Validates new settings and returns a step that switches to their upstream servers.
@@ -101,10 +103,8 @@ final class UpstreamProvider: Sendable {
         let configuration = state.withLock { $0.configuration }
         let (configured, file) = try Self.readUpstreams(configuration)
         // A listener on port 0 needs no special handling, because no configured upstream has its ephemeral port.
-        let listeners = configuration.listeners.compactMap(\.socketAddress)
         let addresses = Set(Self.plainAddresses(configured.servers + configuration.zones.values.joined()))
-        let own = addresses.subtracting(Forwarder.excluding(Array(addresses), listeners: listeners))
-            .map(UpstreamAddress.plain)
+        let own = ownUpstreams.select(from: addresses, listeners: configuration.listeners).map(UpstreamAddress.plain)
         var upstreams = configured
         upstreams.servers.removeAll(where: own.contains)
         upstreams.zones = configuration.zones.mapValues { $0.filter { !own.contains($0) } }
@@ -127,7 +127,8 @@ final class UpstreamProvider: Sendable {
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it.
     static func check(_ configuration: ForwardingConfiguration) throws(UserError) -> [String] {
-        guard case .file(let path) = configuration.target, let file = try readUpstreams(configuration).file else {
+        // The contents of the machine's own file are not part of the configuration that is being checked.
+        guard let file = try readUpstreams(configuration).file, case .file(let path) = configuration.target else {
             return []
         }
         var warnings = file.ignored.map { "\(path):\($0.line): line is ignored: \($0.reason)" }
@@ -146,20 +147,9 @@ final class UpstreamProvider: Sendable {
         switch configuration.target {
         case .off: return (Upstreams(servers: [], policy: policy ?? .fastest), nil)
         case .servers(let servers): return (Upstreams(servers: servers, policy: policy ?? .fastest), nil)
-        case .file(let path):
-            let file = ResolvConf.parse(try text(of: path))
+        case .file, .system:
+            let file = try ResolvConf.read(configuration.resolverPath())
             return (file.upstreams(policy: policy), file)
-        }
-    }
-
-    private static func text(of path: String) throws(UserError) -> String {
-        do {
-            return try TextFile.text(path, maxBytes: maxFileBytes, invalidBytes: .keep)
-        } catch {
-            guard FileStatus(path) != nil else { return "" }
-            throw UserError(
-                what: "--forward \(path)", why: error.why,
-                remedy: "use a readable resolv.conf file, a list of servers, or 'off'")
         }
     }
 
@@ -194,13 +184,10 @@ final class UpstreamProvider: Sendable {
     /// Returns the DNS servers used to resolve the names of cluster members: the unencrypted upstreams, or the host's
     /// resolvers if there are none.
     static func resolvers(_ configuration: ForwardingConfiguration) -> [SocketAddress] {
-        var path = ForwardingConfiguration.resolverFile
-        switch configuration.target {
-        case .servers(let servers) where !servers.allSatisfy(\.isEncrypted): return plainAddresses(servers)
-        case .file(let configured): path = configured
-        case .servers, .off: break
+        if case .servers(let servers) = configuration.target, !servers.allSatisfy(\.isEncrypted) {
+            return plainAddresses(servers)
         }
         // If the file is unreadable, the system resolver can still look up hosts.
-        return ResolvConf.parse((try? text(of: path)) ?? "").nameservers
+        return (try? ResolvConf.read(configuration.resolverPath()))?.nameservers ?? []
     }
 }
