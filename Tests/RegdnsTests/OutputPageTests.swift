@@ -3,6 +3,7 @@ import JSON
 import RegdnsTestKit
 import Testing
 
+@testable import ClientCommands
 @testable import regdns
 
 /// Scripts rely on docs/reference/cli-json.md, so each command's output is compared with its table on that page.
@@ -133,6 +134,15 @@ struct OutputPageTests {
                 check(try JSONValue.parse(Array(line.utf8)), "", page[command] ?? [:], command)
             }
         }
-        #expect(seen.union(["check-config", "watch", "export"]) == Set(page.keys))
+        #expect(seen.union(["check-config", "watch", "export", "doctor"]) == Set(page.keys))
+    }
+
+    /// The command itself would query the machine's name servers, so only the `resolver` suite runs it.
+    @Test("The report of doctor has the documented fields")
+    func doctor() throws {
+        let report = Finding.report([
+            Finding(.server, .ok, "ready"), Finding(.name, .failed, "missing", remedy: "add it"),
+        ])
+        check(report, "", try #require(Self.page()["doctor"]), "doctor")
     }
 }

@@ -11,7 +11,7 @@ package struct ClientFeature: Feature {
         ],
         .traffic: [DrainCommand.self, UndrainCommand.self, PolicyCommand.self],
         .definition: [DefineCommand.self, DescribeCommand.self, DefinitionsCommand.self, UndefineCommand.self],
-        .monitoring: [StatusCommand.self, TopCommand.self],
+        .monitoring: [StatusCommand.self, DoctorCommand.self, TopCommand.self],
         .data: [NamespacesCommand.self],
     ]
 

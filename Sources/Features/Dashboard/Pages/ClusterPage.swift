@@ -22,7 +22,8 @@ struct ClusterPage {
     private static let titles: KeyValuePairs<String, String> = [
         "needs_restart": "Needs a restart for", "domain": "Domain", "domains": "All domains", "zones": "Zone files",
         "dnssec": "DNSSEC", "dnssec_denial": "DNSSEC denial", "transfers": "Zone transfers",
-        "kubernetes_dns": "Kubernetes DNS", "dns": "DNS", "dns_xdp": "DNS over AF_XDP", "http": "HTTP API",
+        "kubernetes_dns": "Kubernetes DNS", "dns": "DNS", "dns_addresses": "DNS addresses",
+        "dns_xdp": "DNS over AF_XDP", "http": "HTTP API",
         "etcd": "etcd API", "metrics": "Metrics", "gossip": "Gossip", "gossip_encryption": "Gossip encryption",
         "preservation": "Self-preservation", "sync": "Sync to disk", "memory_limit": "Memory limit",
         "instance_health": "Checked instances", "build": "Build",

@@ -1,3 +1,4 @@
+import DNSClient
 import DNSWire
 import RegistryStore
 
@@ -24,6 +25,8 @@ enum NameProvider: CaseIterable {
     case serviceName
     /// The zone file's records, the dynamic records and the registrations at the name.
     case ownRecords
+    /// The names that `regdns doctor` looks up.
+    case probeName
     /// A wildcard of the zone file or of a dynamic update (RFC 4592).
     case coveringWildcard
 
@@ -118,6 +121,12 @@ extension Resolver {
             else { return result }
             return nil
         case .ownRecords: return found.map { find(at: $0, isCacheable: isCacheable, &lookup) }
+        case .probeName:
+            guard isProbeName(name, in: zone) else { return nil }
+            lookup.isOpenEnded = true
+            let record = PlainRecord(address: ServiceHost(text: ProbeName.address), owner: name, ttl: 0)
+            return .sections(
+                Sections(answers: record.map { lookup.type == .a ? [$0] : [] } ?? [], unifiesTTL: false), nil)
         case .coveringWildcard:
             lookup.isOpenEnded = true
             guard var wildcard = coveringWildcard(name) else { return nil }
@@ -176,7 +185,11 @@ extension Resolver {
         guard let zone = servedZone(of: name), !zone.isPresigned else { return false }
         if isLocalAlias(name) || (zone.authority.scheme != nil && name != zone.authority.apex) { return true }
         if isQueryWildcard(name, in: zone, &lookup) { return true }
-        return VirtualName(name, in: zone) != nil
+        return VirtualName(name, in: zone) != nil || isProbeName(name, in: zone)
+    }
+
+    private func isProbeName(_ name: [UInt8], in zone: ServedZone) -> Bool {
+        zone.authority.isDomain && ProbeName.matches(name, apex: zone.authority.apex)
     }
 
     // MARK: ANY queries, which get as many RRsets as fit in a small response (RFC 8482 section 4.1)

@@ -98,6 +98,7 @@ package final class DNSPart: Service, ServerPart {
     package var livenessSignals: [LivenessSignal] { server.livenessSignals }
     package var statusFields: [StatusField] {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
+            + [(name: "dns_addresses", value: StartupLine.shown(state.withLock { $0.addresses }))]
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }
     package var degradations: [Degradation] {
