@@ -151,6 +151,7 @@ by_guide() {
 # installation says is done.
 beside() {
     local unit=$1 before
+    quietly sh -c 'echo stop-dns-rebind >>/etc/dnsmasq.conf; echo "hosts: files dns" >/etc/nsswitch.conf' || return
     quietly systemctl start "$unit" || return
     before=$(process "$unit")
     install_package "$newer" && grep -A 3 '^regdns serves' "$work/output" >"$work/advice" || return
@@ -162,8 +163,10 @@ beside() {
     else
         quietly sh -ec "$(sed -n 's/^To resolve skydns.local through [^:]*: //p; s/^Then run: //p' "$work/advice")"
     fi || { cat "$work/advice" && return 1; }
-    answers_at "$2"
+    answers_at "$2" && nameserver "${2%:*}" && quietly regdns doctor web.skydns.local
 }
+# shellcheck source=scripts/bare-resolved.sh
+source scripts/bare-resolved.sh
 
 [ "$(id -u)" -eq 0 ] || skip 'a Debian of its own can only be made by root'
 scripts/install-packages.sh debootstrap systemd-container procps iproute2 ||
@@ -177,7 +180,7 @@ if [ -n "$package" ]; then
     check "the binary has the package's version" is "regdns $(dpkg-deb --field "$package" Version)" regdns --version
     finish
 fi
-make_root "$roots/others" "systemd,systemd-sysv,$libraries,dnsmasq,bind9,dbus,systemd-resolved" ||
+make_root "$roots/others" "systemd,systemd-sysv,$libraries,dnsmasq,bind9,dbus,systemd-resolved,libnss-resolve,curl" ||
     skip 'debootstrap cannot make a Debian here'
 for unit in dnsmasq named systemd-resolved; do systemctl --quiet --root="$roots/others" disable "$unit"; done
 
@@ -202,4 +205,8 @@ afresh plain "a registration survives the installation guide's reload and restar
 afresh others 'dnsmasq keeps port 53 and asks regdns' beside dnsmasq 127.0.0.1:53
 afresh others 'BIND keeps port 53 and asks regdns' beside named 127.0.0.1:53
 afresh others 'systemd-resolved asks regdns' beside systemd-resolved 127.0.0.53:53
+for sources in 'files dns' 'files resolve [!UNAVAIL=return] dns'; do
+    afresh others "a machine with a global DNS= and 'hosts: $sources' is set up" prepare_resolved "$sources"
+    check_resolved
+done
 finish

@@ -66,7 +66,7 @@ Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $(du --summarize --apparent-size --block-size=1024 --exclude=DEBIAN "$root" | cut -f 1)
 Depends: ${libraries#*=}
-Suggests: systemd
+Suggests: iproute2, systemd
 Section: net
 Priority: optional
 Description: service registry with a built-in DNS server
