@@ -171,7 +171,8 @@ let features: [Target] = [
     module(
         "Features/ConsulAPI",
         [
-            "APISupport", "Basics", "CommandSupport", "DNSServer", "DNSWire", "FeatureAPI", "Files", "HTTPClient",
+            "APISupport", "Basics", "CommandSupport", "DNSClient", "DNSServer", "DNSWire", "FeatureAPI", "Files",
+            "HTTPClient",
             "HTTPServer", "HealthChecks", "JSON", "Metrics", "RE2", "RegistryClient", "RegistryService",
             "RegistryStore", "ServerRuntime", "Settings", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
             "ServiceLifecycle",

@@ -6,6 +6,10 @@ resolves() { is "$2" sh -c "getent hosts $1 | cut -d ' ' -f 1"; }
 resolves_external() { quietly resolvectl flush-caches && resolves www.example.org 192.0.2.80; }
 works() { resolves web.v1.skydns.local 10.0.0.7 && resolves_external && quietly regdns doctor web.v1.skydns.local; }
 
+is_unmanaged() {
+    quietly timeout 30 sh -c 'until networkctl list regdns | grep -q unmanaged; do sleep 0.1; done' && works
+}
+
 # diagnoses PATTERN: whether `regdns doctor` fails, with a failed step that matches.
 diagnoses() {
     local report
@@ -36,6 +40,12 @@ check_resolved() {
         diagnoses 'systemd-resolved +the global DNS= setting mixes'
     check "the guide's steps work beside the drop-in" after "$(sed -n 's/^sudo //p' <<<"$guide")" works
     check 'they survive a restart of systemd-resolved' after "rm $folder/regdns.conf; $restart" works
+    check "the machine's own name still has its real address first" \
+        is 192.0.2.1 sh -c "getent ahostsv4 \$(hostname) | sed 's/ .*//; q'"
+    check 'the links have no IPv6 address' is 0 grep -c regdns /proc/net/if_inet6
+    check 'systemd-networkd leaves the links alone' after "
+        printf '[Match]\nName=!lo lan*\n[Network]\nDHCP=yes\n' >/etc/systemd/network/99-all.network
+        systemctl start systemd-networkd; systemctl restart regdns-resolved systemd-networkd" is_unmanaged
     check 'external names resolve while regdns is stopped' after 'systemctl stop regdns' resolves_external
     check 'doctor finds the stopped server' diagnoses 'dns-port +regdns is not running'
     check 'service names resolve when it is back' after 'systemctl start regdns' works

@@ -1,3 +1,4 @@
+import DNSClient
 import DNSWire
 package import Memberlist
 import NIOCore
@@ -9,8 +10,7 @@ package enum Exposure {
     /// Returns the addresses of this machine's interfaces, IPv4 first. Throws if they cannot be listed, because the
     /// node's exposure is then unknown.
     static func interfaces() throws -> [GossipAddress] {
-        let devices = try System.enumerateDevices()
-        let addresses = devices.compactMap { $0.address.flatMap { GossipAddress($0) } }
+        let addresses = try System.interfaceAddresses().compactMap { GossipAddress($0) }
         return addresses.filter { $0.ip.count == 4 } + addresses.filter { $0.ip.count == 16 }
     }
 

@@ -129,7 +129,7 @@ package final class DNSServerService: Service {
 
     /// Sets the addresses of the server's own name, which must not send resolvers to a missing address.
     private func publishServerAddresses() {
-        let interfaces = (try? System.enumerateDevices().compactMap(\.address)) ?? []
+        let interfaces = (try? System.interfaceAddresses()) ?? []
         let listening: [SocketAddress] = configuration.listen.filter { !MissingAddresses.isMissing($0) }
         view.setServerAddresses(listening: listening, interfaces: interfaces)
     }

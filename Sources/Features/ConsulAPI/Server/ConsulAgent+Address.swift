@@ -1,3 +1,4 @@
+import DNSClient
 import NIOCore
 
 extension ConsulAgent {
@@ -12,7 +13,7 @@ extension ConsulAgent {
         let specific = listeners.filter { !["0.0.0.0", "::"].contains($0) }
         var candidates = specific + [gossip].compactMap(\.self)
         if specific.isEmpty || specific.count < listeners.count {
-            let addresses = ((try? System.enumerateDevices()) ?? []).compactMap(\.address)
+            let addresses = (try? System.interfaceAddresses()) ?? []
             candidates += addresses.filter { $0.protocol == .inet }.compactMap(\.ipAddress)
         }
         let reachable = candidates.first { !$0.hasPrefix("127.") && $0 != "::1" }
