@@ -5,8 +5,8 @@ package import DNSWire
 /// They resolve while the registry is empty, and a random one is in no cache. The leading underscore already takes a
 /// query off the server's fast path for missing names, so other queries do not pay for them.
 package enum ProbeName {
-    /// The address of every probe name, from a range for documentation (RFC 5737).
-    package static let address: String = "203.0.113.153"
+    /// The address of every probe name. It is private, so that rebinding protection treats it like a service.
+    package static let address: String = "10.253.53.153"
     private static let prefix: String = "_regdns-probe-"
 
     /// Returns nil if the domain is too long for another label.

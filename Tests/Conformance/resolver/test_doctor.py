@@ -2,11 +2,12 @@
 
 import json
 import socket
+import time
 from pathlib import Path
 
 import dnsraw
-from machine import ROUTER, MachineTest, enter_machine
-from support import addresses, response
+from machine import ROUTER, MachineTest, enter_machine, shell
+from support import addresses, record, response
 from test_hosts import run
 
 WEB = "web.skydns.local"
@@ -50,8 +51,8 @@ class WorkingMachines(DoctorTest):
         self.assertIn("NXDOMAIN", self.doctor(WEB, failed="name")["name"])
 
     def test_every_form_of_a_name(self):
-        self.start("--consul-domain", "consul").register("v6", "[fd00::7]:80")
-        for name in (WEB, "WEB.v1.skydns.local.", "web.service.consul", "v6.skydns.local", "www.example.org"):
+        self.start("--consul-domain", "consul")
+        for name in (WEB, "WEB.v1.skydns.local.", "web.service.consul", "www.example.org"):
             self.assertIn("resolves to", self.doctor(name)["name"])
         for name in ("web", "web.v1"):
             self.assertIn("search domains", self.doctor(name, warning="name")["name"])
@@ -76,6 +77,17 @@ class WorkingMachines(DoctorTest):
         self.assertIn("behind another resolver", self.doctor(WEB)["dns-port"])
         self.doctor("db.skydns.local", failed="name")
 
+    def test_a_slow_link_is_only_a_warning(self):
+        def respond(query):
+            name, record_type = query["qs"][0][:2]
+            # Only the C library's queries, which have no EDNS, are delayed.
+            time.sleep(1.3 if record_type == 1 and not query["edns"] else 0)
+            return response(query, *([record(name, "A", "10.253.53.153")] if record_type == 1 else []))
+
+        self.router.respond = respond
+        self.resolv_conf(ROUTER)
+        self.assertIn("slowly", self.doctor(warning="getaddrinfo")["getaddrinfo"])
+
     def test_rotation_over_two_nodes(self):
         self.start(dns=f"127.0.0.1:53,{REMOTE}:53")
         self.resolv_conf("127.0.0.1", REMOTE, "options rotate")
@@ -90,7 +102,12 @@ class WorkingMachines(DoctorTest):
 class BrokenMachines(DoctorTest):
     def test_nsswitch(self):
         self.start()
-        for sources, fix in (("files", "add 'dns'"), ("files [NOTFOUND=return] dns", "remove '[NOTFOUND=return]'")):
+        for sources, fix in (
+            ("files", "add 'dns'"),
+            ("", "add 'dns'"),
+            ("files\u00a0dns", "add 'dns'"),
+            ("files [NOTFOUND=return] dns", "remove '[NOTFOUND=return]'"),
+        ):
             self.write("/etc/nsswitch.conf", f"hosts: {sources}")
             self.assertIn(fix, self.doctor(failed="nsswitch.conf getaddrinfo")["nsswitch.conf"])
 
@@ -103,6 +120,7 @@ class BrokenMachines(DoctorTest):
             (("127.0.0.1:5354", ROUTER), "line 1 is ignored: '127.0.0.1:5354' has a port"),
             ((" nameserver 127.0.0.1", ROUTER), "not at the start of the line"),
             (("127.0.0.1\r", ROUTER), "Windows line ending"),
+            (("search lan\rnameserver 127.0.0.1", ROUTER), "carriage return"),
             ((ROUTER, "10.77.0.8", "10.77.0.9", "127.0.0.1"), "line 4 is ignored"),
         ):
             self.resolv_conf(*lines)
@@ -154,6 +172,44 @@ class BrokenMachines(DoctorTest):
         self.write("/etc/hosts", "127.0.0.1 localhost", f"10.9.9.9 old {WEB}")
         self.assertIn("line 2 of /etc/hosts", self.doctor(WEB, failed="name")["name"])
 
+    def test_rebinding_protection(self):
+        self.router.respond = response
+        self.resolv_conf(ROUTER)
+        self.assertIn("rebinding", self.doctor(failed="resolv.conf getaddrinfo")["resolv.conf"])
+
+    def test_servers_with_different_data(self):
+        self.start()
+        self.server("--dns", f"{REMOTE}:53", "--forward", ROUTER)
+        self.resolv_conf(REMOTE, "127.0.0.1")
+        self.assertIn(f"but not at {REMOTE}", self.doctor(WEB, failed="name")["name"])
+
+    def test_an_ipv6_service_needs_an_ipv6_machine(self):
+        self.start().register("v6", "[fd00::7]:80")
+        self.assertIn("without IPv6", self.doctor("v6.skydns.local", failed="name")["name"])
+        shell("ip address add fd00::1 dev lo")
+        self.addCleanup(shell, "ip address delete fd00::1/128 dev lo")
+        self.doctor("v6.skydns.local")
+
+    def test_a_server_without_probe_names_is_tested_with_its_instances(self):
+        registered = []
+
+        def respond(query):
+            name, record_type = query["qs"][0][:2]
+            if "version.bind" in name:
+                return response(query, record(name, "TXT", b"\x0cregdns 0.3.0"))
+            exists = name.startswith(("any.", "web."))
+            answers = [record(name, "A", address) for address in registered if exists and record_type == 1]
+            packet = bytearray(response(query, *answers, rcode=0 if exists else 3))
+            packet[2] |= 4  # Authoritative
+            return packet
+
+        self.router.respond = respond
+        self.resolv_conf(ROUTER)
+        self.assertIn("register a service", self.doctor(failed="getaddrinfo", warning="dns-port")["getaddrinfo"])
+        registered.append("10.0.0.7")
+        for arguments in ([], [WEB]):
+            self.assertIn("not over TCP", self.doctor(*arguments, warning="dns-port")["dns-port"])
+
     def test_invalid_arguments(self):
         for arguments in ([f"{WEB}:80"], ["10.0.0.7"], ["a..b"], [""], ["--dns", "ns1"]):
             result = run("doctor", *arguments)
@@ -165,7 +221,7 @@ class ServerNames(DoctorTest):
     def test_probe_names_exist_only_directly_below_a_domain(self):
         server = self.start()
         answer = server.query("_REGDNS-probe-1.skydns.local")
-        self.assertEqual((addresses(answer), answer["an"][0][3]), (["203.0.113.153"], 0))
+        self.assertEqual((addresses(answer), answer["an"][0][3]), (["10.253.53.153"], 0))
         answer = server.query("_regdns-probe-1.skydns.local", "AAAA")
         self.assertEqual((answer["rcode_name"], answer["an"], len(answer["ns"])), ("NOERROR", [], 1))
         for name in (f"_regdns-probe-1.{WEB}", "a._regdns-probe-1.skydns.local", "_regdns-probe-1.example.com"):

@@ -8,7 +8,8 @@ struct AddressResponse: Sendable {
     var rcode: RCODE?
     var addresses: Set<String> = []
     var isAuthoritative: Bool = false
-    var offersRecursion: Bool = false
+    /// The reason for an error (RFC 8914).
+    var extendedError: ExtendedErrorCode?
     /// Whether the name may have other addresses than these.
     var isSample: Bool = false
     /// Completes a sentence that starts with the server's address.
@@ -44,7 +45,9 @@ struct AddressResponse: Sendable {
         response.rcode = first.rcode
         response.addresses = Set(sets.joined())
         response.isAuthoritative = first.flags.contains(.authoritative)
-        response.offersRecursion = first.flags.contains(.recursionAvailable)
+        response.extendedError = first.edns?.options.first { $0.code == .extendedError }.map {
+            ExtendedErrorCode(rawValue: $0.data.prefix(2).reduce(0) { $0 << 8 | UInt16($1) })
+        }
         let familyCount: Int = Set(response.addresses.map { $0.contains(":") }).count
         response.isSample =
             Set(sets).subtracting([[]]).count > familyCount || messages.contains { $0.flags.contains(.truncated) }
@@ -59,7 +62,7 @@ struct AddressResponse: Sendable {
         guard !addresses.isEmpty else { return "no address" }
         let shown: ArraySlice<String> = addresses.sorted().prefix(3)
         return shown.joined(separator: ", ")
-            + (addresses.count > shown.count ? " and \(addresses.count - shown.count) more" : "")
+            + (addresses.count > shown.count ? " and more" : "")
     }
 }
 

@@ -2,7 +2,7 @@ import DNSClient
 import DNSWire
 import NIOCore
 
-/// The steps between a program and the DNS port.
+/// The steps for the C library's files.
 extension Diagnosis {
     var nsswitch: Finding {
         let line: String = "hosts: " + machine.sources.map(\.description).joined(separator: " ")
@@ -32,9 +32,9 @@ extension Diagnosis {
 
     var resolvConf: Finding {
         var finding: Finding = nameserverOrder
-        if finding.status == .ok, !machine.isFilePublic {
+        if finding.status == .ok || machine.file.nameservers.isEmpty, !machine.isFilePublic {
             finding = Finding(
-                .resolvConf, machine.nameservers.map(\.shortText) == ["127.0.0.1"] ? .warning : .failed,
+                .resolvConf, lookupsWork && machine.nameservers.map(\.shortText) == ["127.0.0.1"] ? .warning : .failed,
                 "ordinary users cannot read the file", remedy: "run 'sudo chmod a+r /etc/resolv.conf'")
         }
         finding.detail = ([finding.detail] + machine.fileProblems.prefix(3)).joined(separator: "; ")
@@ -46,7 +46,7 @@ extension Diagnosis {
     }
 
     /// The first server that is meant to lead to regdns. Whether systemd-resolved does is the next step.
-    private var entryServer: SocketAddress? {
+    var entryServer: SocketAddress? {
         machine.nameservers.first { leadsToRegdns($0) || ResolvConf.isResolvedStub($0) && denies($0) }
             ?? machine.nameservers.first(where: ResolvConf.isResolvedStub)
     }
@@ -85,14 +85,25 @@ extension Diagnosis {
     }
 
     private var nameserverRemedy: String {
+        if machine.bypassesResolved {
+            return "the file bypasses systemd-resolved, so run "
+                + "'sudo ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf'"
+        }
+        let filter: String? = filteringServer.map {
+            "if \($0.shortText) forwards \(domain) to regdns, exempt that domain from its DNS rebinding protection"
+        }
+        return [filter, nameserverChange].compactMap { $0 }.joined(separator: "; otherwise ")
+    }
+
+    private var nameserverChange: String {
         guard let server = evidence.server else {
-            return "once regdns responds, make its address the first nameserver in /etc/resolv.conf"
+            return machine.fileProblems.isEmpty
+                ? "check that the first nameserver in /etc/resolv.conf is regdns, and see dns-port below"
+                : "correct /etc/resolv.conf, whose first line should be 'nameserver' and the IP address of regdns"
         }
         if let local = machine.nameservers.first, local.isLoopback, response(of: local).rcode != nil {
-            return
-                "another resolver has port 53 of \(local.shortText); make it forward \(domain) "
-                + "to \(server.hostPortText), without "
-                + "DNSSEC validation or rebinding protection (see the examples in /usr/share/regdns)"
+            return "make the other resolver on \(local.hostPortText) forward \(domain) to \(server.hostPortText), "
+                + "without DNSSEC validation (see the examples in /usr/share/regdns)"
         }
         var standard: SocketAddress = evidence.candidates.first { $0.port == 53 && evidence.isRegdns($0) } ?? server
         standard.port = 53
@@ -100,69 +111,5 @@ extension Diagnosis {
         if evidence.isRegdns(standard) { return edit }
         return "programs query only port 53, so add \(standard.hostPortText) to the server's --dns"
             + (machine.file.nameservers.first == standard ? "" : ", and \(edit)")
-    }
-
-    // MARK: systemd-resolved
-
-    var resolved: Finding {
-        let stub: SocketAddress? = entryServer.flatMap { ResolvConf.isResolvedStub($0) ? $0 : nil }
-        guard stub != nil || machine.usesResolvedModule else { return Finding(.resolved, .skipped, "not used") }
-        let name: OwnerName = evidence.test.name
-        let scopes: [ResolvedScope] = ResolvedScope.select(machine.scopes, for: name)
-        let withRegdns: [ResolvedScope] = scopes.filter { $0.servers.contains(where: leadsToRegdns) }
-        let reliable: ResolvedScope? = withRegdns.first { !$0.servers.contains(where: denies) }
-        if let stub, !machine.usesResolvedModule, case .silent(let why) = evidence.identities[stub] {
-            return Finding(
-                .resolved, .failed, "\(stub.shortText) \(why)",
-                remedy: "run 'sudo systemctl restart systemd-resolved', and check its DNSStubListener= setting")
-        }
-        // This can work for days, until regdns restarts and systemd-resolved stays with the other server.
-        if reliable == nil, let mixed = withRegdns.first {
-            return Finding(
-                .resolved, .failed,
-                "\(mixed.title) mixes regdns with other servers, of which only one is used at a time, and "
-                    + describe(mixed.servers.filter(denies)),
-                remedy: routeRemedy)
-        }
-        if stub.map(leadsToRegdns) == true || lookupsWork {
-            return Finding(
-                .resolved, .ok, "sends \(domain) to regdns" + (reliable.map { " through \($0.title)" } ?? ""))
-        }
-        guard let scope = reliable ?? scopes.first, scope.matchLength(name) ?? 0 > 0 else {
-            return Finding(.resolved, .failed, "has no route that sends \(domain) to regdns", remedy: routeRemedy)
-        }
-        guard reliable != nil else {
-            return Finding(
-                .resolved, .failed, "sends \(domain) to \(scope.title), where \(describe(scope.servers))",
-                remedy: evidence.server == nil ? "see dns-port below" : routeRemedy)
-        }
-        guard dnsPort.status != .failed, canProve else {
-            return Finding(.resolved, .ok, "sends \(domain) to \(scope.title)")
-        }
-        return Finding(
-            .resolved, .failed, "\(scope.title) has regdns, but lookups in \(domain) fail",
-            remedy: "turn off DNSSEC= and DNSOverTLS= for it, and run 'sudo systemctl restart systemd-resolved'")
-    }
-
-    private var routeRemedy: String {
-        let local: SocketAddress? = evidence.candidates.filter { $0.ipAddress == "127.0.0.1" && evidence.isRegdns($0) }
-            .min { $0.port == 5354 && $1.port != 5354 }
-        if let server = evidence.server, local == nil {
-            return "put the lines '[Resolve]', 'DNS=', 'DNS=\(server.shortText)' and 'Domains=~\(domain)' in "
-                + "/etc/systemd/resolved.conf.d/zz-regdns.conf, and restart systemd-resolved"
-        }
-        let link: ResolvedScope? = machine.scopes.first { $0.link == "regdns" }
-        var settings: [String] = []
-        if let local, (link?.servers.first?.port ?? 5354) != local.port {
-            settings.append("RESOLVED_DNS=\(local.hostPortText)")
-        }
-        let routed: [String] = link?.domains.map(\.textWithoutFinalDot) ?? ["skydns.local"]
-        if !routed.contains(domain) {
-            let domains: [String] = (link == nil ? [] : routed) + [domain]
-            settings.append("RESOLVED_DOMAINS=\"\(domains.map { "~\($0)" }.joined(separator: " "))\"")
-        }
-        let command: String = "run 'sudo systemctl \(link == nil ? "enable --now" : "restart") regdns-resolved'"
-        return settings.isEmpty
-            ? command : "set \(settings.joined(separator: " and ")) in /etc/regdns/environment, and \(command)"
     }
 }

@@ -16,11 +16,16 @@ extension Diagnosis {
         let (server, response) = ("\(version) at \(address.hostPortText)", response(of: address))
         guard response.isAuthoritative && response.isFinal || evidence.test.expected.agrees(with: response.addresses)
         else {
+            let otherDomain: String = "if the server has another --domain, pass a service's full name"
+            let cause: String? =
+                switch response.rcode {
+                case .refused?: "add this machine to the server's --namespace-clients"
+                case .servFail?, nil: "check with 'regdns ready' that the server is ready"
+                default: nil
+                }
             return Finding(
                 .dnsPort, .failed, "\(server) \(response.summary) for names in \(domain)",
-                remedy:
-                    "check that the server is ready and that its --namespace-clients allows this machine; if it has "
-                    + "another --domain, pass a service's full name")
+                remedy: cause.map { "\($0); \(otherDomain)" } ?? otherDomain)
         }
         guard evidence.servesTCP else {
             return Finding(
@@ -32,7 +37,11 @@ extension Diagnosis {
 
     private var missingServer: Finding {
         if !evidence.isAddressSelected, lookupsWork || machine.servers.contains(where: leadsToRegdns) {
-            return Finding(.dnsPort, .skipped, "regdns is behind another resolver; pass --dns to test it directly")
+            return Finding(.dnsPort, .skipped, "regdns is behind another resolver, or slow; pass --dns to test it")
+        }
+        let isFileUnusable: Bool = machine.file.nameservers.isEmpty && !machine.fileProblems.isEmpty
+        if !evidence.isAddressSelected, health == nil, isFileUnusable || filteringServer != nil {
+            return Finding(.dnsPort, .skipped, "regdns is not running on this machine; pass its address with --dns")
         }
         let attempts: [String] = evidence.candidates.map {
             if case .silent(let why) = evidence.identities[$0] {
@@ -45,7 +54,7 @@ extension Diagnosis {
             return Finding(
                 .dnsPort, .failed, "regdns is not running or not reachable: " + attempts.joined(separator: ", "),
                 remedy:
-                    "start it, for example with 'sudo systemctl start regdns'; if it is on another machine, check its "
+                    "run 'sudo systemctl restart regdns'; if it is on another machine, check its "
                     + "listen addresses and the firewall"
                     + (evidence.isAddressSelected ? "" : ", and pass its address with --dns"))
         }
@@ -63,7 +72,7 @@ extension Diagnosis {
         guard let health else {
             guard evidence.isServerSelected, case .failure(let error) = evidence.health else {
                 return Finding(
-                    .server, .skipped, "the HTTP port was not found; pass --server to check the server's health")
+                    .server, .skipped, "no HTTP API responded; pass its URL with --server")
             }
             return Finding(.server, .warning, error.summary, remedy: error.remedy)
         }
@@ -81,7 +90,7 @@ extension Diagnosis {
 
     var upstreams: Finding {
         guard let server = evidence.server, let response = evidence.externalResponses[server] else {
-            return Finding(.upstreams, .skipped, "needs the DNS port")
+            return Finding(.upstreams, .skipped, "cannot be tested without the address of regdns")
         }
         let problems: String = (health?.degradations ?? []).filter { $0.hasPrefix(Self.forwardingPrefix) }
             .map { "; " + $0.dropFirst(Self.forwardingPrefix.count) }.joined()
@@ -93,7 +102,7 @@ extension Diagnosis {
                 ? Finding(.upstreams, .ok, detail) : Finding(.upstreams, .warning, detail, remedy: repair)
         }
         let hasAlternative: Bool = machine.nameservers.contains { evidence.externalResponses[$0]?.isFinal == true }
-        if response.rcode == .refused, !response.offersRecursion {
+        if response.rcode == .refused, response.extendedError == .notAuthoritative {
             guard !hasAlternative else {
                 return Finding(.upstreams, .skipped, "forwarding is off, and other servers resolve external names")
             }
@@ -102,12 +111,15 @@ extension Diagnosis {
                 remedy: "if this machine needs them, set the server's --forward")
         }
         let defaultServers: [SocketAddress] =
-            machine.nameservers + machine.scopes.filter { $0.domains.contains(.root) }.flatMap(\.servers)
+            machine.nameservers
+            + machine.scopes.filter {
+                $0.domains.contains(.root) || $0.link == nil && !$0.servers.contains(where: \.isLoopback)
+            }.flatMap(\.servers)
         return Finding(
             .upstreams, !hasAlternative && defaultServers.contains(where: evidence.isRegdns) ? .failed : .warning,
-            (response.rcode == nil ? "no upstream responded in time" : "regdns \(response.summary)")
-                + " for an external name" + problems,
-            remedy: response.rcode == .refused ? "add this machine's network to the server's --allow-recursion" : repair
+            "external names " + (response.rcode.map { "get \($0.name)" } ?? "time out") + problems,
+            remedy: response.extendedError == .prohibited
+                ? "add this machine's network to the server's --allow-recursion" : repair
         )
     }
 }

@@ -1,3 +1,4 @@
+import DNSClient
 import DNSWire
 import NIOCore
 
@@ -8,7 +9,8 @@ struct Diagnosis {
     var findings: [Finding] {
         let path: [Finding] = [nsswitch, resolvConf, resolved, dnsPort, server]
         let cause: Finding? = path.first { $0.status == .failed }
-        return path + [upstreams, getaddrinfo(isExplained: cause != nil)] + (evidence.subject.map { [name($0)] } ?? [])
+        return path + [upstreams, getaddrinfo(isExplained: cause != nil)]
+            + (evidence.subject.map { [hostsOverride($0) ?? nameFailure($0) ?? nameResult($0)] } ?? [])
     }
 
     var machine: MachineResolver { evidence.machine }
@@ -30,6 +32,14 @@ struct Diagnosis {
     /// Whether a server ends a lookup with a wrong result.
     func denies(_ address: SocketAddress) -> Bool { !leadsToRegdns(address) && response(of: address).isFinal }
 
+    /// A resolver that seems to forward the probe name and remove its private address.
+    var filteringServer: SocketAddress? {
+        guard evidence.test.isProbe else { return nil }
+        return machine.servers.first {
+            !ResolvConf.isResolvedStub($0) && response(of: $0).rcode == .noError && response(of: $0).addresses.isEmpty
+        }
+    }
+
     func describe(_ addresses: [SocketAddress]) -> String {
         addresses.map { "\($0.shortText) \(response(of: $0).summary)" }.joined(separator: ", and ")
     }
@@ -43,52 +53,26 @@ struct Diagnosis {
         }
         let lookups: SystemLookups = evidence.testLookups
         var detail: String = "\(successCount) of \(lookups.count) lookups in \(domain) reached regdns"
-        if lookupsWork { return Finding(.getaddrinfo, .ok, detail) }
-        if lookups.didTimeOut { detail += "; the last one took too long" }
+        if lookupsWork, !lookups.isSlow { return Finding(.getaddrinfo, .ok, detail) }
+        if lookups.isSlow { detail += lookups.didTimeOut ? "; the last one took too long" : ", but slowly" }
+        let other: String =
+            "look for a resolver that forwards \(domain) to other servers too, or a search domain with a wildcard"
         return Finding(
-            .getaddrinfo, .failed, detail,
+            .getaddrinfo, lookupsWork ? .warning : .failed, detail,
             remedy: isExplained
-                ? "see the failed steps above"
-                : "look for packet loss, a resolver that forwards \(domain) to other servers too, a search "
-                    + "domain with a wildcard record, or an nscd that needs a restart")
+                ? "see the failed steps above" : lookups.isSlow ? delayRemedy(for: evidence.test.expected) : other)
     }
 
-    private func name(_ subject: Evidence.Subject) -> Finding {
-        let name: String = subject.name.textWithoutFinalDot
-        let (lookups, direct) = (subject.lookups, subject.direct)
-        let result: String = "\(name) resolves to \(AddressResponse.text(of: lookups.addresses))"
-        let differs: Bool = direct?.agrees(with: lookups.addresses) == false
-        let comparison: String = direct.map { "; regdns \($0.summary)" } ?? ""
-        if let line = subject.hostsFileLine, lookups.failureCount == 0 {
-            let detail: String = "\(result), and is on line \(line) of /etc/hosts"
-            guard subject.name.isSubdomain(of: evidence.domain) || differs && direct?.isAuthoritative == true else {
-                return Finding(.name, .ok, detail)
-            }
-            return Finding(
-                .name, differs ? .failed : .warning, detail + comparison, remedy: "remove the name from /etc/hosts")
+    func delayRemedy(for response: AddressResponse?) -> String {
+        if response?.addresses.count ?? 0 > 100 {
+            return "getaddrinfo is slow with this many addresses; pass the name of a smaller service, or limit "
+                + "them with 'regdns policy SERVICE --max-answers N'"
         }
-        // The machine may resolve external names, and the target of an alias, without regdns.
-        let isMissing: Bool = direct?.isAuthoritative == true && direct?.rcode == .nxDomain
-        if isMissing || lookups.failureCount > 0 && (direct?.addresses.isEmpty ?? lookupsWork) {
-            let detail: String = direct.map { "regdns \($0.summary) for \(name)" } ?? "\(name) does not resolve"
-            let explanation: String = subject.explanation.prefix(3).joined(separator: " ")
-            return Finding(
-                .name, .failed, explanation.isEmpty ? detail : "\(detail): \(explanation)",
-                remedy: "check the name with 'regdns list', and the details with 'regdns lookup \(name) --explain'")
+        if !machine.file.searchDomains.isEmpty, let server = evidence.server,
+            evidence.externalResponses[server]?.rcode == nil
+        {
+            return "fix the upstreams, or lower 'options ndots' so that the search domains are not tried first"
         }
-        let flush: String = "flush the caches on the way, for example with 'resolvectl flush-caches'"
-        guard lookups.failureCount == 0 else {
-            return Finding(
-                .name, .failed, "\(lookups.failureCount) of \(lookups.count) lookups of \(name) failed\(comparison)",
-                remedy: lookupsWork
-                    ? "\(flush), and exempt the name from DNS rebinding protection" : "see the failed steps above")
-        }
-        if differs, direct?.isAuthoritative == true, direct?.addresses.isEmpty == false {
-            return Finding(.name, .warning, result + comparison, remedy: flush)
-        }
-        guard let short = subject.unresolvedShortName else { return Finding(.name, .ok, result) }
-        return Finding(
-            .name, .warning, "\(result), but '\(short.textWithoutFinalDot)' alone does not",
-            remedy: "use the full name in programs, or add \(domain) to the machine's search domains")
+        return "look for a nameserver that is down, packet loss or an overloaded server"
     }
 }

@@ -37,7 +37,8 @@ struct DoctorCommand: AsyncParsableCommand {
     func run() async throws {
         let variable: String = ProcessEnvironment.environment[ClientVariables.server] ?? ""
         let collector = EvidenceCollector(
-            name: try hostName(), dnsAddress: try dnsAddress(), api: try client.api(),
+            name: try hostName(), isAbsolute: name?.hasSuffix(".") == true, dnsAddress: try dnsAddress(),
+            api: try client.api(),
             isServerSelected: !client.servers.isEmpty || !variable.isEmpty)
         let diagnosis = Diagnosis(evidence: await collector.collect())
         let findings: [Finding] = diagnosis.findings
@@ -55,6 +56,11 @@ struct DoctorCommand: AsyncParsableCommand {
     }
 
     private func hostName() throws(UserError) -> OwnerName? {
+        guard client.namespace ?? "default" == "default" || name?.contains(".") == true else {
+            throw UserError(
+                what: "--namespace", why: "does not select the domain to test",
+                remedy: "pass the full name of a service in that namespace")
+        }
         guard let name else { return nil }
         guard let parsed = try? DomainName(name).folded, !parsed.isRoot, ReverseLookupName.of(name) == nil,
             !name.contains(where: { !$0.isASCII || $0.isWhitespace || ":/".contains($0) })

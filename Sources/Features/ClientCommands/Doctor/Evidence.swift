@@ -27,6 +27,8 @@ struct Evidence: Sendable {
         let name: OwnerName
         /// Nil if regdns is not directly reachable.
         var direct: AddressResponse?
+        /// The responses of the regdns nodes that the machine uses.
+        var atNodes: [SocketAddress: AddressResponse] = [:]
         var lookups = SystemLookups()
         /// The name on the command line, if only `name` resolves.
         var unresolvedShortName: OwnerName?
@@ -52,6 +54,7 @@ struct Evidence: Sendable {
     var testLookups = SystemLookups()
     /// The responses for an external name that is in no cache.
     var externalResponses: [SocketAddress: AddressResponse] = [:]
+    var isServerLocal: Bool = false
     var servesTCP: Bool = false
     var subject: Subject?
 

@@ -20,6 +20,8 @@ struct EvidenceCollector: Sendable {
     private static let defaultDomain: OwnerName = (try? OwnerName("skydns.local")) ?? .root
 
     let name: OwnerName?
+    /// Whether the name has a final dot, which turns off the search domains.
+    let isAbsolute: Bool
     let dnsAddress: SocketAddress?
     let api: APIClient
     let isServerSelected: Bool
@@ -35,9 +37,9 @@ struct EvidenceCollector: Sendable {
             (known.test.isProbe ? Self.probe(in: known.domain) : known.test.name).textWithoutFinalDot
         }
         let external: OwnerName = Self.probe(in: (try? OwnerName("example.com")) ?? .root)
-        async let responses = Self.query(known.test.name, at: firstHops + routed, timeout: Self.shortRound)
+        async let responses = Self.query(known.test.name, at: firstHops + routed, timeout: Self.longRound)
         async let externals = Self.query(external, at: known.server == nil ? [] : firstHops, timeout: Self.longRound)
-        async let lookups = SystemLookups.run(names, limit: Self.longRound)
+        async let lookups = Self.lookUp(names, on: known.machine)
         async let subject = examineSubject(known)
         if let server = known.server {
             let question = Question(name: DomainName(known.domain), type: .soa)
@@ -77,6 +79,7 @@ struct EvidenceCollector: Sendable {
         evidence.candidates = dnsAddress.map { [$0] } ?? all
         evidence.identities = await (evidence.candidates + all + evidence.machine.nameservers).concurrently(
             Self.identify)
+        evidence.isServerLocal = evidence.server?.isOnThisMachine == true
         if !isServerSelected, (dnsAddress ?? evidence.server)?.isOnThisMachine == false { evidence.health = nil }
         return evidence
     }
@@ -143,7 +146,7 @@ struct EvidenceCollector: Sendable {
     {
         guard let name else { return nil }
         let unchanged = Evidence.Subject(name: name, direct: asGiven)
-        guard !name.isSubdomain(of: domain), let qualified = try? OwnerName("\(name)\(domain)") else {
+        guard !isAbsolute, !name.isSubdomain(of: domain), let qualified = try? OwnerName("\(name)\(domain)") else {
             return unchanged
         }
         let response: AddressResponse? = await Self.query(qualified, at: server)
@@ -157,10 +160,12 @@ struct EvidenceCollector: Sendable {
     private func examineSubject(_ evidence: Evidence) async -> Evidence.Subject? {
         guard let name, var subject = evidence.subject else { return nil }
         let fullName: OwnerName = subject.name
+        let text: String = isAbsolute ? fullName.description : fullName.textWithoutFinalDot
         let needsExplanation: Bool = subject.direct?.addresses.isEmpty != false && (try? evidence.health?.get()) != nil
-        async let lookups = SystemLookups.run(
-            Array(repeating: fullName.textWithoutFinalDot, count: Self.lookupCount), limit: Self.longRound)
-        async let short = SystemLookups.run(name == fullName ? [] : [name.textWithoutFinalDot], limit: Self.longRound)
+        async let lookups = Self.lookUp(Array(repeating: text, count: Self.lookupCount), on: evidence.machine)
+        async let atNodes = Self.query(
+            fullName, at: evidence.machine.servers.filter(evidence.isRegdns), timeout: Self.longRound)
+        async let short = Self.lookUp(name == fullName ? [] : [name.textWithoutFinalDot], on: evidence.machine)
         // This is the only request that may need a token.
         async let explained: JSONValue? = withTimeLimit(Self.longRound) {
             needsExplanation ? try await api.lookup(Question(name: DomainName(fullName), type: .a)) : nil
@@ -169,11 +174,17 @@ struct EvidenceCollector: Sendable {
             subject.direct = await AddressResponse.query(fullName, at: server, timeout: Self.longRound)
         }
         subject.hostsFileLine = MachineResolver.hostsFileLine(of: fullName)
-        subject.lookups = await lookups
+        (subject.lookups, subject.atNodes) = await (lookups, atNodes)
         subject.unresolvedShortName = await short.failureCount > 0 ? name : nil
         subject.explanation = await (explained?.member("why")?.arrayValue ?? [])
             .filter { $0.member("what")?.stringValue != "domain" }.compactMap { $0.member("text")?.stringValue }
         return subject
+    }
+
+    private static func lookUp(_ names: [String], on machine: MachineResolver) async -> SystemLookups {
+        // glibc 2.36 crashes if the hosts line is empty.
+        machine.sources.isEmpty
+            ? SystemLookups(results: names.map { _ in [] }) : await SystemLookups.run(names, limit: longRound)
     }
 
     private static func probe(in domain: OwnerName) -> OwnerName { ProbeName.random(in: domain) ?? domain }

@@ -23,6 +23,12 @@ struct MachineResolver: Sendable {
     private(set) var fileProblems: [String] = []
     /// Whether ordinary users may read resolv.conf.
     let isFilePublic: Bool
+    /// Whether resolv.conf is systemd-resolved's list of its own upstreams, which it overwrites.
+    let bypassesResolved: Bool
+    let isLinkUnitEnabled: Bool =
+        FileStatus("/etc/systemd/system/multi-user.target.wants/regdns-resolved.service") != nil
+    let hasNameCache: Bool = FileStatus("/run/nscd/socket") != nil
+    let hasIPv6: Bool = ((try? System.interfaceAddresses()) ?? []).contains { $0.protocol == .inet6 && !$0.isLoopback }
     /// Empty if lookups cannot reach systemd-resolved.
     private(set) var scopes: [ResolvedScope] = []
 
@@ -56,6 +62,7 @@ struct MachineResolver: Sendable {
         nameservers = (file.nameservers.isEmpty ? ResolvConf.parse("nameserver 127.0.0.1") : file).nameservers
         let target: String = URL(filePath: ResolvConf.systemPath).resolvingSymlinksInPath().path
         let mode = (try? FileManager.default.attributesOfItem(atPath: target))?[.posixPermissions] as? UInt
+        bypassesResolved = target == "/run/systemd/resolve/resolv.conf"
         isFilePublic = mode.map { $0 & 0o004 != 0 } ?? true
         guard usesResolvedModule || nameservers.contains(where: ResolvConf.isResolvedStub) else { return }
         scopes = await withTimeLimit(timeout) { try await Self.liveScopes() } ?? [Self.configuredScope()]
@@ -77,6 +84,7 @@ struct MachineResolver: Sendable {
         let words: [Substring] = line.split { $0 == " " || $0 == "\t" || $0 == "\u{feff}" }
         guard words.count > 1, ["nameserver", "options", "search", "domain"].contains(words[0]) else { return nil }
         guard line.hasPrefix(words[0]) else { return "'\(words[0])' is not at the start of the line" }
+        if line.dropLast().contains("\r") { return "it contains a carriage return" }
         guard words[0] == "nameserver" else { return nil }
         if words[1].hasSuffix("\r") { return "it has a Windows line ending" }
         let hasPort: Bool = words[1].hasPrefix("[") || words[1].count { $0 == ":" || $0 == "#" } == 1
