@@ -65,7 +65,7 @@ struct Diagnosis {
 
     func delayRemedy(for response: AddressResponse?) -> String {
         if response?.addresses.count ?? 0 > 100 {
-            return "getaddrinfo is slow with this many addresses; pass the name of a smaller service, or limit "
+            return "lookups are slow with this many addresses; pass the name of a smaller service, or limit "
                 + "them with 'regdns policy SERVICE --max-answers N'"
         }
         if !machine.file.searchDomains.isEmpty, let server = evidence.server,
