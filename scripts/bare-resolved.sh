@@ -62,6 +62,9 @@ check_resolved() {
         rm /etc/regdns/environment $folder/*; cp /usr/share/regdns/resolved.conf $folder
         sed -i /^DNS=/d /etc/systemd/resolved.conf; $restart; resolvectl dns lan0 192.0.2.1
         systemctl restart regdns" works
+    check 'NetworkManager leaves the links alone' \
+        after 'systemctl start NetworkManager; systemctl restart regdns-resolved' \
+        is 2 sh -c "nmcli --terse device | grep -c '^regdns.*:unmanaged'"
     check 'removing the package removes the link and the unit' \
         after 'systemctl enable --now regdns-resolved; apt-get remove --yes regdns' \
         is '' find /sys/class/net /etc/systemd/system -name 'regdns*'

@@ -180,9 +180,10 @@ if [ -n "$package" ]; then
     check "the binary has the package's version" is "regdns $(dpkg-deb --field "$package" Version)" regdns --version
     finish
 fi
-make_root "$roots/others" "systemd,systemd-sysv,$libraries,dnsmasq,bind9,dbus,systemd-resolved,libnss-resolve,curl" ||
+make_root "$roots/others" \
+    "systemd,systemd-sysv,$libraries,dnsmasq,bind9,dbus,systemd-resolved,libnss-resolve,curl,libpam-systemd,network-manager" ||
     skip 'debootstrap cannot make a Debian here'
-for unit in dnsmasq named systemd-resolved; do systemctl --quiet --root="$roots/others" disable "$unit"; done
+for unit in dnsmasq named systemd-resolved NetworkManager; do systemctl --quiet --root="$roots/others" disable "$unit"; done
 
 mkdir "$work/packages"
 export EFFORT=0 PACKAGES=$work/packages
