@@ -1,10 +1,10 @@
-import DNSClient
 import DNSWire
 import NIOCore
 import RegdnsTestKit
 import Synchronization
 import Testing
 
+@testable import DNSClient
 @testable import DNSForwarder
 @testable import DNSServer
 

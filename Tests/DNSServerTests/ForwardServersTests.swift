@@ -1,9 +1,9 @@
-import DNSClient
 import DNSWire
 import NIOCore
 import RegdnsTestKit
 import Testing
 
+@testable import DNSClient
 @testable import DNSForwarder
 @testable import DNSServer
 
