@@ -39,13 +39,15 @@ class SystemUpstreams(MachineTest):
         wait_for(lambda: external(server) == ["192.0.2.1"], "the stub is bypassed")
 
     def redirect(self, host):
-        port = self.resolver(host, port=0).address.split(":")[1]
+        upstream = self.resolver(host, port=0)
+        port = upstream.address.split(":")[1]
         shell(
             "/usr/sbin/nft 'add table ip t; add chain ip t out { type nat hook output priority -100; };"
             f"add rule ip t out ip daddr {host} udp dport 53 dnat to {host}:{port}'"
         )
         self.addCleanup(shell, "/usr/sbin/nft delete table ip t")
         self.resolv_conf(host)
+        return upstream
 
     def test_the_resolver_of_docker_is_used_from_the_first_query(self):
         self.redirect("127.0.0.11")
@@ -55,6 +57,13 @@ class SystemUpstreams(MachineTest):
         self.redirect("127.0.0.12")
         server = self.start("0.0.0.0:53")
         wait_for(lambda: external(server) == ["192.0.2.1"], "the upstream is used")
+
+    def test_a_redirected_resolver_that_is_down_at_startup_is_used_when_it_returns(self):
+        upstream = self.redirect("127.0.0.12")
+        respond, probes = upstream.respond, itertools.count()
+        upstream.respond = lambda query: respond(query) if next(probes) >= 5 else None
+        server = self.start("0.0.0.0:53")
+        wait_for(lambda: external(server) == ["192.0.2.1"], "the upstream is used", 60)
 
     def test_loopback_addresses_that_are_not_redirected_are_the_server_itself(self):
         self.resolv_conf("127.0.0.11", "127.0.1.1")

@@ -44,8 +44,10 @@ final class OwnUpstreams: Sendable {
             probes.begin(name)
             let rcode: RCODE? = try? await server.query(Question(name: name, type: .txt), over: .udp).message.rcode
             let cameBack: Bool = probes.end(name) != nil
+            // A resolver that is down says nothing about the address, however long that lasts.
+            guard cameBack || rcode != nil else { continue }
             // This server refuses a probe without noticing it if forwarding is off.
-            let isConclusive: Bool = cameBack || (rcode ?? .refused) != .refused
+            let isConclusive: Bool = cameBack || rcode != .refused
             verdicts.withLock {
                 if isConclusive { $0[address]?.isOwn = cameBack }
                 $0[address]?.remainingProbes = isConclusive ? 0 : verdict.remainingProbes - 1
