@@ -64,18 +64,47 @@ class WorkingMachines(DoctorTest):
         self.resolv_conf(REMOTE)
         self.assertIn("svc.internal", self.doctor()["getaddrinfo"])
 
-    def test_a_client_behind_another_resolver(self):
-        server = self.start(dns=f"{REMOTE}:0", http="127.0.0.1:0")
+    def start_behind_the_router(self, domain):
+        server = self.start("--domain", domain, dns=f"{REMOTE}:0", http="127.0.0.1:0")
 
         def relay(query):
             packet = dnsraw.header(query["id"], 0x0100, 1) + dnsraw.question(*query["qs"][0])
-            is_ours = "skydns" in query["qs"][0][0]
+            is_ours = domain in query["qs"][0][0].lower()
             return dnsraw.udp(dnsraw.hostport(server.dns), packet) if is_ours else response(query, rcode=3)
 
         self.router.respond = relay
         self.resolv_conf(ROUTER)
+
+    def test_a_client_behind_another_resolver(self):
+        self.start_behind_the_router("skydns.local")
         self.assertIn("behind another resolver", self.doctor(WEB)["dns-port"])
         self.doctor("db.skydns.local", failed="name")
+
+    def test_a_local_server_that_the_machine_does_not_use(self):
+        self.server("--dns", "127.0.0.1:53", "--http", "127.0.0.1:8080")
+        self.start_behind_the_router("skydns.local")
+        self.assertIn("--dns", self.doctor(WEB, warning="name")["name"])
+        self.doctor(WEB, "--dns", "127.0.0.1", failed="name")
+        self.doctor("db.skydns.local", failed="name")
+
+    def test_an_unused_local_server_with_another_domain(self):
+        self.server("--dns", "127.0.0.1:53", "--http", "127.0.0.1:8080")
+        self.start_behind_the_router("svc.internal")
+        self.assertIn("behind another resolver", self.doctor("web.svc.internal")["dns-port"])
+        self.doctor("db.svc.internal", failed="name")
+
+    def test_the_clients_of_a_restricted_domain(self):
+        flags = f"--dns {REMOTE}:53 --forward {ROUTER} --domain svc.internal --auth trusted"
+        flags += " --namespace-domain team=team.internal"
+        self.resolv_conf(REMOTE)
+        for clients, domain in (
+            ("default=10.77.0.0/16", "svc.internal"),
+            ("team=192.0.2.0/24", "svc.internal"),
+            ("default=192.0.2.0/24 --namespace-clients team=10.77.0.0/16", "team.internal"),
+        ):
+            server = self.server(*f"{flags} --namespace-clients {clients}".split())
+            self.assertIn(domain, self.doctor()["getaddrinfo"])
+            server.stop()
 
     def test_a_slow_link_is_only_a_warning(self):
         def respond(query):

@@ -87,12 +87,7 @@ struct LookupCommand: AsyncParsableCommand {
                 StandardStreams.printError(error.with(remedy: remedy).description)
             }
         }
-        guard let server = SocketEndpoint.parse(dns ?? Self.localServer, defaultPort: 53), server.port != 0 else {
-            throw UserError(
-                what: "--dns", why: "\(PlainText.quoted(dns ?? "")) is not the address of a DNS server",
-                remedy: "use IP:PORT, such as 127.0.0.1:5354")
-        }
-        return try await DNSLookup(server: server).send(question)
+        return try await DNSLookup(option: dns ?? Self.localServer).send(question)
     }
 
     private func explain(_ question: Question) async throws(UserError) {

@@ -28,6 +28,11 @@ extension Diagnosis {
         }
         // The machine may resolve external names, and the target of an alias, without regdns.
         let isMissing: Bool = direct?.isAuthoritative == true && direct?.rcode == .nxDomain
+        if isMissing, lookups.failureCount == 0, evidence.isServerGuessed {
+            return Finding(
+                .name, .warning, "\(subject.result), but the regdns on this machine does not have it",
+                remedy: "if this machine uses another regdns, pass its address with --dns; otherwise \(cacheRemedy)")
+        }
         if isMissing || lookups.failureCount > 0 && (direct?.addresses.isEmpty ?? lookupsWork) {
             let detail: String = direct.map { "regdns \($0.summary) for \(name)" } ?? "\(name) does not resolve"
             let explain: String = "run 'regdns lookup \(name) --explain'"

@@ -4,7 +4,6 @@ import CommandSupport
 import DNSClient
 import DNSWire
 import JSON
-import NIOCore
 import ServerRuntime
 import Settings
 
@@ -16,8 +15,9 @@ struct DoctorCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             Follows the path that programs take: nsswitch.conf, resolv.conf, systemd-resolved, the DNS port, the \
-            server and its upstreams. Prints a line for each step, also to a pipe, and a fix for each problem. It \
-            changes nothing, needs no token, and takes less than 10 seconds.
+            server and its upstreams. Prints a line of text for each step and a fix for each problem, unless you \
+            pass --output json. It changes nothing, needs no token, and takes less than 10 seconds. A token or \
+            --namespace only lets it explain why NAME has no address.
 
             Exits with status 0 only if getaddrinfo reliably reaches regdns, NAME resolves, and no other step fails.
             """,
@@ -37,7 +37,8 @@ struct DoctorCommand: AsyncParsableCommand {
     func run() async throws {
         let variable: String = ProcessEnvironment.environment[ClientVariables.server] ?? ""
         let collector = EvidenceCollector(
-            name: try hostName(), isAbsolute: name?.hasSuffix(".") == true, dnsAddress: try dnsAddress(),
+            name: try hostName(), isAbsolute: name?.hasSuffix(".") == true,
+            dnsAddress: try dns.map { try DNSLookup(option: $0).address },
             api: try client.api(),
             isServerSelected: !client.servers.isEmpty || !variable.isEmpty)
         let diagnosis = Diagnosis(evidence: await collector.collect())
@@ -70,15 +71,5 @@ struct DoctorCommand: AsyncParsableCommand {
                 remedy: "use an ASCII name such as web.skydns.local, without a scheme or port")
         }
         return parsed
-    }
-
-    private func dnsAddress() throws(UserError) -> SocketAddress? {
-        guard let dns else { return nil }
-        guard let address = SocketEndpoint.parse(dns, defaultPort: 53)?.socketAddress, address.port != 0 else {
-            throw UserError(
-                what: "--dns", why: "\(PlainText.quoted(dns)) is not the address of a DNS server",
-                remedy: "use IP:PORT, such as 127.0.0.1:5354")
-        }
-        return address
     }
 }

@@ -61,5 +61,11 @@ struct Evidence: Sendable {
     /// The DNS address of regdns, if it is directly reachable.
     var server: SocketAddress? { candidates.first(where: isRegdns) }
 
+    /// Whether `server` merely runs on this machine, so that the machine's resolver may lead to another one.
+    var isServerGuessed: Bool {
+        guard let server, !isServerSelected, !isAddressSelected else { return false }
+        return !machine.servers.contains(server)
+    }
+
     func isRegdns(_ address: SocketAddress) -> Bool { identities[address]?.isRegdns == true }
 }

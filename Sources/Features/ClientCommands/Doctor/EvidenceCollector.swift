@@ -111,22 +111,30 @@ struct EvidenceCollector: Sendable {
         let likely: [OwnerName] = Self.likelyDomains(evidence)
         let parents: [OwnerName] = name.map { name in (1..<name.labelCount).map(name.droppingFirst) } ?? []
         let domains: [OwnerName] = Array((parents.suffix(Self.maxDomains - 2) + likely).prefix(Self.maxDomains))
-        let server: SocketAddress? = evidence.server
+        let found: SocketAddress? = evidence.server
         let nodes: [SocketAddress] = evidence.machine.servers.filter(evidence.isRegdns)
-        let targets: [SocketAddress] = server.map { [$0] + nodes } ?? evidence.machine.nameservers
-        async let asGiven = Self.query(name, at: server)
-        let probes: [OwnerName: [AddressResponse]] = await domains.concurrently {
-            Array(await Self.query(Self.probe(in: $0), at: targets, timeout: Self.shortRound).values)
+        let targets: [SocketAddress] = found.map { [$0] + nodes } ?? evidence.machine.nameservers
+        let resolvers: [SocketAddress] = evidence.isServerGuessed ? evidence.machine.nameservers : []
+        async let asGiven = Self.query(name, at: found)
+        let probes: [OwnerName: [SocketAddress: AddressResponse]] = await domains.concurrently {
+            await Self.query(Self.probe(in: $0), at: targets + resolvers, timeout: Self.shortRound)
         }
-        let served: OwnerName? = domains.first { probes[$0]?.contains { $0.addresses == [ProbeName.address] } == true }
-        let domain: OwnerName = served ?? likely[0]
+        func isServed(_ domain: OwnerName, by servers: [SocketAddress]) -> Bool {
+            servers.contains { probes[domain]?[$0]?.addresses == [ProbeName.address] }
+        }
+        let domain: OwnerName = domains.first { isServed($0, by: targets + resolvers) } ?? likely[0]
         (evidence.domain, evidence.test) = (domain, Evidence.TestName(name: Self.probe(in: domain)))
-        let lacksProbes: Bool =
-            probes[domain]?.contains { $0.isAuthoritative && $0.addresses != [ProbeName.address] } == true
+        let responses: [AddressResponse] = targets.compactMap { probes[domain]?[$0] }
+        let lacksProbes: Bool = responses.contains { $0.isAuthoritative && $0.addresses != [ProbeName.address] }
+        if isServed(domain, by: resolvers), responses.allSatisfy({ $0.rcode != nil && !$0.isAuthoritative }) {
+            // The domain belongs to another regdns, behind the machine's resolver.
+            (evidence.candidates, evidence.health, evidence.isServerLocal) = ([], nil, false)
+        }
 
+        let server: SocketAddress? = evidence.server
         let everyInstance: OwnerName? = lacksProbes ? try? domain.prepending(label: "any".utf8) : nil
         async let anyResponse = Self.query(everyInstance, at: server)
-        evidence.subject = await subject(asGiven: asGiven, domain: domain, server: server)
+        evidence.subject = await subject(asGiven: server == nil ? nil : asGiven, domain: domain, server: server)
         if let subject = evidence.subject, let direct = subject.direct, direct.isAuthoritative,
             !direct.addresses.isEmpty,
             lacksProbes || !subject.name.isSubdomain(of: domain),

@@ -198,11 +198,10 @@ extension AnswerEngine {
     @inline(never)
     mutating func answerOtherClass(_ request: RequestContext) -> AnswerResult {
         let parsed = request.parsed
-        let client: IPAddress = request.client
         guard parsed.qclass == .ch, parsed.qtype == .txt,
             let answer = ChaosAnswers.answer(
                 foldedName(parsed), domain: view.configuration.domain, version: version,
-                disclosesDomain: view.domains.isOpenToAll && IPNetwork.privateUse.contains { $0.contains(client) })
+                disclosedDomain: view.domains.domain(disclosedTo: request.client))
         else { return unsafe writeError(.refused, extended: .notSupported, for: request) }
         let block = AnswerBlock.make(answer)
         defer { unsafe block.free() }

@@ -5,13 +5,17 @@ enum ChaosAnswers {
     private static let authors = ["Erik St. Martin", "Brian Ketelsen", "Miek Gieben", "Michael Crosby"]
 
     /// Returns the TXT response for a lowercased name, or nil if the query should be refused.
-    static func answer(_ name: [UInt8], domain: OwnerName, version: [UInt8], disclosesDomain: Bool) -> ComposedAnswer? {
+    static func answer(_ name: [UInt8], domain: OwnerName, version: [UInt8], disclosedDomain: OwnerName?)
+        -> ComposedAnswer?
+    {
         let texts: [[UInt8]]
         switch TreeName.labels(of: name).map({ String(decoding: $0, as: UTF8.self) }) {
         case ["version", "bind"], ["version", "server"]: texts = [version]
         case ["hostname", "bind"], ["id", "server"]: texts = [Array("localhost".utf8)]
         case ["authors", "bind"]: texts = authors.shuffled().map { Array($0.utf8) }
-        case ["domain", "regdns"] where disclosesDomain: texts = [Array(domain.textWithoutFinalDot.utf8)]
+        case ["domain", "regdns"]:
+            guard let disclosedDomain else { return nil }
+            texts = [Array(disclosedDomain.textWithoutFinalDot.utf8)]
         default:
             guard name == domain.wire else { return nil }
             texts = authors.shuffled().map { Array($0.utf8) }

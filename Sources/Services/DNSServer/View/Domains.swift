@@ -61,6 +61,16 @@ package final class Domains: Sendable {
         isUnrestricted.indices.contains(tenant) ? isUnrestricted[tenant] : true
     }
 
+    /// Returns the domain that a client may learn: an unrestricted default domain if the client has a private address,
+    /// or else the first domain that lists the client.
+    func domain(disclosedTo client: IPAddress) -> OwnerName? {
+        if isOpen(Self.defaultTenant), IPNetwork.privateUse.contains(where: { $0.contains(client) }) {
+            return tenants[Self.defaultTenant].domain
+        }
+        let lists: ClientLists = clients
+        return tenants.indices.first { !isOpen($0) && lists.allow(client, $0) }.map { tenants[$0].domain }
+    }
+
     /// Updates the client networks. The update is ignored if it would switch a tenant between restricted and
     /// unrestricted.
     func use(_ configuration: ViewConfiguration) {
