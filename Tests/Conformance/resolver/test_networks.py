@@ -59,6 +59,15 @@ class LateAddresses(ResolverTest):
                 result = run("lookup", "web.skydns.local", "--dns", f"{scheme}://{host}#dns.test", "--cacert", files.ca)
                 self.assertEqual(result.stdout, "10.0.0.7\n", result)
 
+    def test_an_address_that_disappears_is_reported_until_it_returns(self):
+        ip("address add 10.81.0.1/32 dev lo")
+        server = self.server("--dns", "127.0.0.1:53,10.81.0.1:53", "--transfer", "127.0.0.1")
+        for change, count, address in (("delete", 1, "127.0.0.1"), ("add", 0, "10.81.0.1")) * 2:
+            ip(f"address {change} 10.81.0.1/32 dev lo")
+            server.dns = f"{address}:53"
+            wait_for(lambda address=address: server.addresses("ns.dns") == [address], "the server's name follows")
+            self.assertEqual(missing_addresses(server), count)
+
     def test_an_inherited_socket_needs_no_other_address(self):
         server = Server(self.directory(), "--transfer", "127.0.0.1")
         server.launcher = [sys.executable, "-c", ACTIVATE]

@@ -5,14 +5,15 @@ package import NIOCore
 import ServerRuntime
 import Synchronization
 
-/// The listen addresses that the machine does not have yet, such as that of a VPN or a container bridge.
+/// The listen addresses that the machine does not currently have, such as that of a VPN or a container bridge.
 ///
 /// Their sockets are bound with `IP_FREEBIND`, so the kernel delivers queries as soon as an address appears. This type
 /// only reports them.
 package final class MissingAddresses: Sendable {
-    private struct Listener: Equatable {
+    private struct Listener {
         let flag: String
         let address: SocketAddress
+        var isMissing: Bool
 
         var name: String { "\(flag) \(address.hostPortText)" }
         var problem: String { "\(name): this machine has no such address; it will be served when it appears" }
@@ -44,24 +45,37 @@ package final class MissingAddresses: Sendable {
         if !addresses.allSatisfy(Self.isMissing) { hasExistingAddress.store(true, ordering: .relaxed) }
     }
 
-    /// Returns whether an address of the setting `flag` is missing and allowed. It is then reported until it appears.
+    /// Returns whether an address of the setting `flag` is missing and allowed. It is reported whenever it is missing.
     ///
     /// - Parameter isInherited: Whether systemd has bound the address, which always allows it.
     package func watch(_ address: SocketAddress, flag: String, isInherited: Bool = false) -> Bool {
-        guard isInherited || hasExistingAddress.load(ordering: .relaxed), Self.isMissing(address) else { return false }
-        let listener = Listener(flag: flag, address: address)
+        let listener = Listener(flag: flag, address: address, isMissing: Self.isMissing(address))
+        guard !listener.isMissing || isInherited || hasExistingAddress.load(ordering: .relaxed) else { return false }
+        // These do not disappear, so they need no polling.
+        if !listener.isMissing, ["0.0.0.0", "::", "127.0.0.1"].contains(address.ipAddress) { return false }
         listeners.withLock { $0.append(listener) }
-        logger.warning("\(listener.problem)")
-        return true
+        if listener.isMissing { logger.warning("\(listener.problem)") }
+        return listener.isMissing
     }
 
-    /// Stops reporting the addresses that have appeared, and returns whether there are any.
+    /// Logs the addresses that have appeared or disappeared, and returns whether there are any.
     func refresh() -> Bool {
-        let appeared: [Listener] = listeners.withLock { $0 }.filter { Self.bindError($0.address) == nil }
-        listeners.withLock { $0.removeAll(where: appeared.contains) }
-        for listener in appeared { logger.notice("\(listener.name): the address has appeared and is served") }
-        return !appeared.isEmpty
+        // Other errors, such as a lack of file descriptors, say nothing about an address.
+        let changed: [(offset: Int, element: Listener)] = listeners.withLock { $0 }.enumerated().filter {
+            Self.bindError($1.address) == ($1.isMissing ? nil : EADDRNOTAVAIL)
+        }
+        for (index, listener) in changed {
+            listeners.withLock { $0[index].isMissing.toggle() }
+            if listener.isMissing {
+                logger.notice("\(listener.name): the address has appeared and is served")
+            } else {
+                logger.warning("\(listener.problem)")
+            }
+        }
+        return !changed.isEmpty
     }
 
-    var degradations: [Degradation] { listeners.withLock { $0 }.map { Degradation(what: "dns", why: $0.problem) } }
+    var degradations: [Degradation] {
+        listeners.withLock { $0 }.filter(\.isMissing).map { Degradation(what: "dns", why: $0.problem) }
+    }
 }
