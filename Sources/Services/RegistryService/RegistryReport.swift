@@ -12,6 +12,7 @@ package struct RegistryReport: Service, ServerPart {
     private let domains: [String]
     private let expiries = LeaseExpiryLogger()
     private let replacements = ReplacementLogger()
+    private let listenAddresses = ListenAddressLogger()
     private let logger: Logger
 
     /// The maximum number of skipped values logged individually per second. The rest are logged as a count.
@@ -27,6 +28,7 @@ package struct RegistryReport: Service, ServerPart {
         self.logger = logger
         registry.addObserver(expiries)
         registry.addObserver(replacements)
+        registry.addObserver(listenAddresses)
     }
 
     package func run() async throws {
@@ -36,8 +38,10 @@ package struct RegistryReport: Service, ServerPart {
                 logSkippedValues(&logged)
                 expiries.log(logger)
                 replacements.log(logger)
+                listenAddresses.log(logger)
             }
             replacements.log(logger)
+            listenAddresses.log(logger)
         }
     }
 

@@ -77,6 +77,21 @@ class CommandTest(ServerTest):
                 self.assertIn("is a listen address", str(server.call(method, path, body).get("warnings")), endpoint)
             self.assert_reports(server, ("add", "web", endpoint), 0, "is a listen address")
 
+    def test_a_listen_address_from_any_api_is_logged_once(self):
+        server = self.server()
+        eureka = {"app": "WEB", "hostName": "0.0.0.0", "ipAddr": "0.0.0.0", "dataCenterInfo": {"name": "MyOwn"}}
+        requests = (
+            ("PUT", "/v2/keys/skydns/local/skydns/db/1?value=%7B%22host%22:%22::%22%7D", None),
+            ("POST", "/eureka/apps/WEB", {"instance": eureka}),
+            ("PUT", "/v1/catalog/register", {"Node": "n", "Address": "0.0.0.0", "Service": {"Service": "api"}}),
+        )
+        for count in range(1, len(requests) + 1):
+            for request in requests[:count]:
+                server.call(*request)
+            wait_for(lambda count=count: server.log().count("is a listen address") == count, "it is logged")
+        self.assertNotRegex(server.log(), "is a listen address.*count=")
+        self.assertRegex(server.log(), "is a listen address.*service=api")
+
     def test_registration_warns_about_unknown_fields(self):
         server = self.server()
         body = {"service_name": "web", "instance_id": "a", "endpoint": {"type": "tcp", "value": "10.0.0.1"}}
