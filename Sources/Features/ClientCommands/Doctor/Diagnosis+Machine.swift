@@ -4,6 +4,8 @@ import NIOCore
 
 /// The steps for the C library's files.
 extension Diagnosis {
+    private static let dnsmasqFolder: String = "/etc/NetworkManager/dnsmasq.d"
+
     var nsswitch: Finding {
         let line: String = "hosts: " + machine.sources.map(\.description).joined(separator: " ")
         guard machine.dnsSource != nil || lookupsWork else {
@@ -76,12 +78,22 @@ extension Diagnosis {
             return Finding(
                 .resolvConf, severity(earlier),
                 "\(entry.shortText) is not the first nameserver, and \(describe(earlier))",
-                remedy: "make 'nameserver \(entry.shortText)' the first line of /etc/resolv.conf")
+                remedy: steps(toPrepend: entry))
+        }
+        if machine.isEditedManually {
+            return Finding(
+                .resolvConf, .warning, "nameserver \(entry.shortText) was added manually to a generated file",
+                remedy: steps(toPrepend: entry))
         }
         let role: String =
             ResolvConf.isResolvedStub(entry)
             ? "is systemd-resolved" : evidence.isRegdns(entry) ? "is regdns" : "forwards \(domain) to regdns"
         return Finding(.resolvConf, .ok, "nameserver \(entry.shortText) \(role)")
+    }
+
+    private func steps(toPrepend server: SocketAddress) -> String {
+        machine.writer.map { "\($0.steps(toPrepend: server)) (\($0.rawValue) overwrites /etc/resolv.conf)" }
+            ?? "make 'nameserver \(server.shortText)' the first line of /etc/resolv.conf"
     }
 
     private var nameserverRemedy: String {
@@ -104,10 +116,11 @@ extension Diagnosis {
         if let local = machine.nameservers.first, local.isLoopback, response(of: local).rcode != nil {
             return "make the other resolver on \(local.hostPortText) forward \(domain) to \(server.hostPortText), "
                 + "without DNSSEC validation (see the examples in /usr/share/regdns)"
+                + (machine.writer == .networkManager ? "; NetworkManager's dnsmasq reads \(Self.dnsmasqFolder)" : "")
         }
         var standard: SocketAddress = evidence.candidates.first { $0.port == 53 && evidence.isRegdns($0) } ?? server
         standard.port = 53
-        let edit: String = "make 'nameserver \(standard.shortText)' the first line of /etc/resolv.conf"
+        let edit: String = steps(toPrepend: standard)
         if evidence.isRegdns(standard) { return edit }
         return "programs query only port 53, so add \(standard.hostPortText) to the server's --dns"
             + (machine.file.nameservers.first == standard ? "" : ", and \(edit)")

@@ -88,18 +88,26 @@ extension Diagnosis {
             remedy: "check 'regdns status' and the server's log")
     }
 
+    private var upstreamRemedy: String {
+        let general: String =
+            "list working DNS servers in the server's --forward; 'regdns status' shows the state of each"
+        guard let writer = machine.writer, let setting = writer.settingForUpstreams,
+            machine.nameservers.allSatisfy({ $0.isLoopback && evidence.isRegdns($0) })
+        else { return general }
+        return "\(writer.rawValue) omits the other servers from /etc/resolv.conf, so set \(setting) "
+            + "and run 'sudo resolvconf -u', or \(general)"
+    }
+
     var upstreams: Finding {
         guard let server = evidence.server, let response = evidence.externalResponses[server] else {
             return Finding(.upstreams, .skipped, "cannot be tested without the address of regdns")
         }
         let problems: String = (health?.degradations ?? []).filter { $0.hasPrefix(Self.forwardingPrefix) }
             .map { "; " + $0.dropFirst(Self.forwardingPrefix.count) }.joined()
-        let repair: String =
-            "list working DNS servers in the server's --forward; 'regdns status' shows the state of each"
         if response.isFinal {
             let detail: String = "regdns resolves external names" + problems
             return problems.isEmpty
-                ? Finding(.upstreams, .ok, detail) : Finding(.upstreams, .warning, detail, remedy: repair)
+                ? Finding(.upstreams, .ok, detail) : Finding(.upstreams, .warning, detail, remedy: upstreamRemedy)
         }
         let hasAlternative: Bool = machine.nameservers.contains { evidence.externalResponses[$0]?.isFinal == true }
         if response.rcode == .refused, response.extendedError == .notAuthoritative {
@@ -119,7 +127,7 @@ extension Diagnosis {
             .upstreams, !hasAlternative && defaultServers.contains(where: evidence.isRegdns) ? .failed : .warning,
             "external names " + (response.rcode.map { "get \($0.name)" } ?? "time out") + problems,
             remedy: response.extendedError == .prohibited
-                ? "add this machine's network to the server's --allow-recursion" : repair
+                ? "add this machine's network to the server's --allow-recursion" : upstreamRemedy
         )
     }
 }

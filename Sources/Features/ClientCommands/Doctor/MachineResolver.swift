@@ -25,6 +25,9 @@ struct MachineResolver: Sendable {
     let isFilePublic: Bool
     /// Whether resolv.conf is systemd-resolved's list of its own upstreams, which it overwrites.
     let bypassesResolved: Bool
+    let writer: ResolvConfWriter?
+    /// Whether someone has inserted a nameserver above the writer's comment.
+    let isEditedManually: Bool
     let isLinkUnitEnabled: Bool =
         FileStatus("/etc/systemd/system/multi-user.target.wants/regdns-resolved.service") != nil
     let hasNameCache: Bool = FileStatus("/run/nscd/socket") != nil
@@ -56,6 +59,10 @@ struct MachineResolver: Sendable {
             fileProblems.append("line \(index + 1) is ignored: \(reason)")
             lines[index] = ""
         }
+        let named: ResolvConfWriter? = lines.lazy.compactMap(ResolvConfWriter.init(comment:)).first
+        writer = named ?? (Self.isDhclientRunning ? .dhclient : nil)
+        // The comment of resolvconf comes from a file that the user may edit.
+        isEditedManually = named != nil && named != .resolvconf && lines.first?.hasPrefix("nameserver") == true
         let options: String = ProcessEnvironment.environment["RES_OPTIONS"] ?? ""
         file = ResolvConf.parse(lines.joined(separator: "\n") + "\noptions " + options)
         fileProblems += file.ignored.map { "line \($0.line) is ignored: \($0.reason)" }
@@ -89,6 +96,12 @@ struct MachineResolver: Sendable {
         if words[1].hasSuffix("\r") { return "it has a Windows line ending" }
         let hasPort: Bool = words[1].hasPrefix("[") || words[1].count { $0 == ":" || $0 == "#" } == 1
         return hasPort ? "'\(words[1])' has a port, which resolv.conf does not support" : nil
+    }
+
+    private static var isDhclientRunning: Bool {
+        ((try? FileManager.default.contentsOfDirectory(atPath: "/run")) ?? []).contains {
+            $0.hasPrefix("dhclient") && $0.hasSuffix(".pid")
+        }
     }
 
     /// The socket file remains after systemd-resolved has stopped, but the kernel no longer lists it.
