@@ -65,7 +65,13 @@ check_resolved() {
     check 'NetworkManager leaves the links alone' \
         after 'systemctl start NetworkManager; systemctl restart regdns-resolved' \
         is 2 sh -c "nmcli --terse device | grep -c '^regdns.*:unmanaged'"
-    check 'removing the package removes the link and the unit' \
-        after 'systemctl enable --now regdns-resolved; apt-get remove --yes regdns' \
-        is '' find /sys/class/net /etc/systemd/system -name 'regdns*'
+    check 'removing the package removes the link' \
+        after "rm $folder/*; $restart; systemctl enable --now regdns-resolved; apt-get remove --yes regdns" \
+        is '' find /sys/class/net -name 'regdns*'
+    check 'installing it again restores the route' \
+        after "apt-get install --yes /packages/$newer" resolves web.v1.skydns.local 10.0.0.7
+    check 'purging it warns about a machine without another nameserver' purge_warns
+    check 'purging it removes the link and the unit' is '' find /sys/class/net /etc/systemd/system -name 'regdns*'
 }
+
+purge_warns() { nameserver 127.0.0.1 && [[ $(inside apt-get purge --yes regdns 2>&1) == *'lists only 127.0.0.1'* ]]; }
