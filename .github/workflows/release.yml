@@ -107,6 +107,8 @@ jobs:
           if gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1; then
             gh release upload "$GITHUB_REF_NAME" --clobber ./*
           else
+            if [[ $GITHUB_REF_NAME == *-* ]]; then prerelease=true; else prerelease=false; fi
             gh release create "$GITHUB_REF_NAME" --verify-tag --title "regdns ${GITHUB_REF_NAME#v}" \
+              --prerelease="$prerelease" \
               --notes "See the [changelog]($GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/CHANGELOG.md)." ./*
           fi
