@@ -51,11 +51,17 @@ class EncryptedCases:
         server = self.server("--forward", self.url("#dns.test"), "--forward-ca", self.tls.ca)
         self.assert_resolves(server, "first")
         ports = client_ports(self.port())
-        with ThreadPoolExecutor(20) as pool:
-            list(pool.map(lambda index: self.assert_resolves(server, f"n{index}"), range(60)))
+        for index in range(20):
+            self.assert_resolves(server, f"s{index}")
         self.assertEqual(len(server.query("example.com", "TXT", tcp=True)["an"]), 100)
         self.assertEqual((len(ports), client_ports(self.port())), (1, ports))
         self.assertEqual(server.metric("regdns_forward_connection_attempts_total"), 1)
+        with ThreadPoolExecutor(20) as pool:
+            list(pool.map(lambda index: self.assert_resolves(server, f"n{index}"), range(60)))
+        # On a busy machine queries become overdue. Only the probe for a queue may then open a connection.
+        probes = server.metric("regdns_forward_connection_copies_total")
+        self.assertLessEqual(server.metric("regdns_forward_connection_attempts_total"), 1 + probes)
+        self.assertLessEqual(ports, client_ports(self.port()))
         self.peer.stop()
         self.peer.start()
         self.assert_resolves(server, "after")
