@@ -111,7 +111,7 @@ struct JoiningTests {
         }
     }
 
-    @Test("Names are resolved every 30 s while the node is alone, and otherwise every five minutes")
+    @Test("Names are resolved every second at first, then every 30 s while alone, and otherwise every five minutes")
     func names() async throws {
         let (first, second) = (try await TestNode.start("first"), try await TestNode.start("second"))
         let time = Time()
@@ -130,8 +130,14 @@ struct JoiningTests {
         var settings = JoinSettings()
         settings.names = [.host("_regdns._tcp.example.org", port: 7_946)]
         settings.seeds = [.host("seed", port: 5)]
+        settings.timeout = 3_000
         let joiner = Self.joiner(second.node, settings, time, lookup)
-        #expect(try await joiner.step() == 31_000)
+        for seconds in [1, 1, 1, 1, 1, 2, 4, 8, 16] + [Milliseconds](repeating: 30, count: 10) {
+            #expect(try await joiner.step() == time.clock() + seconds * 1_000)
+            #expect(lookups.withLock { exchange(&$0, with: []) }.count == 3)
+            time.pass(seconds * 1_000)
+        }
+        #expect(try await joiner.step() == time.clock() + 30_000)
         let round = ["SRV _regdns._tcp.example.org", "_regdns._tcp.example.org", "seed"]
         #expect(lookups.withLock { $0 } == round)
         time.pass(29_999)

@@ -10,6 +10,8 @@ package struct JoinSettings: Sendable {
     package var names: [Seed] = []
     package var directory: MemberDirectory?
     package var candidates: CandidateFile?
+    /// How long after startup the node keeps retrying at short intervals, because it then becomes ready alone.
+    package var timeout: Milliseconds = 0
 
     package init() {}
 }
@@ -17,7 +19,9 @@ package struct JoinSettings: Sendable {
 /// Discovers peers from seeds, DNS, a shared directory and the saved peer list, and keeps joining new ones.
 /// `MembershipCore` itself redials known peers that are missing.
 package actor GossipJoiner {
-    /// The interval between DNS lookups while the node is alone, and otherwise.
+    /// The interval between lookups, and between dials of a node that is alone, during `JoinSettings.timeout`.
+    static let retryInterval: Milliseconds = 1_000
+    /// The longest interval between DNS lookups while the node is alone, and otherwise.
     static let lookupIntervalWhileAlone: Milliseconds = 30_000
     static let lookupInterval: Milliseconds = 300_000
     static let saveInterval: Milliseconds = 5_000
@@ -34,7 +38,13 @@ package actor GossipJoiner {
     private let wallClock: @Sendable () -> Milliseconds
     private let logger: Logger
 
-    private var hasStarted = false
+    private var startedAt: Milliseconds?
+    /// When the failure to resolve each seed was last logged.
+    private var warnedAt: [String: Milliseconds] = [:]
+    /// When it was last logged that no seed responds.
+    private var silenceLoggedAt: Milliseconds?
+    /// The addresses whose dial has not finished.
+    private var dialling: Set<GossipAddress> = []
     private var nextLookup: Milliseconds = 0
     private var nextScan: Milliseconds = 0
     private var nextRewrite: Milliseconds = 0
@@ -65,7 +75,10 @@ package actor GossipJoiner {
     package func run() async {
         while !Task.isCancelled {
             do {
-                let next = try await step()
+                let (targets, next) = try await discover()
+                // An address that is gone takes the whole stream timeout, which must not delay the next lookup. The
+                // task ends by then, or when the node shuts down.
+                if !targets.isEmpty { Task { await join(targets) } }
                 try await Task.sleep(for: .milliseconds(max(next - clock(), 1)))
             } catch {
                 break
@@ -79,33 +92,41 @@ package actor GossipJoiner {
     /// - Returns: The time of the next step.
     /// - Throws: `stopped` if the node has been shut down.
     package func step() async throws(GossipNodeError) -> Milliseconds {
+        let (targets, next) = try await discover()
+        if !targets.isEmpty { await join(targets) }
+        return next
+    }
+
+    /// Returns the addresses to dial now, and the time of the next step.
+    private func discover() async throws(GossipNodeError) -> (targets: [GossipAddress], next: Milliseconds) {
         let now = clock()
-        var found: [GossipAddress] = []
-        if !hasStarted {
-            hasStarted = true
-            found += readCandidates()
-            for case .address(let address) in settings.seeds { found.append(address) }
-        }
+        var found: [GossipAddress] = startedAt == nil ? readCandidates() : []
+        let start: Milliseconds = startedAt ?? now
+        startedAt = start
+        let overtime: Milliseconds = now - start - settings.timeout
+        if overtime <= 0 { for case .address(let address) in settings.seeds { found.append(address) } }
         let members = try await node.members().filter { !$0.state.isDeadOrLeft && $0.name != node.name }
         if nextLookup <= now {
             found += await resolveNames()
-            nextLookup = now + (members.isEmpty ? Self.lookupIntervalWhileAlone : Self.lookupInterval)
+            // After the timeout, the interval doubles with each lookup.
+            let longest: Milliseconds = members.isEmpty ? Self.lookupIntervalWhileAlone : Self.lookupInterval
+            nextLookup = now + min(max(overtime, Self.retryInterval), longest)
         } else if members.isEmpty {
             nextLookup = min(nextLookup, now + Self.lookupIntervalWhileAlone)
         }
         found += useDirectory(now)
-        await join(found, members, now)
         try await save(now)
-        var due = [nextLookup]
+        let pause: Milliseconds = overtime <= 0 && members.isEmpty ? Self.retryInterval : Self.redialInterval
+        lastDialled = lastDialled.filter { now - $0.value < pause || dialling.contains($0.key) }
+        var due: [Milliseconds] = settings.seeds.isEmpty && settings.names.isEmpty ? [] : [nextLookup]
         if settings.directory != nil { due += [nextScan, nextRewrite] }
         if settings.candidates != nil { due.append(nextSave) }
         // Wake up within 30 s, to notice when the last peer has gone.
-        return min(due.min() ?? now, now + Self.lookupIntervalWhileAlone)
+        return (takeTargets(found, members, now), min(due.min() ?? .max, now + Self.lookupIntervalWhileAlone))
     }
 
-    private func join(_ found: [GossipAddress], _ members: [Member], _ now: Milliseconds) async {
+    private func takeTargets(_ found: [GossipAddress], _ members: [Member], _ now: Milliseconds) -> [GossipAddress] {
         let present = Set(members.map(\.address)).union([node.address])
-        lastDialled = lastDialled.filter { now - $0.value < Self.redialInterval }
         var targets: [GossipAddress] = []
         for address in found
         where !present.contains(address) && lastDialled[address] == nil && !targets.contains(address) {
@@ -113,15 +134,28 @@ package actor GossipJoiner {
             targets.append(address)
             lastDialled[address] = now
         }
-        guard !targets.isEmpty else { return }
+        dialling.formUnion(targets)
+        return targets
+    }
+
+    private func join(_ targets: [GossipAddress]) async {
+        defer { dialling.subtract(targets) }
         do {
             let merged = try await node.join(targets)
+            guard !merged.isEmpty || Self.isLogDue(&silenceLoggedAt, now: clock()) else { return }
             logger.info(
                 merged.isEmpty ? "no seed node has responded yet" : "joined the cluster",
                 metadata: ["dialled": "\(targets.count)", "answered": "\(merged.count)"])
         } catch {
             logger.debug("failed to join the cluster", metadata: ["reason": "\(error)"])
         }
+    }
+
+    /// Returns whether a repeated failure should be logged again, and if so records the time.
+    private static func isLogDue(_ last: inout Milliseconds?, now: Milliseconds) -> Bool {
+        if let last, now - last < lookupIntervalWhileAlone { return false }
+        last = now
+        return true
     }
 
     // MARK: Sources
@@ -141,6 +175,7 @@ package actor GossipJoiner {
         do {
             return try await query()
         } catch {
+            guard Self.isLogDue(&warnedAt["\(seed)"], now: clock()) else { return [] }
             logger.warning("failed to resolve seed node", metadata: ["seed": "\(seed)", "reason": "\(error)"])
             return []
         }

@@ -227,6 +227,7 @@ package struct ClusterConfiguration: Sendable {
         settings.names = names
         settings.directory = directory.map { MemberDirectory(path: $0, own: own) }
         settings.candidates = candidates
+        settings.timeout = joinTimeout.wholeMilliseconds
         return settings
     }
 }
