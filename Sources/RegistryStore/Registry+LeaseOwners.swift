@@ -139,12 +139,17 @@ extension Registry {
         }
         let lengths = lockedLeases { state, slots in [state.core.shortestLease(in: slots)].compactMap { $0 } }
         guard let shortest = lengths.min(), milliseconds > shortest / 2 else { return false }
+        restartLeases()
+        return true
+    }
+
+    /// Restarts all of this node's leases with their full duration. O(leases).
+    package func restartLeases() {
         let now = clock.now
         _ = lockedLeases { state, slots -> [Never] in
             state.core.extendLeases(in: slots, now: now)
             return []
         }
-        return true
     }
 
     /// Discards old tombstones and idle origins. `expireDue` does this itself; callers of `dueLeases` must call it.

@@ -23,6 +23,8 @@ package struct LeaseManager: Sendable {
     /// True from leaving the cluster until a peer joins again. The other nodes still renew their leases but this node
     /// does not hear of it, so it must not act as a successor.
     var hasLeft = false
+    /// While true, no lease of an absent owner expires.
+    var isOnHold: Bool = false
     private var pauseMonitor: PauseMonitor
     /// When to look for leases of absent owners next, in monotonic milliseconds.
     private var nextScan: Int64 = .min
@@ -103,10 +105,7 @@ package struct LeaseManager: Sendable {
         var effects: [LeaseEffect] = []
         if let pause = pauseMonitor.check(now: now.monotonic) {
             effects.append(.extendOwn(afterPause: pause))
-            // Heartbeats for leases of absent owners could not reach this node during the stall either, so restart
-            // their deadlines.
-            for index in absent.indices { effects += absent[index].forget() }
-            nextScan = .min
+            effects += restartAbsentOwners()
         }
         if now.monotonic >= nextScan {
             nextScan = now.monotonic &+ settings.scanInterval
@@ -118,7 +117,13 @@ package struct LeaseManager: Sendable {
         counts.unanswered += outboxResult.unanswered
         effects += outboxResult.frames
         effects += adopt(outboxResult.abandoned, syncWith: nil, leaseReader)
-        return effects + expireOverdue(now: now.monotonic, leaseReader)
+        return isOnHold ? effects : effects + expireOverdue(now: now.monotonic, leaseReader)
+    }
+
+    /// Restarts the deadlines of the absent owners' leases, after a time in which this node accepted no heartbeats.
+    mutating func restartAbsentOwners() -> [LeaseEffect] {
+        nextScan = .min
+        return absent.indices.flatMap { absent[$0].forget() }
     }
 
     // MARK: Members

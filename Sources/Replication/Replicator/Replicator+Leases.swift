@@ -9,13 +9,32 @@ extension Replicator {
     mutating func tickLeases() {
         let heartbeats = registry.takeHeartbeats()
         if !heartbeats.isEmpty { feed(.heartbeats(heartbeats)) }
+        holdLeasesWhileJoining()
         feed(.tick)
+        guard !leaseManager.isOnHold else { return }
         let due = registry.dueLeases(limit: Self.maxDueLeases, at: now)
         // Self-preservation delays expiry when too many leases are overdue together. While it is active, the lease
         // manager gets the counts even if no lease is due.
         guard !due.isEmpty || leaseManager.preserves else { return }
         let own = registry.ownLeases()
         feed(.due(due, ownCount: own.counted, preservedCount: own.preserved))
+    }
+
+    /// A node rejects heartbeats until it is ready, so nothing expires meanwhile, and its leases then start again.
+    ///
+    /// Next to a ready peer, the hold is limited: clients can go there, and nobody else expires a live node's leases.
+    mutating func holdLeasesWhileJoining() {
+        // A node that lacks room gets it from expiry.
+        let isJoining: Bool = phase != .ready && !lacksRoom
+        let since: Int64 = joiningSince ?? now.monotonic
+        joiningSince = isJoining ? since : nil
+        if !isJoining || bootstrap.readyPeers.isEmpty { leaseHoldEnd = now.monotonic &+ ReplicatorSettings.maxLeaseHold }
+        let isOnHold: Bool = isJoining && now.monotonic < leaseHoldEnd
+        guard isOnHold != leaseManager.isOnHold else { return }
+        leaseManager.isOnHold = isOnHold
+        guard !isOnHold, now.monotonic &- since > leaseManager.settings.minPause else { return }
+        registry.restartLeases()
+        for effect in leaseManager.restartAbsentOwners() { perform(effect) }
     }
 
     /// Applies heartbeats that a peer forwarded.

@@ -41,6 +41,9 @@ package struct Replicator: Sendable {
     /// True from leaving the cluster until a peer joins again.
     private var hasLeft = false
     var bootstrap = BootstrapState()
+    /// Since when the node has not been ready, and when its leases run again regardless, in monotonic milliseconds.
+    var joiningSince: Int64?
+    var leaseHoldEnd: Int64
     var stall = StallState()
     var overflow = OverflowState()
     /// Whether the node started empty and has yet to sync with the peers that it expects.
@@ -67,6 +70,8 @@ package struct Replicator: Sendable {
         budgetRefilledAt = now.monotonic
         seenRevision = registry.revision
         nextSecond = now.monotonic
+        joiningSince = now.monotonic
+        leaseHoldEnd = now.monotonic &+ ReplicatorSettings.maxLeaseHold
         hasNeverSynced = settings.initialGaps.contains(.neverSynced)
         if settings.initialGaps.contains(.refusedEntries) {
             (overflow.rejectedAt, overflow.isInherited) = (now.monotonic, true)
@@ -139,6 +144,7 @@ package struct Replicator: Sendable {
     /// Re-evaluates the phase. Called after every event that bootstrap may be waiting for.
     private mutating func advancePhase() {
         if let startedAt { tickPhase(aliveFor: now.monotonic &- startedAt) }
+        holdLeasesWhileJoining()
     }
 
     private mutating func setPeers(_ names: [String], ready: [String]) {

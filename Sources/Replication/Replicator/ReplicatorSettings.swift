@@ -67,6 +67,8 @@ package struct ReplicatorSettings: Sendable {
     /// The gap between ticks that counts as a stall, and the longest time that serving is suspended afterwards.
     static let stallThreshold: Int64 = 2_000
     static let maxStallRecovery: Int64 = 3_000
+    /// How long a node that is not ready keeps its leases from expiring while a peer is ready.
+    static let maxLeaseHold: Int64 = 60_000
     /// The maximum number of leases waiting for a pull before adoption.
     static let maxPendingAdoptions = 65_536
 }
