@@ -1,6 +1,7 @@
 import Logging
 package import Memberlist
 package import NIOCore
+import Synchronization
 
 /// A gossip node on real sockets: UDP and TCP on one port, with one event loop and one timer that drive the
 /// `MembershipCore`.
@@ -10,7 +11,7 @@ package final class GossipNode: Sendable {
 
     package let name: NodeName
     /// The advertised address.
-    package let address: GossipAddress
+    package var address: GossipAddress { advertised.withLock { $0 } }
     /// The address that the sockets are bound to.
     package let bound: GossipAddress
     /// The gossip label, or empty for none.
@@ -19,6 +20,7 @@ package final class GossipNode: Sendable {
     package let verifiesIncoming: Bool
     /// The TCP listener.
     package let listener: any Channel
+    private let advertised: Mutex<GossipAddress>
     private let eventLoop: any EventLoop
     private let loop: NIOLoopBound<GossipLoop>
     private let streamTimeout: Milliseconds
@@ -80,7 +82,7 @@ package final class GossipNode: Sendable {
         name = settings.name
         label = settings.label
         verifiesIncoming = settings.verifiesIncoming
-        self.address = address
+        advertised = Mutex(address)
         self.bound = bound
         self.loop = loop
         eventLoop = environment.eventLoop
@@ -126,6 +128,17 @@ package final class GossipNode: Sendable {
 
     /// Returns all known members, including this node, sorted by name.
     package func members() async throws(GossipNodeError) -> [Member] { try await on { $0.core.members } }
+
+    /// Returns the members, and what their lists show about this node, as of the same moment.
+    func membership() async throws(GossipNodeError) -> (members: [Member], standing: Standing) {
+        try await on { ($0.core.members, $0.core.standing) }
+    }
+
+    /// Advertises another address. The sockets must be bound to all interfaces.
+    package func advertise(_ address: GossipAddress) async throws(GossipNodeError) {
+        advertised.withLock { $0 = address }
+        try await on { $0.feed(.updateAddress(address)) }
+    }
 
     /// Subscribes to future membership events. The stream finishes at `shutdown`.
     package func events() async throws(GossipNodeError) -> AsyncStream<GossipEvent> {

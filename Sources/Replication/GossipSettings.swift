@@ -64,6 +64,7 @@ package struct GossipSettings: Sendable {
         // Dead members are forgotten only after a whole pass of probes, which takes minutes in a large cluster. A node
         // that restarts at another address must not wait for that.
         core.reclaimAfter = timing.gossipToDead
+        core.followsAddresses = true
         return core
     }
 }

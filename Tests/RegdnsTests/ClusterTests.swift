@@ -216,7 +216,7 @@ struct ClusterTests {
         #expect(try await nodes[0].address(of: "n2") == nodes[1].gossip)
     }
 
-    @Test("A killed node restarts at a new address immediately, while peers still list it as alive at the old one")
+    @Test("A killed node that restarts at a new address is ready only when its peers have accepted that address")
     func restartElsewhere() async throws {
         let nodes = try await ClusterNode.cluster(2)
         #expect(try await nodes[0].server.run("add", "web", "10.0.0.7:80").status == 0)
@@ -225,12 +225,9 @@ struct ClusterTests {
         #expect(again.gossip != nodes[1].gossip)
         #expect(try await again.server.get("/readyz") == 200)
         _ = try await again.waitUntilResolves("web", "10.0.0.7")
-        let status = try await eventually("the status reports the unresponsive previous address") { () -> String? in
-            let status = try await again.status()
-            return status.contains("which is not responding") ? status : nil
-        }
-        #expect(status.contains("peers still list n2 at \(nodes[1].gossip)"), "\(status)")
-        #expect(!status.contains("is also named"))
+        #expect(try await nodes[0].address(of: "n2") == again.gossip)
+        let status = try await again.status()
+        #expect(!status.contains("still list") && !status.contains("is also named"), "\(status)")
     }
 
     @Test("Two live nodes with the same name report the conflict, and one can leave without affecting the other")

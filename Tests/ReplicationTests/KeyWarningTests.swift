@@ -67,11 +67,11 @@ struct KeyWarningTests {
 
     @Test("A warning repeats after the interval, for a limited number of addresses")
     func bound() {
-        var warnings = KeyWarnings()
+        var warnings = PeerWarnings()
         let addresses = (0..<100).map { GossipAddress(10, 0, 0, UInt8($0), port: 0) }
-        let logged = [0, KeyWarnings.interval - 1, KeyWarnings.interval, KeyWarnings.interval + 1].map { now in
+        let logged = [0, PeerWarnings.interval - 1, PeerWarnings.interval, PeerWarnings.interval + 1].map { now in
             addresses.count { warnings.isDue($0, now: now) }
         }
-        #expect(logged == [KeyWarnings.maxAddresses, 0, KeyWarnings.maxAddresses, 0])
+        #expect(logged == [PeerWarnings.maxAddresses, 0, PeerWarnings.maxAddresses, 0])
     }
 }

@@ -245,7 +245,8 @@ extension ClusterEvent {
         case .refuted(let incarnation): self.init(name: "refuted", node: "", detail: "incarnation \(incarnation)")
         case .reachableByStreamOnly(let name): self.init(name: "answers-by-stream-only", node: "\(name)")
         case .mergeRefused(let clash): self.init(name: "merge-refused", node: "\(clash.name)")
-        case .incarnationRefused, .userMessage, .userState, .ackPayload, .joinCompleted, .leaveDone: return nil
+        case .incarnationRefused, .userMessage, .userState, .ackPayload, .joinCompleted, .standingChanged, .leaveDone:
+            return nil
         }
     }
 }

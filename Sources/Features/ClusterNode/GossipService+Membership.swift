@@ -19,6 +19,21 @@ extension GossipService {
         }
     }
 
+    /// Advertises the new address when the machine's changes, if the settings leave the choice to the node.
+    func followAddress() async {
+        guard configuration.advertise == nil,
+            var follower = AddressFollower(
+                bind: node.bound, allowsPublic: configuration.isInsecure || !configuration.keys.isEmpty)
+        else { return }
+        repeat {
+            guard let address = follower.replacement(for: node.address) else { continue }
+            logger.notice(
+                "this machine's address changed; advertising the new one",
+                metadata: ["address": "\(address)", "other_address": "\(node.address)"])
+            guard (try? await node.advertise(address)) != nil else { return }
+        } while (try? await Task.sleep(for: Self.pause)) != nil
+    }
+
     /// Announces that this node is leaving. The node continues to serve, standalone.
     package func leave() async throws(ClusterError) {
         try membership.move(from: .joined, to: .leaving)

@@ -11,7 +11,7 @@ extension GossipService: ServerPart {
     package var shutdownTime: Duration { Self.leaveTime }
 
     /// The node is ready once it has the data that existed when it joined. Later departures of other nodes do not make
-    /// it unready.
+    /// it unready, but finding that they run without it does.
     package var notReady: String? {
         let isAwaitingProbe = names.isAwaitingProbe(replication.nameClaim)
         return replication.notReady

@@ -61,7 +61,7 @@ package final class GossipService: Service {
     package let membership = MembershipState()
     /// The status of the other nodes, for health checks.
     package let nodeMembership: NodeMembership
-    /// Yields whenever the node must become ready: at startup and after each rejoin.
+    /// Yields whenever the node must become ready: at startup, after each rejoin, and when peers run without it.
     let (joinEvents, joinContinuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     // MARK: Startup
@@ -157,6 +157,7 @@ package final class GossipService: Service {
                 group.addTask { await self.monitorMembers { update.yield() } }
                 group.addTask { await self.updateNodeMembership(on: updates) }
                 group.addTask { await self.replication.run(on: self.node) }
+                group.addTask { await self.followAddress() }
                 group.addTask { await self.openDNS() }
                 group.addTask { await self.followCompleteness() }
             }
@@ -165,10 +166,14 @@ package final class GossipService: Service {
 
     /// Lets the DNS server answer from the registry each time the node becomes ready.
     private func openDNS() async {
+        completeness.observe { [joinContinuation] in if $0.has(.loading) { joinContinuation.yield() } }
         for await _ in joinEvents {
             dns.setHasContent(notReady == nil)
+            let problem: String? = names.hasServed && completeness.has(.loading) ? notReady : nil
+            if let problem { logger.error("not ready: \(problem)") }
             await waitUntilReady()
             guard !Task.isCancelled else { return }
+            if problem != nil { logger.notice("ready again") }
             names.serve()
             completeness.set(.loading, to: false)
             dns.setHasContent(true)

@@ -32,7 +32,7 @@ package actor GossipJoiner {
     private static let maxRememberedDials = 1_024
 
     private let node: GossipNode
-    private let settings: JoinSettings
+    private var settings: JoinSettings
     private let lookup: NameLookup
     private let clock: @Sendable () -> Milliseconds
     private let wallClock: @Sendable () -> Milliseconds
@@ -182,6 +182,11 @@ package actor GossipJoiner {
     }
 
     private func useDirectory(_ now: Milliseconds) -> [GossipAddress] {
+        if let own = settings.directory?.own, own != node.address {
+            removeDirectoryEntry()
+            settings.directory?.own = node.address
+            nextRewrite = now
+        }
         guard let directory = settings.directory else { return [] }
         do {
             if nextRewrite <= now {

@@ -29,7 +29,7 @@ package struct MemberDirectory: Sendable {
     }
 
     private let path: String
-    private let own: GossipAddress
+    var own: GossipAddress
 
     package init(path: String, own: GossipAddress) {
         self.path = path

@@ -1,3 +1,4 @@
+import Memberlist
 import RegistryStore
 
 /// The progress of a node's initial sync.
@@ -12,6 +13,8 @@ struct BootstrapState: Sendable {
     var problem: String?
     /// Whether a node without the cluster's data has met a peer that has it, so that it is not the first of a cluster.
     var awaitsKnownData = false
+    /// Whether the node was ready until it found that the cluster runs without it.
+    var wasShutOut: Bool = false
 
     func isReady(_ peer: String) -> Bool { readyPeers.containsSorted(peer) }
     func isSynced(_ peer: String) -> Bool { synced.contains { sameName($0, peer) } }
@@ -33,6 +36,7 @@ extension Replicator {
     /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? {
         if lacksRoom { return "gossip: " + MemoryCeilings.lacksRoomText(for: "the cluster") }
+        if phase != .ready, isExcluded { return "gossip: " + exclusionText }
         return switch phase {
         case .ready: nil
         case .joining where bootstrap.awaitsKnownData && settings.minPeers == 0:
@@ -46,6 +50,25 @@ extension Replicator {
         }
     }
 
+    /// Whether the node had been ready, and has not yet caught up with a cluster that ran without it.
+    var isReturning: Bool { phase != .ready && bootstrap.wasShutOut }
+
+    /// Whether peers run without this node, so that it misses their changes.
+    ///
+    /// One peer with an old address holds back a starting node. A ready node gives way only if no peer probes it and
+    /// another node can serve.
+    private var isExcluded: Bool {
+        standing.isShutOut && !bootstrap.readyPeers.isEmpty
+            || phase != .ready && standing.listedAt != nil && !peers.isEmpty
+    }
+
+    private var exclusionText: String {
+        guard let address = standing.listedAt else {
+            return "peers cannot reach this node at its advertised address; check --gossip, --advertise and firewalls"
+        }
+        return "peers still list this node at \(address); they accept it once no node responds there under its name"
+    }
+
     /// Whether a bootstrap pull is in progress.
     var isBootstrapping: Bool {
         phase == .syncing && pulls.running.contains { if case .bootstrap = $0.purpose { true } else { false } }
@@ -53,6 +76,12 @@ extension Replicator {
 
     /// - Parameter time: The milliseconds since the node started.
     mutating func tickPhase(aliveFor time: Int64) {
+        guard !isExcluded else {
+            if phase == .ready { bootstrap = BootstrapState(readyPeers: bootstrap.readyPeers, wasShutOut: true) }
+            (phase, bootstrap.synced) = (.joining, [])
+            if hasNeverSynced, !completePeers.isEmpty { bootstrap.awaitsKnownData = true }
+            return
+        }
         switch phase {
         case .ready: return
         case .joining:

@@ -13,7 +13,7 @@ struct StallState: Sendable {
 extension Replicator {
     /// The monotonic time in milliseconds until which the registry may be served, or nil while it may be stale.
     package var currentUntil: Int64? {
-        stall.staleSince == nil ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
+        stall.staleSince == nil && !isReturning ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
     }
 
     /// Reports that the process ran without a stall from the last tick until `time`, so that a tick that is only late

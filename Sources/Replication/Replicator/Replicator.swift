@@ -1,4 +1,5 @@
 import Basics
+import Memberlist
 package import RegistryStore
 
 /// Replicates the registry on one node: announces changes, repairs differences and manages lease ownership.
@@ -41,6 +42,7 @@ package struct Replicator: Sendable {
     /// True from leaving the cluster until a peer joins again.
     private var hasLeft = false
     var bootstrap = BootstrapState()
+    var standing = Standing()
     /// Since when the node has not been ready, and when its leases run again regardless, in monotonic milliseconds.
     var joiningSince: Int64?
     var leaseHoldEnd: Int64
@@ -105,6 +107,7 @@ package struct Replicator: Sendable {
             advancePhase()
         case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
         case .neverSyncedPeers(let names): neverSyncedPeers = names.sorted(by: precedes)
+        case .standing(let current): standing = current
         case .declareComplete:
             (hasNeverSynced, bootstrap.awaitsKnownData) = (false, false)
             endOverflow()

@@ -1,3 +1,4 @@
+package import Memberlist
 import Metrics
 import RegistryStore
 
@@ -9,6 +10,8 @@ package enum ReplicatorEvent: Sendable {
     case fullPeers([String])
     /// The peers that advertise that they started empty and have never synced.
     case neverSyncedPeers([String])
+    /// What the peers' member lists show about this node.
+    case standing(Standing)
     /// The node's data counts as complete from now on, although no peer has confirmed that.
     case declareComplete
     /// Sent about every 50 ms, and before any other event after a stall.

@@ -111,7 +111,7 @@ package final class ReplicationService: GossipApplication {
                 guard let events = try? await node.events() else { return }
                 for await event in events {
                     switch event {
-                    case .joined, .updated, .left, .failed: await self.refreshPeers(node)
+                    case .joined, .updated, .left, .failed, .standingChanged: await self.refreshPeers(node)
                     default: break
                     }
                 }
@@ -123,12 +123,14 @@ package final class ReplicationService: GossipApplication {
     }
 
     private func refreshPeers(_ node: GossipNode) async {
-        guard let members = try? await node.members() else { return }
+        guard let (members, standing) = try? await node.membership() else { return }
         var addresses: [String: GossipAddress] = [:]
         var ready: [String] = []
         var full: [String] = []
         var neverSynced: [String] = []
-        for member in members where !member.state.isDeadOrLeft && member.name != node.name {
+        let own: GossipAddress = node.address
+        // A member that is listed at this node's address has not been there since this node got it.
+        for member in members where !member.state.isDeadOrLeft && member.name != node.name && member.address != own {
             guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
@@ -139,7 +141,7 @@ package final class ReplicationService: GossipApplication {
                 full.append(name)
             }
         }
-        step([.fullPeers(full), .neverSyncedPeers(neverSynced)], node)
+        step([.fullPeers(full), .neverSyncedPeers(neverSynced), .standing(standing)], node)
         setPeers(addresses, ready: ready, node)
     }
 
@@ -166,6 +168,7 @@ package final class ReplicationService: GossipApplication {
             defer {
                 registry.completeness.set(.refusedEntries, to: state.replicator.lacksRoom)
                 registry.completeness.set(.neverSynced, to: state.replicator.hasNeverSynced)
+                if state.replicator.isReturning { registry.completeness.set(.loading, to: true) }
             }
             return events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
         }

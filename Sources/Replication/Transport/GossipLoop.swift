@@ -7,7 +7,6 @@ import NIOCore
 /// operations. It is confined to one event loop.
 final class GossipLoop {
     let settings: GossipSettings
-    let address: GossipAddress
     let eventLoop: any EventLoop
     let application: any GossipApplication
     let clock: @Sendable () -> Milliseconds
@@ -21,7 +20,8 @@ final class GossipLoop {
     var counters = TransportCounters()
     var events = EventSubscribers()
     var roundTrips = RoundTrips()
-    var keyWarnings = KeyWarnings()
+    var keyWarnings = PeerWarnings()
+    private var conflictWarnings = PeerWarnings()
     private var random: any RandomNumberGenerator & Sendable
     /// Nonces never come from the injected generator, which may be seeded.
     var nonces = SystemRandomNumberGenerator()
@@ -56,7 +56,6 @@ final class GossipLoop {
         application: any GossipApplication, eventLoop: any EventLoop
     ) {
         self.settings = settings
-        self.address = address
         self.eventLoop = eventLoop
         self.application = application
         clock = environment.clock
@@ -71,6 +70,7 @@ final class GossipLoop {
         streamEncoder = StreamEncoder(security: security, compresses: settings.compresses)
     }
 
+    var address: GossipAddress { core.settings.address }
     var security: GossipSecurity { packetCodec.security }
 
     func admits(_ address: GossipAddress) -> Bool {
@@ -145,6 +145,7 @@ final class GossipLoop {
         case .conflict(let member, let other) where member.name == settings.name:
             application.nameIsClaimed(by: other)
         case .conflict(let member, let other):
+            guard conflictWarnings.isDue(other, now: clock()) else { break }
             logger.warning(
                 "node name conflict: two addresses claim the same name",
                 metadata: ["member": "\(member.name)", "address": "\(member.address)", "other_address": "\(other)"])
@@ -152,7 +153,9 @@ final class GossipLoop {
             logger.warning(
                 "rejected a peer's member list: incompatible protocol versions",
                 metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.bytes)"])
-        case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly: break
+        case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly,
+            .standingChanged:
+            break
         }
         counters.eventsDropped += events.notify(notice)
     }

@@ -206,6 +206,7 @@ package final class ClusterWorld {
             name: NodeName(node.name), address: node.address, meta: metadata(origin: origin),
             dialect: scenario.isSerf ? .serf : .plain, timing: scenario.timing.gossip)
         core.reclaimAfter = core.timing.gossipToDead
+        core.followsAddresses = true
         core.leaveTimeout = 2_000
         let member = SimulatedNode(settings: core, security: security)
         var settings = ReplicatorSettings(node: node.name, expectsPeers: true)
@@ -312,6 +313,7 @@ package final class ClusterWorld {
                 // One push/pull can change hundreds of members, and the core already has all the changes.
                 if !hasSeenMembers { lookAtMembers(of: node, process) }
                 hasSeenMembers = true
+            case .notify(.standingChanged(let standing)): give(.standing(standing), to: node)
             default: perform(effect, of: node, process)
             }
         }

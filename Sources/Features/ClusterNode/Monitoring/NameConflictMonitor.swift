@@ -9,9 +9,6 @@ import Synchronization
 package final class NameConflictMonitor: Sendable {
     /// The minimum interval between probes of one address, in milliseconds.
     private static let probeInterval: Int64 = 10_000
-    /// A claim expires if it is not repeated within this many milliseconds, which covers two full member list
-    /// exchanges.
-    private static let retention: Int64 = 70_000
     /// The maximum number of probed addresses to remember. When it is exceeded, all are probed again.
     private static let maxAddresses = 16
 
@@ -32,16 +29,6 @@ package final class NameConflictMonitor: Sendable {
 
     var hasServed: Bool { state.withLock { $0.hasServed } }
     package var duplicate: GossipAddress? { state.withLock { $0.duplicate } }
-
-    /// Returns an unresponsive address that peers recently listed under this node's name, if any.
-    func previousAddress(now: Int64) -> GossipAddress? {
-        state.withLock { state in
-            guard let unansweredClaim = state.unansweredClaim, now &- unansweredClaim.at < Self.retention else {
-                return nil
-            }
-            return unansweredClaim.address
-        }
-    }
 
     /// Returns whether the claimed address should be probed now.
     package func isDue(_ claim: NameClaim, now: Int64) -> Bool {
@@ -121,8 +108,8 @@ extension GossipService {
                 "another live node has the same name; give one of them a different --node",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
         case .unclaimed where before.duplicate == nil && !before.wasUnanswered:
-            logger.warning(
-                "peers still list this node at an old address; they will accept it when that entry expires",
+            logger.notice(
+                "peers still list this node at an old address; they accept it once they find that address silent",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
         case .unclaimed, .itself:
             guard before.duplicate != nil else { return }
@@ -138,14 +125,6 @@ extension GossipService {
     }
 
     var nameDegradations: [String] {
-        if let duplicate = names.duplicate {
-            return ["the node at \(duplicate) is also named \(node.name); give one of them a different --node"]
-        }
-        return names.previousAddress(now: clock.monotonicMilliseconds()).map { previousAddress in
-            [
-                "peers still list \(node.name) at \(previousAddress), which is not responding; they will accept this "
-                    + "node when that entry expires"
-            ]
-        } ?? []
+        names.duplicate.map { ["the node at \($0) is also named \(node.name); give one of them a different --node"] } ?? []
     }
 }

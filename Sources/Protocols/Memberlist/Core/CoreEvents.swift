@@ -28,6 +28,8 @@ package enum CoreEvent: Hashable, Sendable {
     /// Marks a dead member as left, so that it is no longer dialled.
     case forceLeave(NodeName)
     case updateMeta([UInt8])
+    /// Advertises another address for this node.
+    case updateAddress(GossipAddress)
     /// Gossips an application message to all members. It must fit in one packet.
     case broadcast([UInt8])
     /// Sends an application message to one member, without retries.
@@ -93,6 +95,7 @@ package enum CoreNotification: Hashable, Sendable {
     case mergeRefused(VersionMismatch)
     /// A member acked only over a stream, so UDP packets to or from it are being lost.
     case reachableByStreamOnly(NodeName)
+    case standingChanged(Standing)
     case leaveDone
 }
 

@@ -41,7 +41,7 @@ package struct CoreSettings: Hashable, Sendable {
 
     package let name: NodeName
     /// The address advertised to other nodes.
-    package let address: GossipAddress
+    package internal(set) var address: GossipAddress
     package var meta: [UInt8]
     package var dialect: Dialect
     package var timing: GossipTiming
@@ -50,6 +50,9 @@ package struct CoreSettings: Hashable, Sendable {
     /// How long after its death a node's name may be reused at another address. With 0, the node must be forgotten
     /// first.
     package var reclaimAfter: Milliseconds = 0
+    /// Whether a member may move as soon as its old address is silent, and this node tracks its own `Standing`.
+    /// memberlist does neither.
+    package var followsAddresses: Bool = false
     /// The maximum packet size in bytes.
     package var packetBytes = 1_400
     /// The bytes that the label and encryption add to a packet (`GossipSecurity.packetOverhead`).

@@ -13,6 +13,10 @@ package struct Member: Hashable, Sendable {
     var suspicion: Suspicion?
     /// The Lamport time of the member's serf leave intent. If set, its death counts as a leave instead of a failure.
     var leaveTime: UInt64?
+    /// A newer alive message from another address, which applies if the current address turns out to be silent.
+    var pendingMove: Alive?
+    /// The earliest time at which a `pendingMove` makes this node probe the member out of turn.
+    var nextMoveProbe: Milliseconds = .min
 }
 
 /// The time that a suspect has to refute, which shrinks with each independent confirmation (Lifeguard).

@@ -46,7 +46,7 @@ extension MembershipCore {
     ) {
         // A known name at a different address is a conflict, unless the name may be reused.
         let hasNewAddress = address != known.address
-        if hasNewAddress, !isReclaimable(known) {
+        if hasNewAddress, !admitsMove(of: known, to: alive) {
             counters.conflicts += 1
             notify(.conflict(known, other: address))
             return
@@ -65,6 +65,7 @@ extension MembershipCore {
             member.address = address
             member.meta = alive.meta ?? []
             member.versions = versions
+            member.pendingMove = nil
             member.suspicion = nil
             if member.state.isDeadOrLeft { member.leaveTime = nil }
             if member.state != .alive {
@@ -73,6 +74,8 @@ extension MembershipCore {
             }
         }
         suspects.removeAll { $0 == alive.node }
+        // The result of a probe of the old address says nothing about the new one.
+        if hasNewAddress, probe?.node == alive.node { probe = nil }
         gossip(.alive(alive), about: alive.node)
         guard let member = table[alive.node] else { return }
         recordAlive(member)
@@ -81,12 +84,6 @@ extension MembershipCore {
         } else if known.meta != member.meta || hasNewAddress {
             notify(.updated(member))
         }
-    }
-
-    /// Returns whether the member's name may be reused at another address.
-    private func isReclaimable(_ member: Member) -> Bool {
-        member.state == .left
-            || member.state == .dead && settings.reclaimAfter > 0 && now - member.since > settings.reclaimAfter
     }
 
     private mutating func recordAlive(_ member: Member) {
@@ -128,6 +125,7 @@ extension MembershipCore {
         suspects.append(known.name)
         counters.suspicions += 1
         notify(.suspected(known.name, by: accusation.from))
+        completeMove(of: known.name)
     }
 
     /// Declares suspects dead once their suspicion has timed out.
@@ -173,6 +171,7 @@ extension MembershipCore {
             candidates.record(known.name, at: known.address, now: now)
             expediteRejoin()
             notify(.failed(member))
+            completeMove(of: known.name)
         }
     }
 
@@ -197,6 +196,13 @@ extension MembershipCore {
 
     /// Raises the incarnation above the accusation's and gossips an alive message.
     private mutating func refute(_ accused: UInt32) {
+        counters.refutations += 1
+        changeHealth(by: 1)
+        announceAlive(above: accused)
+        notify(.refuted(incarnation: incarnation))
+    }
+
+    mutating func announceAlive(above accused: UInt32) {
         var next = incarnation.addingClamped(1)
         if accused >= next {
             if accused - next < Self.maxIncarnationJump {
@@ -205,10 +211,7 @@ extension MembershipCore {
                 notify(.incarnationRefused(accused))
             }
         }
-        counters.refutations += 1
-        changeHealth(by: 1)
         announceAlive(incarnation: next)
-        notify(.refuted(incarnation: next))
     }
 
     mutating func update(meta new: [UInt8]) {

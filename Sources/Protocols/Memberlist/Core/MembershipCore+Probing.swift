@@ -43,7 +43,7 @@ extension MembershipCore {
     // MARK: Sending probes
 
     mutating func startProbe() {
-        guard let member = nextToProbe() else { return }
+        guard let member = nextMoveToProbe() ?? nextToProbe() else { return }
         let ping = Message.ping(Ping(sequence: nextSequence(), node: member.name, source: source))
         probe = Probe(
             sequence: sequence, node: member.name, indirectAt: now + timing.probeTimeout,
@@ -166,6 +166,7 @@ extension MembershipCore {
         if let running = probe, running.sequence == ack.sequence {
             probe = nil
             changeHealth(by: -1)
+            recordAck(from: running.node, isByStream: false)
             let payload = checkDigest(of: ack.payload ?? [], from: running.node)
             if !payload.isEmpty { notify(.ackPayload(payload, from: running.node)) }
         } else if let index = relays.firstIndex(where: { $0.sequence == ack.sequence }) {
@@ -180,8 +181,9 @@ extension MembershipCore {
     }
 
     mutating func pingCompleted(_ id: UInt64, _ isAcked: Bool) {
-        guard endDial(id) != nil, isAcked, probe?.dial == id else { return }
+        guard endDial(id) != nil, isAcked, let running = probe, running.dial == id else { return }
         probe?.isAckedByStream = true
+        recordAck(from: running.node, isByStream: true)
     }
 
     // MARK: Responding
@@ -190,6 +192,7 @@ extension MembershipCore {
 
     mutating func respond(to ping: Ping, from sender: GossipAddress) {
         guard isForThisNode(ping) else { return }
+        recordProbe(ping)
         send(
             .ack(Ack(sequence: ping.sequence, payload: ownAckPayload())), to: ping.source.replyAddress ?? sender)
     }
@@ -199,6 +202,7 @@ extension MembershipCore {
             effects.append(.close(stream: stream))
             return
         }
+        recordProbe(ping)
         effects.append(.answer(stream: stream, .ack(Ack(sequence: ping.sequence, payload: ownAckPayload()))))
     }
 

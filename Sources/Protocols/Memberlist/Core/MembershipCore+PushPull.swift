@@ -93,7 +93,7 @@ extension MembershipCore {
     }
 
     /// Returns random live peers.
-    private mutating func randomPeers(_ count: Int, besides address: GossipAddress? = nil) -> [Member] {
+    mutating func randomPeers(_ count: Int, besides address: GossipAddress? = nil) -> [Member] {
         let own = name
         return table.pick(count, &generator) { $0.state == .alive && $0.name != own && $0.address != address }
     }
@@ -152,7 +152,7 @@ extension MembershipCore {
     mutating func pushPullCompleted(_ id: UInt64, _ state: PushPull?) {
         guard let dial = endDial(id), dial.purpose != .ping else { return }
         let before = aliveUpdateCount
-        let isMerged = state.map { merge($0) } ?? false
+        let isMerged = state.map { merge($0, isResponse: true) } ?? false
         if !isMerged { counters.failedPushPulls += 1 }
         switch dial.purpose {
         case .join(let address):
@@ -175,7 +175,7 @@ extension MembershipCore {
         case .pushPull(let state):
             // Respond with the state before the merge. A response does not imply that the peer's state was accepted.
             effects.append(.answer(stream: stream, .pushPull(ownState(isJoin: state.join))))
-            _ = merge(state)
+            _ = merge(state, isResponse: false)
         case .user(let bytes):
             effects.append(.close(stream: stream))
             receive(user: bytes, from: sender)
@@ -188,13 +188,16 @@ extension MembershipCore {
     /// Merges a peer's state.
     ///
     /// - Returns: False if the state was rejected.
-    private mutating func merge(_ view: PushPull) -> Bool {
+    private mutating func merge(_ view: PushPull, isResponse: Bool) -> Bool {
         if let mismatch = versionMismatch(with: view.nodes) {
             counters.refusedMerges += 1
             notify(.mergeRefused(mismatch))
             return false
         }
-        for node in view.nodes { merge(node) }
+        reviewOwnEntry(in: view, isResponse: isResponse)
+        // A node that nobody can reach lets itself be declared dead, so that others take over its work.
+        let staysDead: Bool = isResponse && standing.isShutOut && standing.listedAt == nil
+        for node in view.nodes where !(staysDead && isOwn(node.name)) { merge(node) }
         let state = settings.dialect == .serf ? serf.readState(view.userState) : view.userState
         if let state, !state.isEmpty { notify(.userState(state, isJoin: view.join)) }
         return true

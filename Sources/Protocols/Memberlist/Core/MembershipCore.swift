@@ -6,11 +6,12 @@ import Basics
 /// The caller, known as the driver, owns the sockets and the clock. It passes each event to `step` and performs the
 /// effects that it returns.
 package struct MembershipCore: Sendable {
-    package let settings: CoreSettings
+    package internal(set) var settings: CoreSettings
     package internal(set) var counters = CoreCounters()
     /// This node's Lifeguard health score, from 0 (healthy) to 7.
     package internal(set) var health = 0
     package internal(set) var incarnation: UInt32
+    package internal(set) var standing = Standing()
 
     // The time, generator and effects of the current step.
     var now: Milliseconds = 0
@@ -46,6 +47,7 @@ package struct MembershipCore: Sendable {
     var peak = PeerPeak()
     var quickPulls = QuickPulls()
     var viewRepair = ViewRepair()
+    var evidence = StandingEvidence()
     var serf: SerfState
 
     var timers = Timers()
@@ -116,6 +118,7 @@ package struct MembershipCore: Sendable {
             handle(event)
         }
         runTimers()
+        updateStanding()
         scheduleWake()
         defer { effects = [] }
         return effects
@@ -135,6 +138,7 @@ package struct MembershipCore: Sendable {
         case .resumeMembership(let meta): resumeMembership(meta: meta)
         case .forceLeave(let name): forceLeave(name)
         case .updateMeta(let meta): update(meta: meta)
+        case .updateAddress(let address): move(to: address)
         case .broadcast(let bytes): broadcast(user: bytes)
         case .send(let bytes, let name): send(user: bytes, to: name)
         case .setUserState(let state): userState = state

@@ -1,9 +1,8 @@
 import Logging
 import Memberlist
 
-/// Rate-limits the warnings about peers with a different key: one per address every five minutes, for a limited number
-/// of addresses. Only streams trigger them, because a packet's source address can be spoofed.
-struct KeyWarnings {
+/// Rate-limits one kind of warning about peers: one per address every five minutes, for a limited number of addresses.
+struct PeerWarnings {
     static let interval: Milliseconds = 300_000
     /// The maximum number of addresses logged per interval. `TransportCounters` counts all of them.
     static let maxAddresses = 16
@@ -21,7 +20,8 @@ struct KeyWarnings {
 }
 
 extension GossipLoop {
-    /// Counts a stream that failed because of a key mismatch, and logs a rate-limited warning.
+    /// Counts a stream that failed because of a key mismatch, and logs a rate-limited warning. Packets cause none,
+    /// because their source address can be spoofed.
     ///
     /// - Parameters:
     ///   - peer: The peer's address. For an inbound stream the port is ephemeral.
