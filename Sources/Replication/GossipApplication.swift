@@ -19,6 +19,8 @@ package protocol GossipApplication: Sendable {
     func messages(for member: NodeName?, room: Int) -> [[UInt8]]
     /// Called every time another address claims this node's name.
     func nameIsClaimed(by address: GossipAddress)
+    /// Called every time a node that this node has dialled turns out to use another key.
+    func keyIsRejected(by address: GossipAddress)
     /// Serves an inbound stream of type 208, whose first message is `stream.first`. The stream is closed on return.
     func serve(_ stream: GossipStream) async throws
 }
@@ -28,6 +30,7 @@ extension GossipApplication {
     package func receive(state: [UInt8], isJoin: Bool) {}
     package func messages(for member: NodeName?, room: Int) -> [[UInt8]] { [] }
     package func nameIsClaimed(by address: GossipAddress) {}
+    package func keyIsRejected(by address: GossipAddress) {}
     package func serve(_ stream: GossipStream) async throws {}
 }
 

@@ -3,6 +3,7 @@ import HTTPServer
 package import Memberlist
 import RegistryStore
 package import Replication
+import Synchronization
 
 /// The replication operations behind the cluster API.
 package protocol ReplicationControl: Sendable {
@@ -86,7 +87,9 @@ package struct GossipControl: ClusterControl {
             return ClusterKeys.Key(
                 kind: kind, fingerprint: KeyChain.fingerprint(of: source), isPrimary: index == 0)
         }
-        return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.restartWarning(for: chain))
+        var result = ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.restartWarning(for: chain))
+        result.absentMembers = service.absentMembers.withLock { $0.names(now: service.clock.monotonicMilliseconds()) }
+        return result
     }
 
     /// Each rotation step is refused until all members have completed the previous one. Otherwise they could not

@@ -1,5 +1,6 @@
 import Logging
 package import Memberlist
+import RegistryStore
 package import Replication
 import Synchronization
 
@@ -16,9 +17,12 @@ extension GossipService {
         for await event in events {
             logEvent(event)
             switch event {
-            case .joined, .failed, .left: onChange()
-            default: break
+            case .joined(let member): absentMembers.withLock { $0.remove(member.name) }
+            case .failed(let member), .left(let member):
+                absentMembers.withLock { $0.add(member.name, now: clock.monotonicMilliseconds()) }
+            default: continue
             }
+            onChange()
         }
     }
 

@@ -9,6 +9,7 @@ package import Replication
 package import ServerRuntime
 import ServiceLifecycle
 package import Settings
+import Synchronization
 
 /// Runs this node's cluster membership: gossip, peer discovery and replication.
 package final class GossipService: Service {
@@ -58,6 +59,7 @@ package final class GossipService: Service {
     let joiner: GossipJoiner
     let localTags: LocalTags
     package let monitor: ClusterMonitor
+    let absentMembers = Mutex(AbsentMembers())
     package let membership = MembershipState()
     /// The status of the other nodes, for health checks.
     package let nodeMembership: NodeMembership

@@ -167,6 +167,12 @@ package struct ClusterAPI: Sendable {
             json.name("kept")
             json.bool(keys.loss == nil)
             if let loss = keys.loss { json.member("warning", loss) }
+            if !keys.absentMembers.isEmpty {
+                json.name("absent_members")
+                json.beginArray()
+                for name in keys.absentMembers { json.string(name) }
+                json.endArray()
+            }
             json.name("keys")
             json.beginArray()
             for key in keys.keys {

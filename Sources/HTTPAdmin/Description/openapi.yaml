@@ -1610,6 +1610,10 @@ components:
         epoch: {type: integer, description: 'Index of the current key derived from the passphrase'}
         kept: {type: boolean, description: 'Whether the keys are persisted across a restart'}
         warning: {type: string}
+        absent_members:
+          type: array
+          items: {type: string}
+          description: 'Members that failed or left in the last 7 days, and so miss a change of the keys'
         keys:
           type: array
           items:

@@ -15,6 +15,11 @@ struct BootstrapState: Sendable {
     var awaitsKnownData = false
     /// Whether the node was ready until it found that the cluster runs without it.
     var wasShutOut: Bool = false
+    /// A node that this starting node has dialled, and that uses another key.
+    var keyRejectedBy: GossipAddress?
+
+    /// Whether the node has evidence that it is not the only one, so that it does not become ready alone.
+    var knowsOfCluster: Bool { awaitsKnownData || keyRejectedBy != nil }
 
     func isReady(_ peer: String) -> Bool { readyPeers.containsSorted(peer) }
     func isSynced(_ peer: String) -> Bool { synced.contains { sameName($0, peer) } }
@@ -37,6 +42,10 @@ extension Replicator {
     package var notReady: String? {
         if lacksRoom { return "gossip: " + MemoryCeilings.lacksRoomText(for: "the cluster") }
         if phase != .ready, isExcluded { return "gossip: " + exclusionText }
+        if phase == .joining, peers.isEmpty, let address = bootstrap.keyRejectedBy {
+            return "gossip: the node at \(address) uses another gossip key; install the cluster's key, or run "
+                + "'regdns members --declare-complete' to serve without that node"
+        }
         return switch phase {
         case .ready: nil
         case .joining where bootstrap.awaitsKnownData && settings.minPeers == 0:
@@ -88,7 +97,7 @@ extension Replicator {
             if !peers.isEmpty, peers.count >= settings.minPeers {
                 phase = .syncing
                 continueSyncing()
-            } else if peers.isEmpty, settings.minPeers == 0, time >= settings.soloAfter, !bootstrap.awaitsKnownData {
+            } else if peers.isEmpty, settings.minPeers == 0, time >= settings.soloAfter, !bootstrap.knowsOfCluster {
                 phase = .ready
             }
         case .syncing: continueSyncing()

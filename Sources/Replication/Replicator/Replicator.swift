@@ -43,6 +43,8 @@ package struct Replicator: Sendable {
     private var hasLeft = false
     var bootstrap = BootstrapState()
     var standing = Standing()
+    /// Whether a rejected key holds the node back: until it is first ready, or the operator overrules that.
+    private var isStarting: Bool = true
     /// Since when the node has not been ready, and when its leases run again regardless, in monotonic milliseconds.
     var joiningSince: Int64?
     var leaseHoldEnd: Int64
@@ -108,7 +110,9 @@ package struct Replicator: Sendable {
         case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
         case .neverSyncedPeers(let names): neverSyncedPeers = names.sorted(by: precedes)
         case .standing(let current): standing = current
+        case .keyRejected(let address): if isStarting { bootstrap.keyRejectedBy = address }
         case .declareComplete:
+            if bootstrap.keyRejectedBy != nil { (isStarting, bootstrap.keyRejectedBy) = (false, nil) }
             (hasNeverSynced, bootstrap.awaitsKnownData) = (false, false)
             endOverflow()
         case .tick: tick()
@@ -147,6 +151,7 @@ package struct Replicator: Sendable {
     /// Re-evaluates the phase. Called after every event that bootstrap may be waiting for.
     private mutating func advancePhase() {
         if let startedAt { tickPhase(aliveFor: now.monotonic &- startedAt) }
+        if phase == .ready { (isStarting, bootstrap.keyRejectedBy) = (false, nil) }
         holdLeasesWhileJoining()
     }
 

@@ -12,6 +12,8 @@ package enum ReplicatorEvent: Sendable {
     case neverSyncedPeers([String])
     /// What the peers' member lists show about this node.
     case standing(Standing)
+    /// A seed or a former peer uses another gossip key.
+    case keyRejected(by: GossipAddress)
     /// The node's data counts as complete from now on, although no peer has confirmed that.
     case declareComplete
     /// Sent about every 50 ms, and before any other event after a stall.

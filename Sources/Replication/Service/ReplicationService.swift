@@ -17,6 +17,8 @@ package final class ReplicationService: GossipApplication {
     let inbox = MessageInbox()
     /// The latest report that another address uses this node's name.
     let claim = Mutex<NameClaim?>(nil)
+    /// The node that rejected this node's key since the last tick.
+    private let keyRejection = Mutex<GossipAddress?>(nil)
     private let monitor: StallMonitor
     private let state: Mutex<State>
     private let pulls: AsyncStream<PullRequest>
@@ -68,6 +70,8 @@ package final class ReplicationService: GossipApplication {
         return false
     }
 
+    package func keyIsRejected(by address: GossipAddress) { keyRejection.withLock { $0 = address } }
+
     package func serve(_ stream: GossipStream) async throws { await sync.serve(stream) }
 
     // MARK: Running
@@ -90,6 +94,7 @@ package final class ReplicationService: GossipApplication {
         await monitor.run {
             repeat {
                 let start = clock.monotonicMilliseconds()
+                if let address = keyRejection.withLock({ $0.take() }) { step([.keyRejected(by: address)], node) }
                 step([.tick], node)
                 monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.currentUntil != nil })
             } while (try? await Task.sleep(for: Self.tickInterval)) != nil
@@ -324,7 +329,7 @@ package final class ReplicationService: GossipApplication {
     /// - Returns: Why that was refused, or nil on success.
     package func declareComplete(on node: GossipNode) -> String? {
         let (phase, source, awaitsData) = state.withLock {
-            ($0.replicator.phase, $0.replicator.completePeers.first, $0.replicator.bootstrap.awaitsKnownData)
+            ($0.replicator.phase, $0.replicator.completePeers.first, $0.replicator.bootstrap.knowsOfCluster)
         }
         guard phase == .ready || phase == .joining && awaitsData else {
             return "this node is still \(phase.rawValue); 'regdns ready' shows why"

@@ -65,7 +65,7 @@ extension GossipLoop {
         case .wrongLabel:
             counters.wrongLabel += 1
             return stream.close()
-        case _ where error.isKeyMismatch: reportKeyMismatch(error, of: stream.peer, isResponse: false)
+        case _ where error.isKeyMismatch: reportKeyMismatch(error, on: stream, isResponse: false)
         default: counters.malformedStreams += 1
         }
         stream.respondAndClose(.error(Array("cannot decode the message".utf8)))
@@ -126,7 +126,7 @@ extension GossipLoop {
             switch outcome {
             case .message(let response): done(self, response)
             case .unreadable(let error) where error.isKeyMismatch:
-                self.reportKeyMismatch(error, of: address, isResponse: true)
+                self.reportKeyMismatch(error, on: stream, isResponse: true)
                 done(self, nil)
             case .unreadable(let error):
                 self.counters.malformedStreams += 1

@@ -30,7 +30,7 @@ final class MessageStream: ChannelInboundHandler {
 
     let peer: GossipAddress
     private let loop: GossipLoop
-    private var decoder: StreamDecoder
+    private(set) var decoder: StreamDecoder
     private let isIncoming: Bool
     private var outcome: ((MessageStream, Outcome) -> Void)?
     private var phase = Phase.reading

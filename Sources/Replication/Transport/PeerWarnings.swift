@@ -23,11 +23,11 @@ extension GossipLoop {
     /// Counts a stream that failed because of a key mismatch, and logs a rate-limited warning. Packets cause none,
     /// because their source address can be spoofed.
     ///
-    /// - Parameters:
-    ///   - peer: The peer's address. For an inbound stream the port is ephemeral.
-    ///   - isAnswer: Whether the failure was in the response to an outbound stream.
-    func reportKeyMismatch(_ error: GossipWireError, of peer: GossipAddress, isResponse: Bool) {
+    /// - Parameter isResponse: Whether the failure was in the response to an outbound stream.
+    func reportKeyMismatch(_ error: GossipWireError, on stream: MessageStream, isResponse: Bool) {
+        let peer: GossipAddress = stream.peer
         counters.undecryptableStreams += 1
+        if isResponse, stream.decoder.isRejection { application.keyIsRejected(by: peer) }
         let node = isResponse ? peer : peer.with(port: 0)
         guard keyWarnings.isDue(node, now: clock()) else { return }
         let why =

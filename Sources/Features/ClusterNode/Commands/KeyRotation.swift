@@ -21,7 +21,7 @@ struct KeyRotation: Sendable {
     /// The result of a completed rotation.
     struct Summary: Sendable {
         let members: [String]
-        /// Warnings from members that would lose the change on restart, with advice.
+        /// Warnings about members that missed the change or would lose it on restart, with advice.
         let warnings: [String]
     }
 
@@ -75,9 +75,12 @@ struct KeyRotation: Sendable {
 
     func run() async throws(UserError) -> Summary {
         let nodes = try await nodes()
+        var absent: Set<String> = []
         for node in nodes {
             do throws(UserError) {
-                try check(try await node.api.clusterKeys())
+                let keys: JSONValue = try await node.api.clusterKeys()
+                try check(keys)
+                absent.formUnion(keys.elements("absent_members").compactMap(\.stringValue))
             } catch {
                 throw UserError(
                     error.status, what: name(node), why: "\(error.why), so no keys were changed",
@@ -97,6 +100,12 @@ struct KeyRotation: Sendable {
                 }
             }
             onStep("\(completionText(step)) on \(Self.list(nodes))")
+        }
+        absent.subtract(nodes.map(\.name))
+        if !absent.isEmpty {
+            warnings.append(
+                "\(absent.sorted().joined(separator: ", ")): absent during the rotation; copy the new key to the "
+                    + "--gossip-key-file of each node that will return")
         }
         return Summary(members: nodes.map(\.name), warnings: warnings)
     }

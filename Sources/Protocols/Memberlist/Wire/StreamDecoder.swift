@@ -36,6 +36,11 @@ package struct StreamDecoder: Sendable {
     /// Whether the message is complete. Further input is ignored.
     package var isDone: Bool { phase == .done }
 
+    /// After an error, whether the input starts like a memberlist node's rejection, and not like another protocol.
+    package var isRejection: Bool {
+        [MessageType.encrypt, .compress, .error].contains { $0.rawValue == input.first }
+    }
+
     /// Appends input.
     ///
     /// - Returns: The message once it is complete, or nil if more input is needed.
