@@ -299,6 +299,9 @@ package final class GossipNode: Sendable {
 
     package func keys() async throws(GossipNodeError) -> KeyChain { try await on { $0.keys } }
 
+    /// Returns a stream message that could not be decrypted since the last call, if there was one.
+    package func takeKeySample() async throws(GossipNodeError) -> KeySample? { try await on { $0.keySample.take() } }
+
     // MARK: Metrics
 
     package func counters() async throws(GossipNodeError) -> (core: CoreCounters, transport: TransportCounters) {

@@ -65,7 +65,7 @@ extension GossipService {
                 monitor.take(view)
                 onSample()
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
-                try await follow(view)
+                try await advertiseTags()
             } catch {
                 // The node has shut down, so stop.
                 return

@@ -3,11 +3,10 @@ package import FeatureAPI
 import Logging
 import Memberlist
 import RegistryStore
-package import Replication
+import Replication
 import ServerRuntime
 
-/// Advertises this node's tags (the key-value pairs in its gossip metadata) and reacts to those of its peers, for
-/// example by advancing the key epoch.
+/// Advertises this node's tags (the key-value pairs in its gossip metadata) and reads those of its peers.
 extension GossipService: Cluster {
     package var hasLeft: Bool { phase == .left }
 
@@ -79,37 +78,5 @@ extension GossipService: Cluster {
         }
         guard membership.phase == .joined, let update = localTags.takeUpdate() else { return }
         try await node.update(meta: update.meta)
-    }
-
-    /// Advances to the next key epoch if a peer or the date requires it, and then advertises any changed tags.
-    package func follow(_ view: GossipSnapshot) async throws(GossipNodeError) {
-        if view.keys.hasPassphrase, view.keys.epoch < .max {
-            let next = view.keys.epoch + 1
-            let due = configuration.keys.followsDate ? GossipKeys.epoch(atUnix: clock.unixMilliseconds()) : 0
-            // Advance one epoch at a time. A node that is two epochs behind cannot decrypt its peers' gossip, so it
-            // would never catch up.
-            if due >= next || peers(view).contains(where: { $0.tags.epoch == next }) {
-                try await advance(to: next)
-            }
-        }
-        try await advertiseTags()
-    }
-
-    /// Switches to the passphrase-derived key for `epoch` and saves the epoch.
-    package func advance(to epoch: UInt32) async throws(GossipNodeError) {
-        try await node.change(.advance(epoch: epoch))
-        logger.notice("rotated the passphrase-derived gossip key", metadata: ["epoch": "\(epoch)"])
-        do {
-            try files?.save(epoch: epoch)
-        } catch {
-            logger.error("failed to save the gossip key epoch", metadata: ["epoch": "\(epoch)", "reason": "\(error)"])
-        }
-        // Without a data directory, a restart uses the epoch of the date. Peers accept that only if it is at most one
-        // behind.
-        if files == nil, epoch > GossipKeys.epoch(atUnix: clock.unixMilliseconds()) &+ 1 {
-            logger.warning(
-                "the key epoch will be lost on restart; use --data-dir, or restart with --gossip-epoch",
-                metadata: ["epoch": "\(epoch)"])
-        }
     }
 }

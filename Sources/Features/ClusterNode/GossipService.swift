@@ -49,6 +49,7 @@ package final class GossipService: Service {
     /// Detects another node that uses this node's name.
     package let names = NameConflictMonitor()
     let keyManager: GossipKeyManager
+    let epochs: Mutex<EpochFollower>
     package let readiness: Readiness
     package let dns: DNSView
     let protection: ResponseProtection
@@ -78,9 +79,11 @@ package final class GossipService: Service {
         let files = GossipFiles(dependencies.dataDirectory)
         var chain = try await dependencies.configuration.keys.chain(
             unixMilliseconds: dependencies.clock.unixMilliseconds())
-        if chain.hasPassphrase, let epoch = try files?.epoch() { chain.advance(to: epoch) }
+        let savedEpoch: UInt32 = chain.hasPassphrase ? try files?.epoch() ?? 0 : 0
+        chain.advance(to: savedEpoch)
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
         tags.unmanagedKinds = dependencies.unmanagedKinds
+        tags.searchesEpochs = dependencies.configuration.keys.followsDate
         tags.take(chain)
         dependencies.protection.use(clusterSecrets: chain.cookieSecrets)
         var environment = GossipEnvironment()
@@ -94,13 +97,14 @@ package final class GossipService: Service {
             let node = try await GossipNode.start(
                 settings, application: dependencies.replication, environment: environment)
             dependencies.replication.attach(node)
-            return GossipService(dependencies, node, tags, files)
+            return GossipService(dependencies, node, tags, files, savedEpoch: savedEpoch)
         } catch {
             throw UserError(gossip: error, at: "\(dependencies.configuration.bind)")
         }
     }
 
-    private init(_ dependencies: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?) {
+    private init(_ dependencies: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?, savedEpoch: UInt32) {
+        epochs = Mutex(EpochFollower(floor: savedEpoch))
         self.node = node
         self.files = files
         completenessFile = dependencies.dataDirectory.map { CompletenessFile($0, logger: dependencies.logger) }
@@ -160,6 +164,7 @@ package final class GossipService: Service {
                 group.addTask { await self.updateNodeMembership(on: updates) }
                 group.addTask { await self.replication.run(on: self.node) }
                 group.addTask { await self.followAddress() }
+                group.addTask { await self.followEpochs() }
                 group.addTask { await self.openDNS() }
                 group.addTask { await self.followCompleteness() }
             }

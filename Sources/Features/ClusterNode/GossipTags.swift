@@ -26,6 +26,8 @@ struct GossipTags: Hashable, Sendable {
     var keys: [String] = []
     /// The key epoch, or nil if there is no passphrase.
     var epoch: UInt32?
+    /// Whether this node finds the epoch of a peer that is further ahead than one. Releases up to 0.3.0 do not.
+    var searchesEpochs: Bool = false
     /// The marker embedded in the revisions and lease IDs that this node gives to etcd clients. It is 0 until chosen.
     var revisionMarker: UInt8 = 0
     /// For each shared source, by short name, whether this node currently has access to it.
@@ -73,6 +75,7 @@ struct GossipTags: Hashable, Sendable {
         if hasNeverSynced { tags[ReplicationTags.neverSyncedTag] = "1" }
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
+        if epoch != nil, searchesEpochs { tags["es"] = "1" }
         if revisionMarker != 0 { tags["m"] = "\(revisionMarker)" }
         tags["z"] = zoneSerials
         if !unmanagedKinds.isEmpty {
@@ -129,6 +132,7 @@ package struct PeerTags: Sendable {
     var confirmsFailures: Bool { tags?[GossipTags.healthChecksTag].flatMap { Int($0) } ?? 0 >= 2 }
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
+    var searchesEpochs: Bool { tags?["es"] != nil }
     package var revisionMarker: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     var zoneSerials: String? { tags?["z"] }
     var unmanagedKinds: [Namespace.Kind] {

@@ -17,6 +17,8 @@ package struct KeyChain: Hashable, Sendable {
         case remove(Source)
         /// Advances to the cluster's epoch.
         case advance(epoch: UInt32)
+        /// Returns from an epoch that a wrong clock chose, and that no peer has shared.
+        case revert(epoch: UInt32)
     }
 
     package private(set) var sources: [Source] = []
@@ -56,6 +58,7 @@ package struct KeyChain: Hashable, Sendable {
         case .use(let source): try use(source)
         case .remove(let source): try remove(source)
         case .advance(let epoch): advance(to: epoch)
+        case .revert(let epoch): self.epoch = min(epoch, self.epoch)
         }
     }
 

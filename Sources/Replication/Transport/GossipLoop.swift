@@ -21,6 +21,7 @@ final class GossipLoop {
     var events = EventSubscribers()
     var roundTrips = RoundTrips()
     var keyWarnings = PeerWarnings()
+    var keySample: KeySample?
     private var conflictWarnings = PeerWarnings()
     private var random: any RandomNumberGenerator & Sendable
     /// Nonces never come from the injected generator, which may be seeded.

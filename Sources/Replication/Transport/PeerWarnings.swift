@@ -28,6 +28,12 @@ extension GossipLoop {
         let peer: GossipAddress = stream.peer
         counters.undecryptableStreams += 1
         if isResponse, stream.decoder.isRejection { application.keyIsRejected(by: peer) }
+        // A stranger's streams never displace a response.
+        if isResponse || keySample?.responder == nil, stream.decoder.buffered <= KeySample.maxBytes,
+            let message = stream.decoder.sealedMessage
+        {
+            keySample = KeySample(message: message, responder: isResponse ? peer : nil)
+        }
         let node = isResponse ? peer : peer.with(port: 0)
         guard keyWarnings.isDue(node, now: clock()) else { return }
         let why =

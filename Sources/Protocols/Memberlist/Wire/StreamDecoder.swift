@@ -41,6 +41,12 @@ package struct StreamDecoder: Sendable {
         [MessageType.encrypt, .compress, .error].contains { $0.rawValue == input.first }
     }
 
+    /// After `decryptionFailed`, the message.
+    package var sealedMessage: SealedMessage? {
+        guard input.first == MessageType.encrypt.rawValue, let end else { return nil }
+        return SealedMessage(bytes: Array(input.prefix(end).dropFirst(5)), data: input.prefix(5) + security.label)
+    }
+
     /// Appends input.
     ///
     /// - Returns: The message once it is complete, or nil if more input is needed.
