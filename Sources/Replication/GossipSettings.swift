@@ -20,6 +20,8 @@ package struct GossipSettings: Sendable {
     package var keys = KeyChain()
     /// The gossip label of at most 255 bytes, or empty for none.
     package var label: [UInt8] = []
+    /// An alternative to `label` that admits nodes without one. `meta` must have its tag.
+    package var mark: ClusterMark?
     /// If false, plaintext input is accepted even with keys. Used while rolling out encryption.
     package var verifiesIncoming = true
     /// If false, output is sent in plaintext even with keys. Used while rolling out encryption.
@@ -48,9 +50,10 @@ package struct GossipSettings: Sendable {
 
     func security() throws(GossipNodeError) -> GossipSecurity {
         guard
-            let security = GossipSecurity(
+            var security = GossipSecurity(
                 keys: keys.ring, label: label, verifiesIncoming: verifiesIncoming, sealsOutgoing: sealsOutgoing)
         else { throw .labelTooLong(label.count) }
+        security.mark = mark
         return security
     }
 
@@ -65,6 +68,7 @@ package struct GossipSettings: Sendable {
         // that restarts at another address must not wait for that.
         core.reclaimAfter = timing.gossipToDead
         core.followsAddresses = true
+        core.mark = mark
         return core
     }
 }

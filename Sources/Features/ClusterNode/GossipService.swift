@@ -84,6 +84,7 @@ package final class GossipService: Service {
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
         tags.unmanagedKinds = dependencies.unmanagedKinds
         tags.searchesEpochs = dependencies.configuration.keys.followsDate
+        tags.mark = dependencies.configuration.mark
         tags.take(chain)
         dependencies.protection.use(clusterSecrets: chain.cookieSecrets)
         var environment = GossipEnvironment()

@@ -13,6 +13,7 @@ struct GossipTags: Hashable, Sendable {
     /// The origin ID of this process's writes.
     var origin: UInt64
     var version: String
+    var mark: ClusterMark?
     /// The HTTP port, or nil if it is disabled or not yet bound.
     var adminPort: Int?
     var isReady = false
@@ -64,10 +65,11 @@ struct GossipTags: Hashable, Sendable {
     /// The tag with one letter for each of `unmanagedKinds`. A build with every API does not send it.
     fileprivate static let unmanagedTag: String = "u"
 
-    /// The encoded metadata: about 90 bytes, plus 9 per key, 10 per source and 14 per transferable zone.
+    /// The encoded metadata: about 105 bytes, plus 9 per key, 10 per source and 14 per transferable zone.
     var meta: [UInt8] {
         var tags = ReplicationTags.tags(origin: origin)
         tags["v"] = version
+        tags[ClusterMark.tag] = mark?.text
         tags[Self.commonRevisionsTag] = "1"
         tags[Self.healthChecksTag] = isFenced ? "1" : "2"
         tags[ReplicationTags.readyTag] = isReady ? "1" : "0"

@@ -18,9 +18,9 @@ extension GossipLoop {
             counters.unsentPackets += 1
             return
         }
-        let bytes: [UInt8]
+        var bytes: [UInt8] = markHeader(for: packet.address)
         do {
-            bytes = try packetCodec.encode(
+            bytes += try packetCodec.encode(
                 packet.messages + piggybackedMessages(of: packet), checksum: packet.hasChecksum, random: &nonces)
         } catch {
             counters.unsendablePackets += 1

@@ -50,6 +50,8 @@ extension GossipLoop {
     private func handleFirstMessage(_ id: UInt64, _ stream: MessageStream, _ outcome: MessageStream.Outcome) {
         switch outcome {
         case .message(.own(_, let body)): serve(stream, first: body)
+        case .message(let message) where isForeign(message, from: stream.peer):
+            stream.respondAndClose(Self.foreignClusterError)
         case .message(let message): feed(.streamRequest(message, stream: id, from: stream.peer))
         case .unreadable(let error): refuse(stream, error)
         case .ended: break
@@ -124,7 +126,7 @@ extension GossipLoop {
             guard let self else { return }
             defer { stream.close() }
             switch outcome {
-            case .message(let response): done(self, response)
+            case .message(let response): done(self, self.isForeign(response, from: address) ? nil : response)
             case .unreadable(let error) where error.isKeyMismatch:
                 self.reportKeyMismatch(error, on: stream, isResponse: true)
                 done(self, nil)

@@ -22,6 +22,9 @@ final class GossipLoop {
     var roundTrips = RoundTrips()
     var keyWarnings = PeerWarnings()
     var keySample: KeySample?
+    /// The addresses of the members that have this node's `ClusterMark`.
+    var markedAddresses: Set<GossipAddress> = []
+    var markWarnings = PeerWarnings()
     private var conflictWarnings = PeerWarnings()
     private var random: any RandomNumberGenerator & Sendable
     /// Nonces never come from the injected generator, which may be seeded.
@@ -154,9 +157,8 @@ final class GossipLoop {
             logger.warning(
                 "rejected a peer's member list: incompatible protocol versions",
                 metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.bytes)"])
-        case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly,
-            .standingChanged:
-            break
+        case .joined(let member), .updated(let member): recordMark(of: member)
+        case .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly, .standingChanged: break
         }
         counters.eventsDropped += events.notify(notice)
     }

@@ -127,7 +127,9 @@ final class MessageStream: ChannelInboundHandler {
     // MARK: Writing
 
     func write(_ message: StreamMessage, promise: EventLoopPromise<Void>? = nil) throws(GossipWireError) {
-        let bytes = try loop.streamEncoder.encode(
+        var bytes: [UInt8] = isIncoming ? [] : loop.markHeader(for: peer)
+        if case .pushPull = message { bytes = [] }
+        bytes += try loop.streamEncoder.encode(
             message, side: isIncoming ? .answerer : .dialler, random: &loop.nonces)
         loop.counters.streamBytesOut += bytes.count
         guard let context else {

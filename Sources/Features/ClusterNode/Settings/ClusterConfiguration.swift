@@ -190,6 +190,8 @@ package struct ClusterConfiguration: Sendable {
 
     // MARK: Component settings
 
+    var mark: ClusterMark { ClusterMark(clusterName: keys.clusterName) }
+
     /// Whether any seed node or other way to discover peers is configured.
     var hasPeerDiscovery: Bool { !seeds.isEmpty || !names.isEmpty || directory != nil }
 
@@ -203,6 +205,7 @@ package struct ClusterConfiguration: Sendable {
         settings.dialect = dialect
         settings.timing = timing
         settings.keys = chain
+        settings.mark = mark
         settings.isInsecure = isInsecure
         return settings
     }

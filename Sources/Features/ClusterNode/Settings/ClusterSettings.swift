@@ -28,7 +28,7 @@ package enum ClusterSettings {
         help: "Expected number of members, including this node. An error is logged when there are fewer.")
     static let clusterName = Setting(
         "cluster-name", "NAME", .text, default: "regdns",
-        help: "Cluster name, used to derive gossip keys from the passphrase.")
+        help: "Cluster name. Nodes with different names ignore each other, and derive different passphrase keys.")
     static let minPeers = Setting(
         "min-peers", "N", .integer(0...1_000), default: "0",
         help: "Number of other regdns nodes that must have joined before this node is ready.")

@@ -69,6 +69,8 @@ package struct CoreSettings: Hashable, Sendable {
     package var leaveTimeout: Milliseconds = 5_000
     /// The networks that member addresses must belong to. An empty list allows all.
     package var admitted: [IPNetwork] = []
+    /// If set, members with another mark are ignored.
+    package var mark: ClusterMark?
     package var limits = CoreLimits()
 
     package init(

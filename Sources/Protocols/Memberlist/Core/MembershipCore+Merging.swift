@@ -14,7 +14,8 @@ extension MembershipCore {
         guard let versions = alive.versions, versions.isUsable,
             let address = GossipAddress(ip: alive.address ?? [], port: alive.port), address.port > 0,
             (1...NodeName.maxByteCount).contains(alive.node.bytes.count),
-            alive.meta?.count ?? 0 <= CoreSettings.maxMetaBytes, settings.admits(address)
+            alive.meta?.count ?? 0 <= CoreSettings.maxMetaBytes, settings.admits(address),
+            settings.mark?.matches(alive.meta) != false
         else {
             counters.invalidMembers += 1
             return

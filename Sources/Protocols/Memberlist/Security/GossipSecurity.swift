@@ -14,6 +14,8 @@ package struct GossipSecurity: Hashable, Sendable {
     /// Whether to treat unlabelled input as having this node's label and reject labelled input. For use behind a proxy
     /// that strips the label.
     package var skipsInboundLabelCheck: Bool
+    /// A label that input may have if `label` is empty. The driver adds it to output, and it is not authenticated.
+    package var mark: ClusterMark?
 
     /// Returns nil if the label is longer than 255 bytes.
     package init?(
@@ -44,7 +46,7 @@ package struct GossipSecurity: Hashable, Sendable {
 
     /// The maximum bytes that the label and encryption add to a packet.
     package var packetOverhead: Int {
-        labelHeader.count + (sealingKey == nil ? 0 : sealVersion.overhead)
+        labelHeader.count + (mark?.header.count ?? 0) + (sealingKey == nil ? 0 : sealVersion.overhead)
     }
 
     /// The prefix of every packet and outbound stream. Empty without a label.
@@ -65,6 +67,7 @@ package struct GossipSecurity: Hashable, Sendable {
             found = bytes.dropFirst(2).prefix(count)
             rest = bytes.dropFirst(2 + count)
         }
+        if let mark, found.elementsEqual(mark.text.utf8) { return rest }
         guard found.elementsEqual(skipsInboundLabelCheck ? [] : label) else { throw .wrongLabel }
         return rest
     }
