@@ -2,7 +2,7 @@
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
 # docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
-# monitoring, xdp, lab, manual, archive, credentials, backup and integrations.
+# monitoring, xdp, lab, manual, archive, credentials, backup, integrations and membership.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
@@ -16,7 +16,7 @@ suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
-        backup integrations)
+        backup integrations membership)
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -404,6 +404,9 @@ run_crash() {
 
 # Health checks, drains and routing policies, with real backends.
 run_health() { unittests health 1800; }
+
+# Gossip nodes with wrong addresses, keys, cluster names and clocks.
+run_membership() { unittests membership 900; }
 
 # Forwarding, hosts files, encrypted transports and rate limits, with kdig, curl and Unbound.
 run_resolver() { unittests resolver 1200; }

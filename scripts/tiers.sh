@@ -22,7 +22,7 @@ integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repea
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
 more_lanes=(
     "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative"
-    "openapi redis eureka consul resolver crash docker credentials $integrations backup/test_restore"
+    "openapi redis eureka consul resolver crash docker credentials $integrations backup/test_restore membership"
 )
 
 # The tiers retry a failure once (retry.sh), but not in the tests and suites that look for lost data or use seeded input,

@@ -55,6 +55,9 @@ class Server:
 
     def start(self, *flags):
         """Starts or restarts the server, and waits until it is ready. The flags apply to this start only."""
+        return self.launch(*flags).wait_until_ready()
+
+    def launch(self, *flags):
         flags = [*self.flags, *map(str, flags)]
         flags += [word for name, value in self.defaults.items() if name not in flags for word in (name, value)]
         with open(self.directory / "server.log", "ab") as log:
@@ -66,6 +69,9 @@ class Server:
                 env={**os.environ, "XDG_STATE_HOME": str(self.directory)},
                 text=True,
             )
+        return self
+
+    def wait_until_ready(self):
         line = self.process.stdout.readline() if select.select([self.process.stdout], [], [], 60)[0] else ""
         if not line.startswith("regdns ready "):
             raise AssertionError(f"the server did not become ready:\n{self.log()}")

@@ -23,8 +23,10 @@ struct ClusterKeyTests {
     @Test("A node with a different key cannot join, and the metrics and status report it")
     func wrongKey() async throws {
         let first = try await ClusterNode("n1", ["--gossip-key", Self.old])
-        let stranger = try await ClusterNode("n2", join: [first], ["--gossip-key", Self.new])
-        let plain = try await ClusterNode("n3", join: [first])
+        let stranger = try await ClusterNode("n2", ["--gossip-key", Self.new])
+        let plain = try await ClusterNode("n3")
+        let body = #"{"addresses":["\#(first.gossip)"]}"#
+        for node in [stranger, plain] { #expect(try await node.sendRequest(.POST, "join", body).status == 502) }
         _ = try await eventually("refused strangers are counted") { () -> Bool? in
             let metrics = try await first.metrics()
             return metrics.contains(#/decrypt_failures_total\{kind="stream"\} [1-9]/#) ? true : nil
@@ -36,9 +38,8 @@ struct ClusterKeyTests {
         #expect(status.contains(#/gossip_encryption +on/#), "\(status)")
         for node in [first, stranger, plain] {
             try await node.waitForMembers([(node.name, "alive")], within: .seconds(1))
+            #expect(try await node.server.get("/readyz") == 200)
         }
-        let body = #"{"addresses":["\#(first.gossip)"]}"#
-        #expect(try await stranger.sendRequest(.POST, "join", body).status == 502)
     }
 
     @Test("A key is rotated over HTTP on three nodes, and steps taken too early are rejected")
@@ -193,8 +194,8 @@ struct ClusterKeyTests {
         let first = try await ClusterNode("n1", ["--passphrase-file", file])
         let variable = ["P2P_PSK": "a whole sentence"]
         let second = try await ClusterNode("n2", join: [first], ["--data-dir", data], environment: variable)
-        let other = try await ClusterNode(
-            "n3", join: [first], ["--passphrase-file", try folder.write("other", "another one")])
+        let other = try await ClusterNode("n3", ["--passphrase-file", try folder.write("other", "another one")])
+        #expect(try await other.sendRequest(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 502)
         for node in [first, second] { try await node.waitForMembers([("n1", "alive"), ("n2", "alive")]) }
         try await other.waitForMembers([("n3", "alive")])
         #expect(try await fingerprints(first) == fingerprints(second))

@@ -137,6 +137,16 @@ package struct GossipNetwork {
         cut(from: right, to: left)
     }
 
+    /// Drops all packets and new streams to an address. Its node can still send, and open streams.
+    package mutating func disconnect(_ address: GossipAddress) { numbers[address] = nil }
+
+    /// Gives a running node another address.
+    package mutating func move(_ number: Int, to address: GossipAddress) {
+        disconnect(core(number).settings.address)
+        numbers[address] = number
+        give(.updateAddress(address), to: number)
+    }
+
     package mutating func heal() { cuts = [] }
 
     private mutating func latency() -> Milliseconds { Milliseconds.random(in: faults.latency, using: &random) }

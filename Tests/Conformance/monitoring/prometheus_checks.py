@@ -142,7 +142,7 @@ class Trouble:
         self.hanging.process.send_signal(signal.SIGSTOP)
         self.dead.stop(signal.SIGKILL)
         for number in range(2):
-            self.server(f"stranger{number}", *self.strange)
+            kit.Server(*self.strange, node=f"stranger{number}", ready=False)
 
     def go_on(self):
         """Life at the servers, and questions that nobody answers."""
