@@ -192,7 +192,7 @@ struct RestartTests {
         #expect(again.start.metadata.node == "a" && again.start.metadata.layout == PersistedRegistry.layout)
     }
 
-    @Test("A renamed node takes ownership of its old leases with new versions")
+    @Test("A renamed node takes ownership of its old leases with versions that lose to a client's later write")
     func renamed() async throws {
         let directory = try TemporaryDirectory()
         let old: Version
@@ -205,9 +205,11 @@ struct RestartTests {
             old = try #require(persisted.registry.entry(namespace: .default, key: key("l"))).version
         }
         let second = try directory.copy()
-        let again = try PersistedRegistry(second, node: "b")
+        let clock = VirtualClock()
+        clock.advance(milliseconds: 60_000)
+        let again = try PersistedRegistry(second, node: "b", clock: clock)
         let entry = try #require(again.registry.entry(namespace: .default, key: key("l")))
-        #expect(entry.version > old)
+        #expect(entry.version > old && entry.version.isSameClientWrite(as: old))
         #expect(again.registry.leaseInfo(of: entry)?.ownerNode == "b")
         try await again.persister.settle()
         #expect(try PersistedRegistry(try second.copy(), node: "b").content == again.content)
