@@ -205,6 +205,7 @@ class Lab:
         self.nodes = list(range(1, count + 1))
         self.processes = []
         self.namespaces = {}
+        self.hosts = {}
         self.faults = {}
         self.seed = seed
         self.switch = None
@@ -220,9 +221,8 @@ class Lab:
     def __exit__(self, *_):
         self.destroy()
 
-    @staticmethod
-    def address(number):
-        return f"10.77.0.{number}"
+    def address(self, number):
+        return f"10.77.0.{self.hosts.get(number, number)}"
 
     def create(self):
         taps = {}
@@ -257,9 +257,25 @@ class Lab:
     def configure(self, number):
         lines = ["link set lo up", f"link set lab0 address {mac(number)}",
                  f"addr add {self.address(number)}/24 dev lab0", "link set lab0 up"]
+        self.run_ip(number, lines + self.neighbor_commands(number))
+
+    def readdress(self, hosts):
+        """Moves nodes to other addresses, given as {number: last byte}. An address that is left unused is silent.
+
+        The nodes lose any routes that were added to them.
+        """
+        self.hosts.update(hosts)
+        for number in hosts:
+            self.run_ip(number, ["addr flush dev lab0", f"addr add {self.address(number)}/24 dev lab0"])
+        for number in self.nodes:
+            self.run_ip(number, self.neighbor_commands(number))
+
+    def neighbor_commands(self, number):
         # Fixed neighbours: an ARP request lost to a fault would blur the picture.
-        lines += [f"neigh replace {self.address(other)} lladdr {mac(other)} nud permanent dev lab0"
-                  for other in self.nodes if other != number]
+        return [f"neigh replace {self.address(other)} lladdr {mac(other)} nud permanent dev lab0"
+                for other in self.nodes if other != number]
+
+    def run_ip(self, number, lines):
         self.popen(number, ["ip", "-batch", "-"], stdin=subprocess.PIPE, text=True).communicate("\n".join(lines))
         if self.processes.pop().returncode != 0:
             raise OSError(f"node {number}: ip failed")

@@ -67,8 +67,8 @@ class Node:
     def start(self):
         self.starts += 1
         self.isReady = False
-        address = Lab.address(self.number)
-        others = [f"{Lab.address(n)}:{GOSSIP}" for n in self.lab.nodes if n != self.number]
+        address = self.lab.address(self.number)
+        others = [f"{self.lab.address(n)}:{GOSSIP}" for n in self.lab.nodes if n != self.number]
         command = [self.options.regdns, "serve", "--dns", f"{address}:{DNS}", "--http", f"{address}:{HTTP}",
                    "--insecure", "--etcd", "off", "--forward", "off", "--domain", DOMAIN,
                    "--lease-min", "2s", "--node", f"n{self.number}"]
@@ -226,11 +226,11 @@ class Run:
 
     def start_recorder(self, node):
         return self.start_helper("recorder", node, {
-            "address": Lab.address(node), "port": DNS, "names": self.names, "interval": 0.05, "end": self.end})
+            "address": self.lab.address(node), "port": DNS, "names": self.names, "interval": 0.05, "end": self.end})
 
     def start_owners(self, node):
         return self.start_helper("owners", node, {
-            "node": node, "nodes": {str(n): Lab.address(n) for n in self.nodes}, "port": HTTP,
+            "node": node, "nodes": {str(n): self.lab.address(n) for n in self.nodes}, "port": HTTP,
             "lease": self.options.lease, "begin": self.begin, "quiet": self.quiet, "end": self.end,
             "owners": self.specs[node]})
 
