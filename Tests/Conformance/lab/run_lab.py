@@ -290,12 +290,16 @@ def arguments():
 
 
 def build_clock(folder):
-    """Compiles the library that moves a program's wall clock."""
+    return build_library(folder, "wall_clock")
+
+
+def build_library(folder, name):
+    """Compiles one of the lab's libraries for LD_PRELOAD, and returns its path."""
     compiler = next((name for name in COMPILERS if shutil.which(name)), None)
     if compiler is None:
         raise SystemExit("a C compiler is missing: install gcc and libc6-dev, or clang")
-    path = os.path.join(folder, "wall_clock.so")
-    subprocess.run([compiler, "-shared", "-fPIC", "-O2", "-o", path, os.path.join(HERE, "wall_clock.c"), "-ldl"],
+    path = os.path.join(folder, f"{name}.so")
+    subprocess.run([compiler, "-shared", "-fPIC", "-O2", "-o", path, os.path.join(HERE, f"{name}.c"), "-ldl"],
                    check=True)
     return path
 
