@@ -66,6 +66,7 @@ jobs:
         stages:
           - tests properties store conformance lab engines elsewhere small
           - clean
+          - drills
           - bare memory crash chaos soak
           - sim scale fuzz asan-optimised
           - asan-unit asan-view asan-server
