@@ -143,6 +143,10 @@ extension Registry {
         return true
     }
 
+    /// Makes `restore` leave the content's own leases to the node that wrote it. They then move as those of any other
+    /// node do, whereas taking them over before the first sync would bring back entries that have expired since.
+    package func restoreLeases(asOwnedBy node: String?) { locked { $0.core.restoredOwnerNode = node } }
+
     /// Restarts all of this node's leases with their full duration. O(leases).
     package func restartLeases() {
         let now = clock.now

@@ -213,6 +213,14 @@ struct RestartTests {
         #expect(again.registry.leaseInfo(of: entry)?.ownerNode == "b")
         try await again.persister.settle()
         #expect(try PersistedRegistry(try second.copy(), node: "b").content == again.content)
+
+        // In a cluster, the lease may have expired since the copy was made, and any new version would undo that.
+        let third = try directory.copy()
+        let clone = try PersistedRegistry(third, node: "b") { $0.isGossipNode = true }
+        let copied = try #require(clone.registry.entry(namespace: .default, key: key("l")))
+        #expect(copied.version == old && clone.registry.leaseInfo(of: copied)?.ownerNode == "a")
+        try await clone.persister.settle()
+        #expect(try PersistedRegistry(try third.copy(), node: "b").content == clone.content)
     }
 
     @Test("Replicated operations, their leases and the causal context survive a restart")

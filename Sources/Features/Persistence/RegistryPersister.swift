@@ -39,6 +39,7 @@ package final class RegistryPersister: Sendable {
     /// Limits and intervals.
     package struct Settings: Sendable {
         package var sync: Sync
+        package var isGossipNode: Bool = false
         /// The number of unwritten entries at which API writes start to wait.
         package var maxPendingEntries = 65_536
         /// The hard limit on unwritten entries from any source. Above it, the whole registry is rewritten instead.
@@ -115,6 +116,7 @@ package final class RegistryPersister: Sendable {
         let isIntact = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.metadata.node.map { $0 != registry.node } ?? false
         if isRenamed { registry.setFormerNode(reading.metadata.node) }
+        if isRenamed, settings.isGossipNode { registry.restoreLeases(asOwnedBy: reading.metadata.node) }
         // After a crash, clients may have seen revisions that were not persisted: same-value puts, and recent
         // changes that no caller waited for. All of them are within the reserved range, so skip past it.
         let refused = registry.restore(

@@ -70,6 +70,8 @@ struct StoreCore: ~Copyable {
     /// When this process last extended leases without a heartbeat, after a restart or a pause. For a lease not renewed
     /// since, there is no evidence that its client is alive.
     var leasesExtendedAt = Int64.min
+    /// The node that gets the leases which persisted content lists as its own, if that is not this node.
+    var restoredOwnerNode: String?
     /// The revision of the last batch, as etcd clients see it. 0 before the first batch.
     private(set) var revision: Int64 = 0
     /// The source of this node's revisions.

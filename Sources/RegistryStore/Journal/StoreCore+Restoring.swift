@@ -31,13 +31,17 @@ extension StoreCore {
         for (key, time) in content.repeatedWrites where self.entry(key.namespace, key: key.key) != nil {
             repeatedWrites.observe(key, at: time)
         }
-        // Other nodes' leases are never persisted without keys, but a damaged file may have lost the keys.
-        for lease in content.leases where lease.ownerNode != nil {
-            guard let slot = leases.slot(of: lease.id), leases.attached(slot).isEmpty, !leases.isOwnedLocally(slot)
-            else {
+        for lease in content.leases {
+            guard let slot = leases.slot(of: lease.id), !leases.isOwnedLocally(slot), leases.attached(slot).isEmpty
+            else { continue }
+            guard lease.ownerNode == nil else {
+                // Other nodes' leases are never persisted without keys, but a damaged file may have lost the keys.
+                leases.release(slot)
                 continue
             }
-            leases.release(slot)
+            // No peer knows a lease without keys, so it cannot be left to `restoredOwnerNode`.
+            leases.setOwnerNode(slot, 0)
+            leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         }
         restoredBytes = usedBytes
         return (finishRestore(batch), content.entries.count - restoredCount)
@@ -127,7 +131,7 @@ extension StoreCore {
     /// full.
     private mutating func restoreLease(_ lease: DurableLease, now: Moment) -> UInt32? {
         guard lease.id.rawValue != 0, lease.milliseconds >= 0, leases.slot(of: lease.id) == nil else { return nil }
-        let ownerNode = lease.ownerNode.map { leases.ownerNodeNumber($0) } ?? 0
+        let ownerNode = (lease.ownerNode ?? restoredOwnerNode).map { leases.ownerNodeNumber($0) } ?? 0
         guard
             let slot = leases.allocate(
                 id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode,

@@ -17,9 +17,11 @@ package struct DataService: Service, ServerPart {
 
     /// Loads the data directory into `registry`, which must be empty.
     package init(
-        _ settings: DataConfiguration, registry: Registry, memory: MemoryPlan, clock: RegistryClock, logger: Logger
+        _ settings: DataConfiguration, registry: Registry, memory: MemoryPlan, clock: RegistryClock,
+        isGossipNode: Bool = false, logger: Logger
     ) throws(UserError) {
         var limits = RegistryPersister.Settings(sync: settings.sync)
+        limits.isGossipNode = isGossipNode
         limits.maxJournalEntries = memory.scaled(limits.maxJournalEntries, like: .journal)
         // API writes must start to wait well before the journal overflows.
         limits.maxPendingEntries = min(limits.maxPendingEntries, limits.maxJournalEntries / 2)

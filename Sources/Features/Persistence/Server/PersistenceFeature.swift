@@ -26,7 +26,7 @@ package struct PersistenceFeature: Feature {
         guard let configuration else { return }
         let data = try DataService(
             configuration, registry: server.registry, memory: server.context.memory, clock: server.clock,
-            logger: server.context.logs.logger("data"))
+            isGossipNode: server.plan.gossipAddress != nil, logger: server.context.logs.logger("data"))
         server.storage = data
         server.add(data, .storage)
     }
