@@ -22,7 +22,8 @@ struct StandingTests {
         return network
     }
 
-    private static func lists(_ network: GossipNetwork, _ name: NodeName, at address: Int, on nodes: Range<Int>) -> Bool {
+    private static func lists(_ network: GossipNetwork, _ name: NodeName, at address: Int, on nodes: Range<Int>) -> Bool
+    {
         nodes.allSatisfy {
             let member = network.core($0).member(name)
             return member?.state == .alive && member?.address == GossipNetwork.address(address)

@@ -50,7 +50,9 @@ struct EpochFollower: Sendable {
 
     private mutating func follows(_ epoch: UInt32, _ situation: Situation, now: Milliseconds) -> Bool {
         var first: Milliseconds = now
-        if let sighting, sighting.epoch == epoch, now - sighting.last < Self.sightingRetention { first = sighting.first }
+        if let sighting, sighting.epoch == epoch, now - sighting.last < Self.sightingRetention {
+            first = sighting.first
+        }
         sighting = (epoch, first, now)
         if situation.isSightedMember || situation.isStarting && situation.peers.isEmpty { return true }
         return situation.canPeersSkip && (epoch == situation.date || now - first >= Self.correctionTime)

@@ -104,7 +104,9 @@ package final class GossipService: Service {
         }
     }
 
-    private init(_ dependencies: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?, savedEpoch: UInt32) {
+    private init(
+        _ dependencies: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?, savedEpoch: UInt32
+    ) {
         epochs = Mutex(EpochFollower(floor: savedEpoch))
         self.node = node
         self.files = files

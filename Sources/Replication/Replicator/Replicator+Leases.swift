@@ -28,7 +28,9 @@ extension Replicator {
         let isJoining: Bool = phase != .ready && !lacksRoom
         let since: Int64 = joiningSince ?? now.monotonic
         joiningSince = isJoining ? since : nil
-        if !isJoining || bootstrap.readyPeers.isEmpty { leaseHoldEnd = now.monotonic &+ ReplicatorSettings.maxLeaseHold }
+        if !isJoining || bootstrap.readyPeers.isEmpty {
+            leaseHoldEnd = now.monotonic &+ ReplicatorSettings.maxLeaseHold
+        }
         let isOnHold: Bool = isJoining && now.monotonic < leaseHoldEnd
         guard isOnHold != leaseManager.isOnHold else { return }
         leaseManager.isOnHold = isOnHold

@@ -125,6 +125,7 @@ extension GossipService {
     }
 
     var nameDegradations: [String] {
-        names.duplicate.map { ["the node at \($0) is also named \(node.name); give one of them a different --node"] } ?? []
+        names.duplicate.map { ["the node at \($0) is also named \(node.name); give one of them a different --node"] }
+            ?? []
     }
 }
