@@ -150,6 +150,14 @@ struct ClusterRegressionTests {
         faults=late@12160+13766:1,6,1465;leave@13506+10162:1,4,0;ring@13533+12228:3,2,0;leave@15447+7282:0,0,0;\
         late@16168+3458:3,2,934;slow@17800+591:4,3,322;jump@23782+2487:2,0,-90000
         """,
+        "a lease ends while its owner is joining": """
+        seed=18 nodes=4 tick=75 latency=10000 jitter=100 warmup=6000 chaos=32000 tombstones=86400 page=1 \
+        queue=8388608 rate=3000 renewing=2 putting=5 permanent=3 granted=0 contested=1 lease=9000 actions=30 \
+        writers=7 preservation=6000 preservedmax=8000 checked=0 seeds=64 metadata=0 origins=4096 timing=fast \
+        serf=false sealed=true disk=true varied=false consul=false \
+        faults=babble@0+98000:0,0,5;flip@0+38000:0,0,4;silence@11777+22325:3,0,0;outage@13450+3000:0,0,0;\
+        split@14693+14833:3,1,8;crash@21791+14483:0,2,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",

@@ -11,8 +11,12 @@ extension Replicator {
         if !heartbeats.isEmpty { feed(.heartbeats(heartbeats)) }
         holdLeasesWhileJoining()
         feed(.tick)
-        guard !leaseManager.isOnHold else { return }
         let due = registry.dueLeases(limit: Self.maxDueLeases, at: now)
+        guard !leaseManager.isOnHold else {
+            // Readers and forwarded heartbeats would treat an overdue lease as ended.
+            if !due.isEmpty { registry.restartLeases() }
+            return
+        }
         // Self-preservation delays expiry when too many leases are overdue together. While it is active, the lease
         // manager gets the counts even if no lease is due.
         guard !due.isEmpty || leaseManager.preserves else { return }
@@ -22,7 +26,7 @@ extension Replicator {
 
     /// A node rejects heartbeats until it is ready, so nothing expires meanwhile, and its leases then start again.
     ///
-    /// Next to a ready peer, the hold is limited: clients can go there, and nobody else expires a live node's leases.
+    /// Next to a ready peer, the hold is limited: clients can go there, and no peer expires a live node's leases.
     mutating func holdLeasesWhileJoining() {
         // A node that lacks room gets it from expiry.
         let isJoining: Bool = phase != .ready && !lacksRoom
