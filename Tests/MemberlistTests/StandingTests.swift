@@ -93,7 +93,7 @@ struct StandingTests {
         #expect(Self.lists(network, "n1", at: 99, on: 0..<count))
     }
 
-    @Test("Partitions, pauses and packet loss shut nobody out", arguments: [2, 3, 12], seeds)
+    @Test("Partitions, pauses and packet loss shut no node out", arguments: [2, 3, 12], seeds)
     func noFalseAlarm(count: Int, seed: UInt64) {
         var network = Self.cluster(count, seed: seed)
         for duration in [3_000, 15_000, 60_000] as [Milliseconds] {

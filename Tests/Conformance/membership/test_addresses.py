@@ -11,7 +11,7 @@ def setUpModule():
 
 
 class AddressTest(NodesTest):
-    def test_an_unreachable_node_serves_only_while_it_hears_nobody(self):
+    def test_an_unreachable_node_serves_only_while_it_hears_no_peer(self):
         first = self.node(1).start()
         first.register("db", "10.0.0.1:80", lease="never")
         hidden = self.node(2, "--join", first.gossip, "--advertise", "127.0.1.99:7946").start()

@@ -195,7 +195,7 @@ extension MembershipCore {
             return false
         }
         reviewOwnEntry(in: view, isResponse: isResponse)
-        // A node that nobody can reach lets itself be declared dead, so that others take over its work.
+        // A node that no peer can reach lets itself be declared dead, so that others take over its work.
         let staysDead: Bool = isResponse && standing.isShutOut && standing.listedAt == nil
         for node in view.nodes where !(staysDead && isOwn(node.name)) { merge(node) }
         let state = settings.dialect == .serf ? serf.readState(view.userState) : view.userState

@@ -1,4 +1,4 @@
-/// What the peers' member lists show about this node. A node that hears nobody has neither fault.
+/// What the peers' member lists show about this node. A node that hears no peer has neither fault.
 package struct Standing: Hashable, Sendable {
     /// Another address at which a peer currently lists this node's name.
     package var listedAt: GossipAddress?
