@@ -1,5 +1,6 @@
 import ClusterNode
 import Foundation
+import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
@@ -57,7 +58,8 @@ struct IsolatedNodeTests {
     func wrongKey() async throws {
         let keys = ["HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s=", "Ql0+ByJbJTPwOSXfMjCtgEYqV1x0s1lY9Zgk2mSxyhM="]
         let first = try await ClusterNode("n1", ["--gossip-key", keys[0]])
-        let second = try await ClusterNode("n2", join: [first], ["--gossip-key", keys[1], "--join-timeout", "1s"])
+        let second = try await ClusterNode("n2", ["--gossip-key", keys[1]])
+        #expect(try await second.sendRequest(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 502)
         for (node, line) in [(first, "gossip rejected from a peer"), (second, "gossip rejected by a peer")] {
             _ = try await node.server.process.error(containing: "\(line): the peer has a different gossip key")
             _ = try await eventually("\(node.name) reports the key mismatch") { () -> Bool? in
