@@ -46,6 +46,7 @@ struct UnsafeCodeTests {
         "NameTable.swift",
         "NegativeTemplate.swift",
         "OpenAPIHandler.swift",
+        "PacketSyscalls.swift",
         "PrefixRateLimiter.swift",
         "ProvidedDomain.swift",
         "ProvidedResponses.swift",

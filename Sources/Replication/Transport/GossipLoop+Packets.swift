@@ -14,10 +14,6 @@ extension GossipLoop {
             counters.unsendablePackets += 1
             return
         }
-        guard datagrams.isWritable else {
-            counters.unsentPackets += 1
-            return
-        }
         var bytes: [UInt8] = markHeader(for: packet.address)
         do {
             bytes += try packetCodec.encode(
@@ -29,8 +25,11 @@ extension GossipLoop {
         roundTrips.send(packet, now: .now())
         counters.packetsOut += 1
         counters.packetBytesOut += bytes.count
-        let envelope = AddressedEnvelope(remoteAddress: target, data: datagrams.allocator.buffer(bytes: bytes))
-        datagrams.write(envelope).assumeIsolated().whenFailure { [weak self] _ in self?.counters.socketErrors += 1 }
+        do {
+            if try !datagrams.sendDatagram(bytes, to: target) { counters.unsentPackets += 1 }
+        } catch {
+            counters.socketErrors += 1
+        }
     }
 
     /// Returns the application's messages to piggyback on a packet.

@@ -97,7 +97,6 @@ final class GossipLoop {
             index += 1
         }
         pendingEvents.removeAll(keepingCapacity: true)
-        datagrams?.flush()
     }
 
     private func perform(_ effect: CoreEffect) {

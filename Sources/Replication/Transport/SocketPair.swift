@@ -21,7 +21,7 @@ struct SocketPair {
     ///
     /// - Parameters:
     ///   - open: Already bound sockets to use instead of opening new ones.
-    ///   - unsentBytes: The high-water mark of the datagram channel's write buffer.
+    ///   - unsentBytes: The size of the UDP socket's send buffer. The kernel may grant less.
     ///   - accept: Called on the event loop for each connection, which is closed if it throws. Nothing is read until
     ///     `GossipLoop.open`.
     static func bind(
@@ -64,10 +64,7 @@ struct SocketPair {
             .channelOption(.autoRead, value: false)
             .channelOption(.socketOption(.so_rcvbuf), value: receiveBuffer)
             .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: datagramBytes))
-            .channelOption(
-                .writeBufferWaterMark,
-                value: ChannelOptions.Types.WriteBufferWaterMark(low: unsentBytes / 2, high: unsentBytes)
-            )
+            .channelOption(.socketOption(.so_sndbuf), value: .init(clamping: unsentBytes))
         return try await (open.map { bootstrap.withBoundSocket($0) } ?? bootstrap.bind(to: target)).get()
     }
 

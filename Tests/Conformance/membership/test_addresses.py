@@ -1,5 +1,8 @@
 """Addresses that lead nowhere, or to another cluster."""
 
+import subprocess
+from contextlib import contextmanager
+
 from nodes import NodesTest
 from servers import DOMAIN, enter_private_network, wait_for
 
@@ -8,9 +11,35 @@ SERVFAIL = 2
 
 def setUpModule():
     enter_private_network()
+    # Lets a rule precede the routes to this machine's own addresses.
+    rule("add priority 2 table local")
+    rule("delete priority 0")
+
+
+def rule(text):
+    subprocess.run(["ip", "rule", *text.split()], check=True, timeout=60)
+
+
+@contextmanager
+def no_route_for_gossip_packets():
+    rule("add priority 1 ipproto udp dport 7946 unreachable")
+    try:
+        yield
+    finally:
+        rule("delete priority 1")
 
 
 class AddressTest(NodesTest):
+    def test_packets_flow_again_after_a_time_without_a_route(self):
+        first = self.node(1).start()
+        self.node(2, "--join", first.gossip).start()
+        errors = 'regdns_gossip_dropped_total{reason="socket_error"}'
+        received = 'regdns_gossip_packets_total{way="in"}'
+        with no_route_for_gossip_packets():
+            wait_for(lambda: first.metric(errors) > 0, "a send has failed")
+            before = first.metric(received)
+        wait_for(lambda: first.metric(received) > before + 5, "packets arrive again")
+
     def test_an_unreachable_node_serves_only_while_it_hears_no_peer(self):
         first = self.node(1).start()
         first.register("db", "10.0.0.1:80", lease="never")
