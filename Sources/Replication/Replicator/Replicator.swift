@@ -110,6 +110,7 @@ package struct Replicator: Sendable {
         case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
         case .neverSyncedPeers(let names): neverSyncedPeers = names.sorted(by: precedes)
         case .standing(let current): standing = current
+        case .packetsLost(let peer): if phase == .ready, pulls.running.isEmpty { _ = pull(from: peer, for: .catchUp) }
         case .keyRejected(let address): if isStarting { bootstrap.keyRejectedBy = address }
         case .declareComplete:
             if bootstrap.keyRejectedBy != nil { (isStarting, bootstrap.keyRejectedBy) = (false, nil) }

@@ -12,6 +12,8 @@ package enum ReplicatorEvent: Sendable {
     case neverSyncedPeers([String])
     /// What the peers' member lists show about this node.
     case standing(Standing)
+    /// A peer acked a probe only over a stream, so its announcements and digests may not arrive.
+    case packetsLost(peer: String)
     /// A seed or a former peer uses another gossip key.
     case keyRejected(by: GossipAddress)
     /// The node's data counts as complete from now on, although no peer has confirmed that.

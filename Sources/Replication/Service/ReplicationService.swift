@@ -117,6 +117,8 @@ package final class ReplicationService: GossipApplication {
                 for await event in events {
                     switch event {
                     case .joined, .updated, .left, .failed, .standingChanged: await self.refreshPeers(node)
+                    case .reachableByStreamOnly(let name):
+                        self.step([.packetsLost(peer: String(decoding: name.bytes, as: UTF8.self))], node)
                     default: break
                     }
                 }

@@ -25,6 +25,7 @@ final class GossipLoop {
     /// The addresses of the members that have this node's `ClusterMark`.
     var markedAddresses: Set<GossipAddress> = []
     var markWarnings = PeerWarnings()
+    private var packetWarnings = PeerWarnings()
     private var conflictWarnings = PeerWarnings()
     private var random: any RandomNumberGenerator & Sendable
     /// Nonces never come from the injected generator, which may be seeded.
@@ -157,7 +158,12 @@ final class GossipLoop {
                 "rejected a peer's member list: incompatible protocol versions",
                 metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.bytes)"])
         case .joined(let member), .updated(let member): recordMark(of: member)
-        case .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly, .standingChanged: break
+        case .reachableByStreamOnly(let name):
+            guard let member = core.member(name), packetWarnings.isDue(member.address, now: clock()) else { break }
+            logger.warning(
+                "a member responded over TCP but not over UDP; if this repeats, open the gossip port for UDP",
+                metadata: ["member": "\(name)", "address": "\(member.address)"])
+        case .left, .failed, .suspected, .refuted, .incarnationRefused, .standingChanged: break
         }
         counters.eventsDropped += events.notify(notice)
     }

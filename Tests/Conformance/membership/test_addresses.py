@@ -40,6 +40,13 @@ class AddressTest(NodesTest):
             before = first.metric(received)
         wait_for(lambda: first.metric(received) > before + 5, "packets arrive again")
 
+    def test_writes_spread_without_udp(self):
+        with no_route_for_gossip_packets():
+            first = self.node(1).start()
+            second = self.node(2, "--join", first.gossip).start()
+            self.expect_replication(first, second)
+            wait_for(lambda: "not over UDP" in second.log(), "the fault is logged")
+
     def test_an_unreachable_node_serves_only_while_it_hears_no_peer(self):
         first = self.node(1).start()
         first.register("db", "10.0.0.1:80", lease="never")

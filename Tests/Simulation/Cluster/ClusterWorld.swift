@@ -313,6 +313,7 @@ package final class ClusterWorld {
                 // One push/pull can change hundreds of members, and the core already has all the changes.
                 if !hasSeenMembers { lookAtMembers(of: node, process) }
                 hasSeenMembers = true
+            case .notify(.reachableByStreamOnly(let name)): give(.packetsLost(peer: "\(name)"), to: node)
             case .notify(.standingChanged(let standing)): give(.standing(standing), to: node)
             default: perform(effect, of: node, process)
             }
