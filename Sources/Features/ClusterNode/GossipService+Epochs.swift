@@ -34,10 +34,12 @@ extension GossipService {
             peers: peers.compactMap(\.tags.epoch), canPeersSkip: peers.allSatisfy { $0.tags.searchesEpochs },
             doPeersConfirmDate: doPeersConfirmDate, isStarting: !names.hasServed, sighted: sighted,
             isSightedMember: peers.contains { $0.member.address == responder })
-        let (epoch, floor) = epochs.withLock { ($0.epoch(in: situation, now: view.now), $0.floor) }
+        let (oldFloor, epoch, floor) = epochs.withLock { ($0.floor, $0.epoch(in: situation, now: view.now), $0.floor) }
+        // An epoch that only this node's clock or flag has chosen must not outlast a restart.
+        if floor > oldFloor, situation.date != nil || floor > situation.current { save(epoch: floor) }
         guard epoch != view.keys.epoch else { return }
         try await node.change(epoch > view.keys.epoch ? .advance(epoch: epoch) : .revert(epoch: epoch))
-        record(epoch, isFinal: epoch == floor)
+        logRotation(to: epoch)
         try await advertiseTags()
     }
 
@@ -56,13 +58,15 @@ extension GossipService {
     func advance(to epoch: UInt32) async throws(GossipNodeError) {
         epochs.withLock { $0.floor = max($0.floor, epoch) }
         try await node.change(.advance(epoch: epoch))
-        record(epoch, isFinal: true)
+        logRotation(to: epoch)
+        save(epoch: epoch)
     }
 
-    /// - Parameter isFinal: False if only this node's clock chose the epoch, which must then not outlast a restart.
-    private func record(_ epoch: UInt32, isFinal: Bool) {
+    private func logRotation(to epoch: UInt32) {
         logger.notice("rotated the passphrase-derived gossip key", metadata: ["epoch": "\(epoch)"])
-        guard isFinal else { return }
+    }
+
+    private func save(epoch: UInt32) {
         do {
             try files?.save(epoch: epoch)
         } catch {

@@ -73,6 +73,8 @@ class PassphraseTest(NodesTest):
         second = self.member(2, first, clock=YEARS).start()
         epoch = first.epoch()
         for node in (first, second):
+            # After a rollback, the node has no other way to find the epoch.
+            wait_for((node.directory / "data/gossip-epoch").exists, "the shared epoch is saved")
             node.shift_clock(0)
         late = self.member(3, first).start()
         self.expect_replication(first, second, late)
