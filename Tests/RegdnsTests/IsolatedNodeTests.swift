@@ -1,5 +1,6 @@
 import ClusterNode
 import Foundation
+import HTTPClient
 import NIOHTTP1
 import RegdnsTestKit
 import Testing
