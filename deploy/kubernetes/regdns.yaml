@@ -111,7 +111,8 @@ spec:
         # The brackets are required for an IPv6 address and allowed around an IPv4 address.
         - --gossip=[$(ADDRESS)]:7946
         - --join-dns=regdns-gossip.regdns.svc.cluster.local
-        - --join-timeout=40s  # Cluster DNS can cache for 30 s that the name does not exist.
+        # Cluster DNS can cache for 30 s that the name does not exist.
+        - --join-timeout=40s
         - --gossip-key-file=/run/secrets/regdns/gossip.key
         - --lame-duck=5s
         env:
