@@ -3,11 +3,17 @@ struct HybridClock: Sendable {
     /// How far a remote time may pull this clock ahead of the wall clock, in milliseconds.
     static let maxLead: Int64 = 10_000
 
+    /// The most milliseconds that writes can add to the clock in a burst. They get one back for every two that pass.
+    private static let maxPush: Int64 = 1_000
+
     let origin: UInt64
     /// The highest timestamp issued or observed so far.
     private(set) var last: UInt64 = 0
     /// The number of dots issued so far.
     private(set) var sequence: UInt64 = 0
+
+    /// The monotonic time at which writes may add `maxPush` milliseconds again.
+    private var pushRepaidAt: Int64 = .min
 
     /// Deliberately breaks one replication rule, to verify that the simulator detects it. For tests only.
     var plantedFault: PlantedFault?
@@ -38,9 +44,25 @@ struct HybridClock: Sendable {
     mutating func advance(over known: UInt64?, now: Moment) -> UInt64 {
         // The microseconds use the lower half of the logical counter's range, which leaves room to increment it.
         var hlc = max(Self.pack(now.unix) | UInt64(min(max(now.microseconds, 0), 999)) << 5, last)
-        if let known, plantedFault != .noCausalBump { hlc = max(hlc, known == .max ? known : known + 1) }
+        if let known, plantedFault != .noCausalBump, hlc >> 16 <= known >> 16 {
+            hlc = max(hlc, timestamp(replacing: known, now: now))
+        }
         last = hlc
         return hlc
+    }
+
+    /// Returns the timestamp of a client's write over one that the clock has not passed.
+    ///
+    /// Amendments of `known` only increment its counter, so a write from the future is replaced in the next
+    /// millisecond. A key that is written constantly gets fewer of those, so that the wall clock catches up.
+    private mutating func timestamp(replacing known: UInt64, now: Moment) -> UInt64 {
+        let milliseconds = Self.milliseconds(of: known)
+        guard milliseconds > now.unix, known | 0xffff != .max else { return known == .max ? known : known + 1 }
+        if milliseconds == Self.milliseconds(of: last) {
+            guard pushRepaidAt <= now.monotonic &+ 2 * Self.maxPush else { return known + 1 }
+            pushRepaidAt = max(pushRepaidAt, now.monotonic) &+ 2
+        }
+        return Self.pack(milliseconds + 1)
     }
 
     /// Returns the Unix time of a hybrid timestamp, in milliseconds.
