@@ -83,8 +83,17 @@ extension StoreCore {
 
     /// Returns whether an idle origin is about to be discarded.
     func isRetiring(_ origin: UInt64) -> Bool {
+        if isCrowded, isSuperseded(origin) { return true }
         guard let since = idleOrigins[origin] else { return false }
         return lastSweep &- since >= originRetention &- Self.retirementTime && !hasOperations(of: origin)
+    }
+
+    /// Whether there are so many origins, as after a node's crash loop, that idle ones cannot all be retained.
+    private var isCrowded: Bool { context.origins.count > limits.maxOrigins / 2 }
+
+    /// Returns whether later operations have replaced all of an origin's, so that receiving one again is harmless.
+    private func isSuperseded(_ origin: UInt64) -> Bool {
+        origin != clock.origin && tombstones.floors[origin] == nil && !hasOperations(of: origin)
     }
 
     func hasOperations(of origin: UInt64) -> Bool {
@@ -97,9 +106,15 @@ extension StoreCore {
         return found
     }
 
-    /// Discards origins that have had no entries or tombstones for long enough. Scans at most once a minute, in
-    /// O(origins).
+    /// Discards origins that have had no entries or tombstones for long enough. Scans in O(origins), once a minute
+    /// unless `isCrowded`.
     mutating func forgetIdleOrigins(now: Moment) {
+        // This must not depend on time: a node that keeps crashing would never get that far, and would pass its origins
+        // on to its peers again.
+        for origin in replica != nil && isCrowded ? context.origins.keys.filter({ isSuperseded($0) }) : [] {
+            context.forget(origin: origin)
+            idleOrigins[origin] = nil
+        }
         guard replica != nil, now.monotonic >= lastSweep &+ Self.sweepInterval else { return }
         lastSweep = now.monotonic
         for (origin, _) in context.sorted {
