@@ -78,8 +78,10 @@ package struct EtcdStoreConfiguration: Sendable {
 
     /// Returns the client configuration for an endpoint, with TLS if it needs it.
     func client(for endpoint: Endpoint) -> GRPCClientConfiguration {
-        guard endpoint.isSecure else { return client }
         var client = client
+        // A write that has timed out must not arrive after a later one, which may go through another node.
+        client.deliveryTimeout = writeDeadline * 0.8
+        guard endpoint.isSecure else { return client }
         client.scheme = "https"
         client.configureTransport = { [plain = client.configureTransport, secure] channel in
             try plain?(channel)

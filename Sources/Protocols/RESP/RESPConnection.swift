@@ -1,3 +1,5 @@
+import Basics
+import Glibc
 import NIOCore
 import NIOPosix
 
@@ -25,9 +27,14 @@ package final class RESPConnection: Sendable {
         _ server: RESPConfiguration.Server, _ configuration: RESPConfiguration, isSentinel: Bool = false,
         nextSerial: @escaping @Sendable () -> UInt64
     ) async throws(RESPError) -> RESPConnection {
+        // The kernel retransmits a command even after a close, so it could undo a later one. It has to give up first.
+        let deliveryTimeout: Duration = configuration.responseTimeout * 0.8
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .connectTimeout(TimeAmount(configuration.connectTimeout))
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .channelOption(
+                .tcpOption(NIOBSDSocket.Option(rawValue: TCP_USER_TIMEOUT)),
+                value: SocketOptionValue(clamping: deliveryTimeout.wholeMilliseconds))
         let connection: RESPConnection
         do {
             connection = try await bootstrap.connect(host: server.host, port: server.port) { channel in

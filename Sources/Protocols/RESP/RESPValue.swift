@@ -62,7 +62,7 @@ package struct RESPErrorReply: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether the server is running but cannot serve, so that another should be tried: it is a replica or is still
     /// loading its data.
-    var meansServerCannotServe: Bool { ["READONLY", "LOADING", "MASTERDOWN"].contains(code) }
+    package var meansServerCannotServe: Bool { ["READONLY", "LOADING", "MASTERDOWN"].contains(code) }
 }
 
 /// The failure of a command.

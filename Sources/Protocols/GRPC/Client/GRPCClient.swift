@@ -1,4 +1,5 @@
 import Basics
+import Glibc
 package import NIOCore
 import NIOPosix
 
@@ -36,6 +37,9 @@ package final class GRPCClient: Sendable {
         let bootstrap = ClientBootstrap(group: eventLoopGroup)
             .connectTimeout(TimeAmount(configuration.connectTimeout))
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .channelOption(
+                .tcpOption(NIOBSDSocket.Option(rawValue: TCP_USER_TIMEOUT)),
+                value: SocketOptionValue(clamping: configuration.deliveryTimeout?.wholeMilliseconds ?? 0))
         let client: GRPCClient
         do {
             client = try await bootstrap.connect(host: host, port: port) { channel in

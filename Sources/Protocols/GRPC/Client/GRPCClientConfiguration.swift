@@ -19,6 +19,9 @@ package struct GRPCClientConfiguration: Sendable {
     package var keepaliveWithoutCalls = false
     /// How long to wait for any data after a ping before closing the connection.
     package var keepaliveDeadline: Duration = .seconds(5)
+    /// How long sent data may stay unacknowledged before the kernel discards it and the connection fails
+    /// (`TCP_USER_TIMEOUT`). With nil, a call can reach the server minutes after it has timed out.
+    package var deliveryTimeout: Duration?
     /// The `:authority` header. Defaults to the host and port.
     package var authority: String?
     /// `https` if `configureTransport` adds TLS, otherwise `http`.
