@@ -183,6 +183,14 @@ extension Registry {
     /// Whether `setFence` has stopped client writes.
     package var isFenced: Bool { locked { $0.core.fence != nil } }
 
+    /// Whether the data directory makes this node refuse writes.
+    package var hasPersistenceFailure: Bool { locked { $0.core.persistenceFailure != nil } }
+
+    /// How far the timestamps of new versions are ahead of the wall clock, in milliseconds.
+    package var versionLeadMilliseconds: Int64 {
+        max(0, HybridClock.milliseconds(of: locked { $0.core.clock.last }) &- clock.unixMilliseconds())
+    }
+
     /// Sets the maximum number of instances per namespace, or -1 for no limit. Existing instances are not removed.
     package func setNamespaceCapacity(_ capacity: Int) { locked { $0.core.limits.namespaceCapacity = capacity } }
 }

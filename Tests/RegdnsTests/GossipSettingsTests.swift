@@ -250,7 +250,8 @@ struct GossipSettingsTests {
 
     @Test("Member metadata round-trips, and foreign metadata is rejected")
     func tags() throws {
-        var tags = GossipTags(origin: 0xabc, version: "0.1.0", adminPort: 8_080, isReady: true)
+        var tags = GossipTags(origin: 0xabc, version: "0.1.0", adminPort: 8_080)
+        tags.capabilities.isReady = true
         tags.take(KeyChain(keys: [try GossipKey(base64: Self.key)]))
         let meta = tags.meta
         #expect(meta.first == 0xff && meta.count < 128)

@@ -224,7 +224,7 @@ extension ClusterMember {
         self.tags = tags.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
         guard peer.isRegdns else { return }
         version = peer.version
-        unmanagedKinds = peer.unmanagedKinds
+        unmanagedKinds = NodeCapabilities(member).unmanagedKinds
         isReady = state == .alive || state == .suspect ? peer.isReady : false
     }
 }

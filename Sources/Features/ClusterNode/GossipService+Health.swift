@@ -27,7 +27,9 @@ extension GossipService {
         case .left: return list
         case .joined: break
         }
-        for kind in localTags.current.unmanagedKinds { list.nodesWithoutAPI[kind] = [nodeMembership.localNode] }
+        for kind in localTags.current.capabilities.unmanagedKinds {
+            list.nodesWithoutAPI[kind] = [nodeMembership.localNode]
+        }
         for member in view.members where member.name != node.name {
             let name = String(decoding: member.name.bytes, as: UTF8.self)
             guard !member.state.isDeadOrLeft else {
@@ -35,15 +37,12 @@ extension GossipService {
                 continue
             }
             list.nodes[name] = .alive
-            let tags = PeerTags(member)
-            list.origins[name] = UInt64(tags.origin, radix: 16)
-            for kind in tags.unmanagedKinds { list.nodesWithoutAPI[kind, default: []].insert(name) }
-            if !tags.runsHealthChecks {
-                list.legacyNodes.insert(name)
-            } else if tags.isReady == true {
-                list.successors.append(name)
-                if tags.confirmsFailures { list.witnesses.append(name) }
-            }
+            list.origins[name] = UInt64(PeerTags(member).origin, radix: 16)
+            let capabilities = NodeCapabilities(member)
+            for kind in capabilities.unmanagedKinds { list.nodesWithoutAPI[kind, default: []].insert(name) }
+            if !capabilities.hasChecks { list.legacyNodes.insert(name) }
+            if capabilities.can(.runChecks) { list.successors.append(name) }
+            if capabilities.can(.confirmFailures) { list.witnesses.append(name) }
         }
         return list
     }

@@ -45,7 +45,7 @@ extension GossipService {
     /// Sleeps until the next sample. Returns false if the task was cancelled or the node has shut down.
     private func pauseWatching() async -> Bool {
         let end = ContinuousClock.now + Self.pause
-        while !localTags.current.isReady, ContinuousClock.now < end {
+        while !localTags.current.capabilities.isReady, ContinuousClock.now < end {
             guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { return false }
             // Advertise readiness without waiting for the next sample.
             if isReady { return (try? await advertiseTags()) != nil }

@@ -32,8 +32,8 @@ extension GossipService: Cluster {
     /// Also advertises this node's own `hasSource`, which reaches peers within a second.
     package func sharers(of source: String, hasSource: Bool) -> [String] {
         let sourceID = GossipTags.short(source: source)
-        // A node without room cannot write the source's entries, so it leaves that to another node.
-        let hasSource = hasSource && !replication.lacksRoom
+        // Earlier releases choose the writer by this tag alone, so an unfit node withdraws through it.
+        let hasSource = hasSource && capabilities.can(.writeSource)
         localTags.change { $0.sources[sourceID] = hasSource }
         guard membership.phase == .joined, let view else { return [] }
         let others = peers(view).compactMap { peer in
@@ -64,17 +64,26 @@ extension GossipService: Cluster {
 
     package var isReady: Bool { readiness.isReady && notReady == nil }
 
+    /// What this node can do at the moment.
+    private var capabilities: NodeCapabilities {
+        var capabilities: NodeCapabilities = localTags.current.capabilities
+        capabilities.isReady = isReady
+        capabilities.isFull = replication.lacksRoom
+        capabilities.isFenced = replication.registry.isFenced
+        capabilities.hasFailingDisk = replication.registry.hasPersistenceFailure
+        capabilities.hasNeverSynced = completeness.has(.neverSynced)
+        return capabilities
+    }
+
     /// Refreshes this node's tags and gossips them if they have changed.
     func advertiseTags() async throws(GossipNodeError) {
         let chain = try await node.keys()
         // Accept the cookies of a new key before peers learn that it is installed and start to use it.
         protection.use(clusterSecrets: chain.cookieSecrets)
+        let capabilities: NodeCapabilities = capabilities
         localTags.change { tags in
             tags.take(chain)
-            tags.isReady = isReady
-            tags.isFull = replication.lacksRoom
-            tags.isFenced = replication.registry.isFenced
-            tags.hasNeverSynced = completeness.has(.neverSynced)
+            tags.capabilities = capabilities
         }
         guard membership.phase == .joined, let update = localTags.takeUpdate() else { return }
         try await node.update(meta: update.meta)

@@ -27,7 +27,7 @@ package final class GossipService: Service {
         package let protection: ResponseProtection
         /// Nil if nothing is persisted across restarts.
         package let dataDirectory: String?
-        /// See `GossipTags.unmanagedKinds`.
+        /// See `NodeCapabilities.unmanagedKinds`.
         package let unmanagedKinds: [Namespace.Kind]
         package let lookup: NameLookup
         package let readiness: Readiness
@@ -82,7 +82,7 @@ package final class GossipService: Service {
         let savedEpoch: UInt32 = chain.hasPassphrase ? try files?.epoch() ?? 0 : 0
         chain.advance(to: savedEpoch)
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
-        tags.unmanagedKinds = dependencies.unmanagedKinds
+        tags.capabilities.unmanagedKinds = dependencies.unmanagedKinds
         tags.searchesEpochs = dependencies.configuration.keys.followsDate
         tags.mark = dependencies.configuration.mark
         tags.take(chain)

@@ -1,6 +1,5 @@
 import Basics
 package import Memberlist
-import RegistryStore
 import Replication
 import Synchronization
 
@@ -16,13 +15,7 @@ struct GossipTags: Hashable, Sendable {
     var mark: ClusterMark?
     /// The HTTP port, or nil if it is disabled or not yet bound.
     var adminPort: Int?
-    var isReady = false
-    /// Whether the replicated state does not fit in this node's memory.
-    var isFull = false
-    /// Whether clock skew makes this node refuse writes, so that it cannot reply to a request for confirmation.
-    var isFenced: Bool = false
-    /// Whether this node started empty and has never synced with a peer.
-    var hasNeverSynced = false
+    var capabilities = NodeCapabilities()
     /// The shortened fingerprints of the gossip keys, with the primary key first.
     var keys: [String] = []
     /// The key epoch, or nil if there is no passphrase.
@@ -37,8 +30,6 @@ struct GossipTags: Hashable, Sendable {
     var loadedSources: [String: Bool] = [:]
     /// The encoded SOA serials of the zones that this node offers for transfer, at most 108 bytes.
     var zoneSerials: String?
-    /// The kinds of record whose API this build lacks.
-    var unmanagedKinds: [Namespace.Kind] = []
 
     /// Sets `keys` and `epoch` from a key chain.
     mutating func take(_ chain: KeyChain) {
@@ -59,11 +50,6 @@ struct GossipTags: Hashable, Sendable {
 
     /// The tag that marks a node whose revisions follow the cluster-wide sequence. The first release does not send it.
     fileprivate static let commonRevisionsTag = "c"
-    /// The tag that marks a node that runs the checks in `InstanceHealth`, with the value 2 if it also confirms other
-    /// nodes' failures. The first release does not send it.
-    fileprivate static let healthChecksTag = "h"
-    /// The tag with one letter for each of `unmanagedKinds`. A build with every API does not send it.
-    fileprivate static let unmanagedTag: String = "u"
 
     /// The encoded metadata: about 105 bytes, plus 9 per key, 10 per source and 14 per transferable zone.
     var meta: [UInt8] {
@@ -71,18 +57,12 @@ struct GossipTags: Hashable, Sendable {
         tags["v"] = version
         tags[ClusterMark.tag] = mark?.text
         tags[Self.commonRevisionsTag] = "1"
-        tags[Self.healthChecksTag] = isFenced ? "1" : "2"
-        tags[ReplicationTags.readyTag] = isReady ? "1" : "0"
-        if isFull { tags[ReplicationTags.fullTag] = "1" }
-        if hasNeverSynced { tags[ReplicationTags.neverSyncedTag] = "1" }
+        tags.merge(capabilities.tags) { _, new in new }
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
         if epoch != nil, searchesEpochs { tags["es"] = "1" }
         if revisionMarker != 0 { tags["m"] = "\(revisionMarker)" }
         tags["z"] = zoneSerials
-        if !unmanagedKinds.isEmpty {
-            tags[Self.unmanagedTag] = String(decoding: unmanagedKinds.map(\.rawValue), as: UTF8.self)
-        }
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
         for (tag, flags) in [("s", sources), ("sl", loadedSources)] where !flags.isEmpty {
             let names = flags.sorted { $0.key < $1.key }.prefix(Self.maxSources)
@@ -114,7 +94,7 @@ final class LocalTags: Sendable {
     /// Clears the ready flag for a rejoin, and returns the tags to advertise.
     func resetForRejoin() -> GossipTags {
         state.withLock { state in
-            state.current.isReady = false
+            state.current.capabilities.isReady = false
             state.advertised = state.current
             return state.current
         }
@@ -129,17 +109,12 @@ package struct PeerTags: Sendable {
     package init(_ member: Member) { tags = MemberTags.decode(member.meta) }
 
     package var isRegdns: Bool { tags?["role"] == "regdns" }
-    package var isReady: Bool? { tags?[ReplicationTags.readyTag].map { $0 == "1" } }
-    var runsHealthChecks: Bool { isRegdns && tags?[GossipTags.healthChecksTag] != nil }
-    var confirmsFailures: Bool { tags?[GossipTags.healthChecksTag].flatMap { Int($0) } ?? 0 >= 2 }
+    package var isReady: Bool? { tags?[NodeCapabilities.readyTag].map { $0 == "1" } }
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     var searchesEpochs: Bool { tags?["es"] != nil }
     package var revisionMarker: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     var zoneSerials: String? { tags?["z"] }
-    var unmanagedKinds: [Namespace.Kind] {
-        tags?[GossipTags.unmanagedTag]?.utf8.compactMap(Namespace.Kind.init(rawValue:)) ?? []
-    }
     /// The origin ID of the peer's process, in hexadecimal.
     var origin: String { tags?["o"] ?? "" }
     /// Whether the peer is an older release that mistakes other nodes' revisions for its own.

@@ -51,7 +51,12 @@ package struct ReplicationPart: ReplicationControl, ServerPart {
         service.preserve(isOn ? Preservation() : nil, on: node)
     }
 
-    package var statusFields: [StatusField] { service.status.statusFields }
+    package var statusFields: [StatusField] {
+        // A write from a clock that was ahead leaves a lead, during which conflicts are not decided by time.
+        let lead: Int64 = service.registry.versionLeadMilliseconds / 1_000
+        return service.status.statusFields + (lead > 0 ? [(name: "version_lead", value: "\(lead) s")] : [])
+    }
+
     package var degradations: [Degradation] { service.status.degradations }
     package func metrics() -> [MetricFamily] { service.status.metrics }
 }

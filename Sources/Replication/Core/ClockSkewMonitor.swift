@@ -2,6 +2,8 @@ package import RegistryStore
 
 /// Estimates the skew of this node's wall clock from the timestamps in peers' digests, and decides whether the node may
 /// still write.
+///
+/// A node refuses writes only while a peer accepts them. If all refuse, they resume one at a time until one is enough.
 package struct ClockSkewMonitor: Sendable {
     /// The skew in milliseconds above which the operator is warned.
     package static let warnAt: Int64 = 500
@@ -13,6 +15,8 @@ package struct ClockSkewMonitor: Sendable {
     static let window: Int64 = 60_000
     /// How long after the first late message another must arrive to confirm it, in milliseconds.
     static let confirmationDelay: Int64 = 1000
+    /// How long it may take until peers know that a node has started or stopped refusing writes, in milliseconds.
+    static let turnDelay: Int64 = 3000
     static let maxSamples = 16
     static let maxPeers = 4096
 
@@ -28,6 +32,17 @@ package struct ClockSkewMonitor: Sendable {
     var allowsSkew: Bool
     private var samples: [String: [Sample]] = [:]
     private var isFenced = false
+    /// Since when each peer has accepted writes, in monotonic milliseconds. Nil until the driver has reported them.
+    private var writableSince: [String: Int64]?
+    /// The live peers that refuse writes because of their clocks.
+    private var fencedPeers: [String] = []
+    /// Since when no node has accepted writes, in monotonic milliseconds.
+    private var allFencedSince: Int64?
+    /// When this node's wall clock was last stepped, in monotonic milliseconds.
+    private var steppedAt: Int64?
+    /// Whether that step was large enough to cause a fence by itself.
+    private var wasLargeStep = false
+    private let node: String
     /// This node's wall clock minus its monotonic clock, as of the last `noticeStep`.
     private var ownDifference: Int64?
     /// When the current series of late messages began and last continued, in monotonic milliseconds.
@@ -42,7 +57,20 @@ package struct ClockSkewMonitor: Sendable {
         let mayBeDelayed: Bool
     }
 
-    package init(allowsSkew: Bool) { self.allowsSkew = allowsSkew }
+    package init(allowsSkew: Bool, node: String = "") {
+        self.allowsSkew = allowsSkew
+        self.node = node
+    }
+
+    /// Records which live peers accept writes, and which refuse them because of their clocks.
+    ///
+    /// - Parameter isJoining: Whether the peers were serving before this node, so that it is the one to give way.
+    mutating func setPeers(writable: [String], fenced: [String], isJoining: Bool, now: Moment) {
+        let time: Int64 = isJoining ? now.monotonic &- Self.turnDelay : now.monotonic
+        let known: [String: Int64] = writableSince ?? [:]
+        writableSince = Dictionary(writable.map { ($0, known[$0] ?? time) }) { first, _ in first }
+        fencedPeers = fenced
+    }
 
     /// Records the send timestamp of a message that has just arrived.
     package mutating func recordSample(from peer: String, sentUnix: Int64, now: Moment) {
@@ -80,6 +108,12 @@ package struct ClockSkewMonitor: Sendable {
         return offsets[middle - 1].magnitude <= offsets[middle].magnitude ? offsets[middle - 1] : offsets[middle]
     }
 
+    /// Returns whether any peer's clock is so far from this node's that one of the two may have to refuse writes.
+    func disagreesWithAnyPeer(now: Moment) -> Bool {
+        !allowsSkew
+            && samples.values.contains { (offset(ofPeer: $0, now: now) ?? 0).magnitude > UInt64(Self.unfenceAt) }
+    }
+
     /// Transit time makes a peer's clock seem behind, so the largest sample is the most accurate. But it may predate a
     /// backward step of that clock, so a peer counts as ahead only as far as its newest sample confirms.
     private func offset(ofPeer samples: [Sample], now: Moment) -> Int64? {
@@ -98,7 +132,10 @@ package struct ClockSkewMonitor: Sendable {
         let step = difference &- (ownDifference ?? difference)
         ownDifference = difference
         if step < -Self.fenceAt { samples = [:] }
-        return step.magnitude > UInt64(Self.warnAt)
+        guard step.magnitude > UInt64(Self.warnAt) else { return false }
+        steppedAt = now.monotonic
+        wasLargeStep = step.magnitude > UInt64(Self.fenceAt)
+        return true
     }
 
     private func offset(of difference: Int64, now: Moment) -> Int64? {
@@ -122,10 +159,38 @@ package struct ClockSkewMonitor: Sendable {
         samples = samples.filter { !recent($0.value, now: now.monotonic).isEmpty }
         guard let offset = offset(now: now) else {
             isFenced = false
+            allFencedSince = nil
             return .fine
         }
-        isFenced = !allowsSkew && offset.magnitude > UInt64(isFenced ? Self.unfenceAt : Self.fenceAt)
+        let isSkewed = !allowsSkew && offset.magnitude > UInt64(isFenced ? Self.unfenceAt : Self.fenceAt)
+        allFencedSince = isFenced && writableSince?.isEmpty == true ? allFencedSince ?? now.monotonic : nil
+        isFenced = isSkewed && leavesWritesToPeers(now: now)
         if isFenced { return .fence(WriteFence(offsetMilliseconds: offset)) }
         return offset.magnitude > UInt64(Self.warnAt) ? .warn(offset: offset) : .fine
+    }
+
+    /// Returns whether a node with a skewed clock can refuse writes without leaving the cluster unable to take any.
+    private func leavesWritesToPeers(now: Moment) -> Bool {
+        guard let writableSince else { return true }
+        // A peer may have noticed this node's step first, and resumes once this node gives way.
+        let hasPeers = !writableSince.isEmpty || !fencedPeers.isEmpty
+        if hasPeers, wasLargeStep, let steppedAt, now.monotonic &- steppedAt < Self.turnDelay { return true }
+        // A peer that has only just begun to accept writes may be about to find its own clock wrong.
+        guard isFenced else { return writableSince.values.contains { now.monotonic &- $0 >= Self.turnDelay } }
+        guard let allFencedSince else { return true }
+        return now.monotonic &- allFencedSince < Int64(turn(now: now)) * Self.turnDelay
+    }
+
+    /// Returns how many turns this node waits before it resumes. The earliest clock goes first, because versions from
+    /// the future outlast its correction. A clock that was just stepped is the likely culprit, and goes last.
+    private func turn(now: Moment) -> Int {
+        let earlier = fencedPeers.count { peer in
+            guard let offset = offset(ofPeer: recent(samples[peer] ?? [], now: now.monotonic), now: now) else {
+                return false
+            }
+            return offset.magnitude > UInt64(Self.warnAt) ? offset < 0 : precedes(peer, node)
+        }
+        let wasStepped = steppedAt.map { now.monotonic &- $0 < Self.window } ?? false
+        return earlier + (wasStepped ? 2 : 0)
     }
 }

@@ -68,7 +68,7 @@ package struct Replicator: Sendable {
         registry.startForwarding()
         phase = settings.expectsPeers || settings.minPeers > 0 ? .joining : .ready
         leaseManager = LeaseManager(LeaseManagerSettings(node: settings.node, preservation: settings.preservation))
-        clocks = ClockSkewMonitor(allowsSkew: settings.allowsSkew)
+        clocks = ClockSkewMonitor(allowsSkew: settings.allowsSkew, node: settings.node)
         queue = AnnouncementQueue(maxBytes: settings.maxQueuedBytes)
         announceBudget = settings.announcedBytesPerSecond
         budgetRefilledAt = now.monotonic
@@ -109,6 +109,8 @@ package struct Replicator: Sendable {
             advancePhase()
         case .fullPeers(let names): leaseManager.fullMembers = names.sorted(by: precedes)
         case .neverSyncedPeers(let names): neverSyncedPeers = names.sorted(by: precedes)
+        case .writablePeers(let writable, let fenced):
+            clocks.setPeers(writable: writable, fenced: fenced, isJoining: phase != .ready, now: now)
         case .standing(let current): standing = current
         case .packetsLost(let peer): if phase == .ready, pulls.running.isEmpty { _ = pull(from: peer, for: .catchUp) }
         case .keyRejected(let address): if isStarting { bootstrap.keyRejectedBy = address }
@@ -188,6 +190,8 @@ package struct Replicator: Sendable {
             needsDigests = true
         }
         clockVerdict = clocks.verdict(now: now)
+        // An idle cluster sends so few digests that a node might hear only from the peer with the wrong clock.
+        if clocks.disagreesWithAnyPeer(now: now) { speedUpDigests() }
         if case .fence(let fence) = clockVerdict { registry.setFence(fence) } else { registry.setFence(nil) }
     }
 

@@ -10,6 +10,8 @@ package enum ReplicatorEvent: Sendable {
     case fullPeers([String])
     /// The peers that advertise that they started empty and have never synced.
     case neverSyncedPeers([String])
+    /// The peers that advertise that they accept writes, and those that refuse them because of their clocks.
+    case writablePeers([String], fenced: [String])
     /// What the peers' member lists show about this node.
     case standing(Standing)
     /// A peer acked a probe only over a stream, so its announcements and digests may not arrive.

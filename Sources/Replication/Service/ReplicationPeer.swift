@@ -16,22 +16,6 @@ package enum ReplicationTags {
         ]
     }
 
-    /// The tag that advertises readiness, with the value `1` or `0`.
-    package static let readyTag = "r"
-
-    /// Returns whether a member advertises that it has finished its initial sync.
-    static func isReady(_ member: Member) -> Bool { MemberTags.decode(member.meta)?[readyTag] == "1" }
-
-    /// The tag that a node sends while the replicated state does not fit in its memory.
-    package static let fullTag = "f"
-
-    static func isFull(_ member: Member) -> Bool { MemberTags.decode(member.meta)?[fullTag] != nil }
-
-    /// The tag that a node sends while it has started empty and never synced with a peer.
-    package static let neverSyncedTag = "n"
-
-    static func hasNeverSynced(_ member: Member) -> Bool { MemberTags.decode(member.meta)?[neverSyncedTag] != nil }
-
     /// Returns whether a member's tags advertise a compatible version of this protocol.
     package static func isPeer(_ member: Member) -> Bool {
         guard let tags = MemberTags.decode(member.meta), tags["role"] == "regdns", let range = tags["rd"] else {

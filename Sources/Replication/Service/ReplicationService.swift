@@ -132,24 +132,24 @@ package final class ReplicationService: GossipApplication {
     private func refreshPeers(_ node: GossipNode) async {
         guard let (members, standing) = try? await node.membership() else { return }
         var addresses: [String: GossipAddress] = [:]
-        var ready: [String] = []
-        var full: [String] = []
-        var neverSynced: [String] = []
+        var peers: [(name: String, capabilities: NodeCapabilities)] = []
         let own: GossipAddress = node.address
         // A member that is listed at this node's address has not been there since this node got it.
         for member in members where !member.state.isDeadOrLeft && member.name != node.name && member.address != own {
             guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
-            if ReplicationTags.hasNeverSynced(member) { neverSynced.append(name) }
-            if ReplicationTags.isReady(member) {
-                ready.append(name)
-            } else if ReplicationTags.isFull(member) {
-                full.append(name)
-            }
+            peers.append((name, NodeCapabilities(member)))
         }
-        step([.fullPeers(full), .neverSyncedPeers(neverSynced), .standing(standing)], node)
-        setPeers(addresses, ready: ready, node)
+        func names(where isIncluded: (NodeCapabilities) -> Bool) -> [String] {
+            peers.filter { isIncluded($0.capabilities) }.map(\.name)
+        }
+        let events: [ReplicatorEvent] = [
+            .fullPeers(names { !$0.can(.trackLeases) }), .neverSyncedPeers(names(where: \.hasNeverSynced)),
+            .writablePeers(names { $0.can(.acceptWrites) }, fenced: names(where: \.isFenced)), .standing(standing),
+        ]
+        step(events, node)
+        setPeers(addresses, ready: names(where: \.isReady), node)
     }
 
     /// Updates the addresses and the replicator under one lock, so that concurrent refreshes cannot leave them

@@ -144,7 +144,7 @@ extension ClusterWorld {
         guard let process = node.running else { return .refused }
         node.setClock(now)
         defer {
-            drain(node)
+            drain(node, isRequested: true)
             // The response is sent only after the write is persisted.
             flush(node)
         }
@@ -168,7 +168,7 @@ extension ClusterWorld {
         guard let process = node.running, let apis = process.apis else { return .refused }
         node.setClock(now)
         let (status, body) = await apis.respond(to: request)
-        drain(node)
+        drain(node, isRequested: true)
         flush(node)
         if (200..<300).contains(status) { return .done }
         let text = "n\(node.number) returns \(status) for \(request.method) \(request.target)"

@@ -27,6 +27,8 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case preservation = "C8"
         /// A converged cluster returns the last acknowledged write.
         case acknowledgedWrite = "C9"
+        /// Clock skew leaves a node that accepts writes.
+        case availability = "C10"
         /// Every node gets the true health of each instance within the time limit.
         case health = "H1"
         /// A backend that fails in a healthy cluster is withheld within the documented time.
@@ -59,6 +61,8 @@ struct ClusterLedger {
         let value: PutValue?
         /// For an expiry, the version that it removed.
         let expired: Version?
+        /// The client's write that this one is or derives from, or nil if that is unknown.
+        var clientWrite: Dot?
         let node: Int
         let boot: Int
         /// Microseconds.
@@ -122,10 +126,14 @@ struct ClusterLedger {
     }
 
     /// Records a change at a node and checks the safety invariants.
-    mutating func note(_ change: Change, at node: Int, boot: Int, origin: UInt64, now: Int64) throws(ClusterViolation) {
+    ///
+    /// - Parameter isRequested: Whether the node was handling a client's request.
+    mutating func note(
+        _ change: Change, at node: Int, boot: Int, origin: UInt64, isRequested: Bool, now: Int64
+    ) throws(ClusterViolation) {
         let key = number(of: change.key, in: change.namespace)
         let version = change.version
-        if version.origin == origin { try noteMade(change, key, node, boot, now) }
+        if version.origin == origin { try noteMade(change, key, node, boot, isRequested, now) }
         noteSilentExpiry(version, of: key, now: now)
         if change.kind == .expiry, let previous = change.previous {
             guard let finished = made[version.dot]?.expired else {
@@ -155,6 +163,19 @@ struct ClusterLedger {
         if version.origin != origin, let made = made[version.dot] { delays.append((now - made.at) / 1_000) }
     }
 
+    /// Returns whether a change stems from the same client write as the entry that it replaces. This depends on what
+    /// the clients did, and not on the versions.
+    func isAmendment(_ change: Change, isRequested: Bool) -> Bool {
+        guard let replaced = change.previous.flatMap({ made[$0.version.dot]?.clientWrite }) else { return false }
+        return replaced == made[change.version.dot]?.clientWrite ?? clientWrite(of: change, isRequested: isRequested)
+    }
+
+    /// Returns the client's write behind an operation that a node has just made.
+    private func clientWrite(of change: Change, isRequested: Bool) -> Dot? {
+        if isRequested, !change.isRenewal { return change.version.dot }
+        return change.previous.flatMap { made[$0.version.dot]?.clientWrite }
+    }
+
     /// Returns whether a version regresses. Of two removals, a node may validly remember only the older one.
     private static func goesBack(_ version: Version, _ before: Version) -> Bool {
         version < before && (version.kind == .write || before.kind == .write)
@@ -177,7 +198,7 @@ struct ClusterLedger {
     }
 
     private mutating func noteMade(
-        _ change: Change, _ key: Int, _ node: Int, _ boot: Int, _ now: Int64
+        _ change: Change, _ key: Int, _ node: Int, _ boot: Int, _ isRequested: Bool, _ now: Int64
     ) throws(ClusterViolation) {
         let version = change.version
         if let other = made[version.dot] {
@@ -201,8 +222,8 @@ struct ClusterLedger {
         }
         if change.isRenewal, change.previous?.lease != nil { reasserted += 1 }
         let made = Made(
-            key: key, version: version, value: change.current?.putValue, expired: change.previous?.version, node: node,
-            boot: boot, at: now)
+            key: key, version: version, value: change.current?.putValue, expired: change.previous?.version,
+            clientWrite: clientWrite(of: change, isRequested: isRequested), node: node, boot: boot, at: now)
         record(made)
     }
 

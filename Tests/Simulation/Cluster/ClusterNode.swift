@@ -86,7 +86,9 @@ final class ClusterProcess {
     var readyAt: Int64?
     /// Each peer's causal context when it first served this node during bootstrap.
     private(set) var snapshots: [(node: String, boot: Int, context: CausalContext)] = []
-    var fencedAt: Int64?
+    /// When it last read its peers' tags, and since when it has been fenced with no writable peer, in microseconds.
+    var tagsReadAt: Int64 = 0
+    var strandedSince: Int64?
     /// When an entry was last removed here by the expiry of a later write that this process never received.
     var supersededAt: [[UInt8]: Int64] = [:]
     /// The model that checks its lease preservation.

@@ -291,6 +291,7 @@ package final class ClusterWorld {
     /// Runs one tick of the replicator without scheduling the next.
     func step(_ node: ClusterNode) {
         guard let process = node.running else { return }
+        if !scenario.hasEqualClocks { reportWritablePeers(to: node, process) }
         if let rules = scenario.rules {
             node.setClock(now)
             process.keeping.beforeTick(process.registry)
@@ -394,7 +395,7 @@ package final class ClusterWorld {
     private static func isRenew(_ bytes: [UInt8]) -> Bool { bytes.count > 2 && bytes[2] == 4 }
 
     /// Checks and records the registry's changes since the last call.
-    func drain(_ node: ClusterNode) {
+    func drain(_ node: ClusterNode, isRequested: Bool = false) {
         guard let process = node.process else { return }
         let batches = process.observer.take()
         let records = batches.flatMap(\.changes).filter { $0.namespace.kind == .health }
@@ -403,7 +404,7 @@ package final class ClusterWorld {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
                 let key = String(decoding: change.key, as: UTF8.self)
                 log("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
-                checkHealth(after: change, at: node, process, newDrains: newDrains)
+                checkHealth(after: change, at: node, process, newDrains: newDrains, isRequested: isRequested)
                 checkHealing(after: change, at: node, process)
                 if change.kind == .expiry {
                     noteExpiry(of: change.previous)
@@ -420,7 +421,9 @@ package final class ClusterWorld {
                     }
                 }
                 check { () throws(ClusterViolation) in
-                    try ledger.note(change, at: node.number, boot: process.boot, origin: process.origin, now: now)
+                    try ledger.note(
+                        change, at: node.number, boot: process.boot, origin: process.origin, isRequested: isRequested,
+                        now: now)
                 }
             }
         }

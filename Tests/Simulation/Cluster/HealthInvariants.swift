@@ -87,13 +87,11 @@ extension ClusterWorld {
     ///
     /// - Parameter newDrains: The drain records that may have changed since the change was made.
     func checkHealth(
-        after change: Change, at node: ClusterNode, _ process: ClusterProcess, newDrains: [DrainRecord.Target]
+        after change: Change, at node: ClusterNode, _ process: ClusterProcess, newDrains: [DrainRecord.Target],
+        isRequested: Bool
     ) {
-        // While a skewed clock holds the hybrid clock ahead, all writes have the same milliseconds. One with another
-        // host is still a client's.
         guard scenario.checked > 0, let previous = change.previous, let entry = change.current,
-            change.version.isSameClientWrite(as: previous.version), entry.host == previous.host,
-            entry.storedValue == nil
+            ledger.isAmendment(change, isRequested: isRequested), entry.storedValue == nil
         else { return }
         let (before, after) = (previous.health ?? InstanceHealth(), entry.health ?? InstanceHealth())
         let writer = nodes.first { $0.process?.origin == change.version.origin }
