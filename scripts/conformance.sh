@@ -2,7 +2,7 @@
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # as $CONFIGURATION and $INCREMENTAL select). Suites: skydns, amalgam8, amalgam8-clients, openapi, redis, eureka, consul,
 # docker, kubernetes, malformed, compliance, etcd, cluster, crash, health, resolver, authoritative, released, dashboard,
-# monitoring, xdp, lab, manual, archive, credentials, backup, integrations and membership.
+# monitoring, xdp, lab, manual, archive, credentials, backup, integrations, membership and outages.
 # Others run only when named: images, container and engine, which start a Docker engine; ssdp, which needs root; peers,
 # which needs conda; small, which needs its own build; and limits and memory, which are slow.
 # SUITE/test_a,test_b selects files of a suite that uses unittest, and released/data or released/calls a part of `released`.
@@ -16,7 +16,7 @@ suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 amalgam8-clients openapi redis eureka consul docker kubernetes malformed compliance etcd
         cluster crash health resolver authoritative released dashboard monitoring xdp lab manual archive credentials
-        backup integrations membership)
+        backup integrations membership outages)
 python=$PWD/.venv/bin/python
 cases=$PWD/Tests/Conformance
 work=$(mktemp -d)
@@ -407,6 +407,7 @@ run_health() { unittests health 1800; }
 
 # Gossip nodes with wrong addresses, keys, cluster names and clocks.
 run_membership() { unittests membership 900; }
+run_outages() { unittests outages 1200; }
 
 # Forwarding, hosts files, encrypted transports and rate limits, with kdig, curl and Unbound.
 run_resolver() { unittests resolver 1200; }

@@ -21,7 +21,7 @@ integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repea
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')
 more_lanes=(
-    "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative"
+    "malformed manual $health monitoring kubernetes amalgam8-clients $authoritative outages"
     "openapi redis eureka consul resolver crash docker credentials $integrations backup/test_restore membership"
 )
 

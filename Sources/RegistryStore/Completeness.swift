@@ -14,6 +14,9 @@ package final class Completeness: Sendable {
         /// The node started empty or with a damaged database, and has not reached the peers that it expects. It may be
         /// the first of a new cluster, so it serves queries and requests, but it gives out no zone, backup or export.
         case neverSynced = 4
+        /// No node has read a discovery source yet. This concerns only the services of the default namespace, so `gap`
+        /// omits it. The node serves those that have instances, and denies no other.
+        case unreadSource = 8
 
         /// The name in the status, in HTTP headers and in the data directory.
         package var name: String {
@@ -21,6 +24,7 @@ package final class Completeness: Sendable {
             case .refusedEntries: "refused-entries"
             case .loading: "loading"
             case .neverSynced: "never-synced"
+            case .unreadSource: "unread-source"
             }
         }
 
@@ -33,6 +37,7 @@ package final class Completeness: Sendable {
             case .neverSynced:
                 "this node has never synced with a peer since it started empty or with a damaged database; if no peer "
                     + "has the data, as in a new cluster, run 'regdns members --declare-complete'"
+            case .unreadSource: "a discovery source has not been read yet; 'regdns status' shows why"
             }
         }
     }
@@ -43,9 +48,9 @@ package final class Completeness: Sendable {
     /// Creates a state without gaps.
     package init() {}
 
-    /// The most serious gap, or nil if the registry is complete.
+    /// The most serious gap that concerns the whole node, or nil if there is none.
     package var gap: Gap? {
-        let bits = gaps.load(ordering: .acquiring)
+        let bits = gaps.load(ordering: .acquiring) & ~Gap.unreadSource.rawValue
         return bits == 0 ? nil : Gap(rawValue: 1 << bits.trailingZeroBitCount)
     }
 

@@ -56,10 +56,12 @@ package struct ExternalStoreStatus: Sendable {
     package var revision: Int64
     /// Whether the mirror lacks keys because it had no room for them. The store reads them again until they fit.
     package var lacksRoom: Bool
+    /// Why the store refuses or stalls writes although it responds, with the remedy.
+    package var writeProblem: String?
 
     package init(
         phase: String, endpoint: String, hasContent: Bool, staleSeconds: Double? = nil, problem: String? = nil,
-        revision: Int64 = 0, lacksRoom: Bool = false
+        revision: Int64 = 0, lacksRoom: Bool = false, writeProblem: String? = nil
     ) {
         self.phase = phase
         self.endpoint = endpoint
@@ -68,10 +70,24 @@ package struct ExternalStoreStatus: Sendable {
         self.problem = problem
         self.revision = revision
         self.lacksRoom = lacksRoom
+        self.writeProblem = writeProblem
     }
 }
 
 extension RegistryError {
+    private static let denialText: String = " denied the write: "
+
+    /// Returns the error for a write that this node's user may not make in an external store.
+    package static func denied(by store: String, _ reason: String) -> RegistryError {
+        .unavailable(reason: store + denialText + reason, retryAfterSeconds: 30)
+    }
+
+    /// The message of an error from `denied(by:_:)`, or nil for any other.
+    package var storeDenial: String? {
+        guard case .unavailable(let reason, _) = self, reason.contains(Self.denialText) else { return nil }
+        return reason
+    }
+
     /// Returns the error for an etcd operation that a non-etcd external store does not support.
     ///
     /// - Parameter store: The name of the store.

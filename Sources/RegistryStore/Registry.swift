@@ -43,6 +43,8 @@ package final class Registry: Sendable {
     package let isMirror: Bool
     /// Whether the registry may lack data of its cluster or external store.
     package let completeness = Completeness()
+    /// The check results that only this node has. Code that responds to clients applies them to what it reads.
+    package let localHealth = LocalHealth()
     let clock: RegistryClock
     let state: YieldingMutex<State>
     /// The counter behind `journalPosition`, readable without the lock.

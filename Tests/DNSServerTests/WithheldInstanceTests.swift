@@ -4,6 +4,16 @@ import Testing
 
 @testable import DNSServer
 
+extension DNSView {
+    /// Lets the instances with these IDs fail a check on this node only.
+    func withhold(_ ids: [Namespace: Set<String>], in registry: Registry) {
+        let failure = CheckResult(id: "local", type: "tcp", state: .critical, output: "connection refused", since: 0)
+        var results = LocalResults()
+        for (namespace, ids) in ids { for id in ids { results.set([failure], of: id, in: namespace) } }
+        show(results, in: registry)
+    }
+}
+
 /// Instances that one node treats as critical without writing to the store.
 @Suite struct WithheldInstanceTests {
     private let server: ViewHarness

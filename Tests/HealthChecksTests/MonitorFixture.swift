@@ -42,9 +42,6 @@ extension ProbeOutcome {
 
 /// One node whose monitor runs only in `settle`.
 final class MonitorFixture {
-    private final class WithheldIDs: Sendable { let ids = Mutex<Set<String>>([]) }
-
-    private let withheldIDs = WithheldIDs()
     let clock: VirtualClock
     let registry: Registry
     let store: FakeExternalStore
@@ -66,13 +63,15 @@ final class MonitorFixture {
         service = HealthService(
             registry: registry, writer: store, clock: clock.registryClock,
             scheduler: probes, membership: membership, signer: signer, isStoreCurrent: isStoreCurrent, store: store,
-            withhold: { [withheldIDs] ids in withheldIDs.ids.withLock { $0 = ids[.default] ?? [] } },
             listBridges: { bridges })
         monitor = HealthMonitor(service)
     }
 
-    /// The instances that the node keeps out of its own DNS responses.
-    var withheld: Set<String> { withheldIDs.ids.withLock { $0 } }
+    /// The instances that only this node's clients see failing.
+    var withheld: Set<String> {
+        let results = registry.localHealth.results.byInstance[.default] ?? [:]
+        return Set(results.filter { $0.value.contains { !$0.state.isHealthy } }.keys)
+    }
 
     static let tcp = HealthCheck(id: "tcp", kind: .tcp)
     static var ttl: HealthCheck {

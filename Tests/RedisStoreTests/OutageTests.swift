@@ -117,7 +117,7 @@ import Testing
         try await fixture.until("a replica that follows") {
             // The reply alternates field names and values.
             let facts = try await watching.call("SENTINEL replicas registry").elements?.first?.elements ?? []
-            let copied = try await copy.call("DBSIZE")
+            let copied = try await copy.call("EXISTS", "reg:ns:default:inst:a")
             return facts.map(\.string).contains("ok") && copied == .integer(1)
         }
         try await master.kill()

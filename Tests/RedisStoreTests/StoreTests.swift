@@ -95,12 +95,19 @@ import Testing
         try await here.until("the end of the definition") { here.registry.entry(namespace: namespace, key: key) == nil }
     }
 
+    /// Counts the keys other than the contact mark.
+    private func keyCount(_ redis: RedisProcess) async throws -> Int? {
+        let script = "return redis.call('DBSIZE') - redis.call('EXISTS', 'regdns:contact')"
+        guard case .integer(let count) = try await redis.probe().call("EVAL", script, "0") else { return nil }
+        return Int(count)
+    }
+
     @Test func severalInstancesAreWrittenTogether() async throws {
         let redis = try await RedisProcess()
         let fixture = try await RedisFixture(redis)
         let receipt = try await fixture.store.apply((0..<20).map { fixture.registration("s", "i\($0)") })
         #expect(receipt.changes.count == 20)
-        #expect(try await redis.probe().call("DBSIZE") == .integer(20))
+        #expect(try await keyCount(redis) == 20)
     }
 
     @Test func unsupportedWritesAreRejectedWithAReason() async throws {
@@ -130,7 +137,7 @@ import Testing
         }
         await #expect { _ = try await store.keepAlive(LeaseID(1), in: .default) } throws: { isRefusedInWords($0) }
         await #expect { try await store.revokeLease(LeaseID(1), in: .default) } throws: { isRefusedInWords($0) }
-        #expect(try await redis.probe().call("DBSIZE") == .integer(0))
+        #expect(try await keyCount(redis) == 0)
     }
 
     @Test func namespaceCapacityCountsLiveInstances() async throws {

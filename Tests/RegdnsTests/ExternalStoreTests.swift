@@ -72,7 +72,8 @@ struct ExternalStoreTests {
         let values = text.split(separator: "\n").filter { !$0.hasPrefix("#") }
         #expect(
             values == [
-                "regdns_store_stale_seconds 0", "regdns_store_revision 9", "regdns_store_questions 2",
+                "regdns_store_stale_seconds 0", "regdns_store_revision 9", "regdns_store_failing 0",
+                "regdns_store_questions 2",
                 "regdns_store_lists_total 3",
             ])
         #expect(text.contains("# HELP regdns_store_revision Latest revision of the test's store"))

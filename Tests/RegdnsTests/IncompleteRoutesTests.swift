@@ -122,7 +122,9 @@ struct IncompleteRoutesTests {
         }
     }
 
-    @Test("A client can accept an incomplete backup or export", arguments: Completeness.Gap.allCases, snapshots)
+    @Test(
+        "A client can accept an incomplete backup or export",
+        arguments: [Completeness.Gap.refusedEntries, .loading, .neverSynced], snapshots)
     func allowed(gap: Completeness.Gap, path: String) async {
         registry.completeness.set(gap, to: true)
         #expect(await status(.get, path) == 503)

@@ -60,8 +60,9 @@ groups:
         annotations:
           summary: regdns on {{ $labels.instance }} cannot write to its data directory
           description: >-
-            The node cannot write to `--data-dir`. Writes get 503, while heartbeats and DNS keep working. The log has
-            the operating system's error. Free up space or repair the disk. The node recovers without a restart.
+            The node cannot write to `--data-dir`. Writes get 503, or wait if the disk hangs, while heartbeats and DNS
+            keep working. `regdns status` has the cause. Free up space or repair the disk. The node recovers without a
+            restart.
           runbook: docs/reference/alerts.md#regdnsdatafailing
 
       - alert: RegdnsStoreStale
@@ -75,6 +76,17 @@ groups:
             store and the network. If the log shows that the store rejects the node, check the credentials and
             certificates.
           runbook: docs/reference/alerts.md#regdnsstorestale
+
+      - alert: RegdnsStoreFailing
+        expr: regdns_store_failing == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The store of regdns on {{ $labels.instance }} does not accept writes
+          description: >-
+            The etcd or Redis store responds, but refuses or stalls writes, so registrations fail. It may be out of
+            space, lack replicas, or deny this node's user. `regdns status` has the cause and the remedy.
+          runbook: docs/reference/alerts.md#regdnsstorefailing
 
       - alert: RegdnsLeasesEnd
         expr: |
@@ -100,7 +112,7 @@ groups:
           summary: The clock on {{ $labels.instance }} is off by {{ $value | humanizeDuration }}
           description: >-
             The node's clock differs from its peers' clocks by more than 3 seconds. Above 5 seconds the node refuses
-            writes. Fix time synchronization on that machine.
+            writes, unless no other node accepts them. Fix time synchronization on that machine.
           runbook: docs/reference/alerts.md#regdnsclock
 
       - alert: RegdnsMembersLost

@@ -70,6 +70,8 @@ package struct ConsulAPI: Sendable {
         self.membership = membership ?? .standalone(agent.node)
         memberMonitor = MemberMonitor(changes: changes, membership: self.membership, cluster: agent.environment.cluster)
         agent.members.onChange { [weak index] in index?.membersChanged() }
+        // Like the members, local results are not in the store, and every read of the catalog depends on them.
+        registry.localHealth.observe { [weak index] _ in index?.membersChanged() }
         sessions = SessionMonitor(keys: keys, agent: agent, membership: self.membership)
         targetPolicy = running.scheduler.policy
         inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
@@ -123,7 +125,8 @@ package struct ConsulAPI: Sendable {
                 do throws(APIError) {
                     try writer.checkContent(failing: "The registry is not ready")
                     try await consistentReads?.catchUp(for: request, at: pattern)
-                    return .success(try await handle(request))
+                    guard method != .get else { return .success(try await handle(request)) }
+                    return .success(try await write(request, by: handle))
                 } catch {
                     return .failure(error)
                 }
@@ -132,6 +135,24 @@ package struct ConsulAPI: Sendable {
             return method == .get ? .longPoll(work) : .later(work)
         }
         routes.add(method, pattern, operation)
+    }
+
+    /// Runs a request that may take several writes, and waits for the disk only after the last.
+    private func write(_ request: ConsulRequest, by handle: Handler) async throws(APIError) -> HTTPResponse {
+        let commit = DeferredCommit()
+        let outcome: Operation.Outcome = await DeferredCommit.$current.withValue(commit) {
+            do throws(APIError) {
+                return .success(try await handle(request))
+            } catch {
+                return .failure(error)
+            }
+        }
+        do throws(RegistryError) {
+            try await commit.settle()
+        } catch {
+            throw APIError(ofConsul: error, failing: ConsulChanges.failure)
+        }
+        return try outcome.get()
     }
 
     /// The number of active checks that this node runs.

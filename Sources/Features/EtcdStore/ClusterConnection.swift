@@ -1,6 +1,7 @@
 import EtcdMessages
 import GRPC
 import NIOCore
+import RegistryStore
 import SwiftProtobuf
 import Synchronization
 
@@ -23,8 +24,12 @@ final class ClusterConnection: Sendable {
 
     private let configuration: EtcdStoreConfiguration
     private let state = Mutex(State())
+    let contactTime: ContactTime
 
-    init(_ configuration: EtcdStoreConfiguration) { self.configuration = configuration }
+    init(_ configuration: EtcdStoreConfiguration, clock: RegistryClock = .system) {
+        self.configuration = configuration
+        contactTime = ContactTime(callDeadline: configuration.writeDeadline, clock: clock)
+    }
 
     var isConnected: Bool { state.withLock { $0.client != nil } }
 
@@ -123,8 +128,10 @@ final class ClusterConnection: Sendable {
     ) async throws(GRPCStatus) -> Answer {
         let (client, token) = try access()
         do throws(GRPCStatus) {
-            return try await Self.call(
+            let answer: Answer = try await Self.call(
                 client, path, request, metadata: Self.metadata(token, needsLeader: needsLeader), timeout: timeout)
+            if needsLeader { contactTime.noteResponse() }
+            return answer
         } catch {
             guard shouldRenewToken(error) else { throw error }
             try await renewToken(refused: token)

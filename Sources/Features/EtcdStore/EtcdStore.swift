@@ -17,6 +17,8 @@ package final class EtcdStore: Sendable {
     private let applied: AppliedRevision
     private let leases: LeaseLengthFetcher
     private let keepAlives: KeepAlivePool
+    private let contact: ClusterContact
+    private let probe: WriteProbe
     private let follower: Follower
     private let writer: ClusterWriter
     private let link: ProxyLink
@@ -29,22 +31,30 @@ package final class EtcdStore: Sendable {
     ) {
         self.registry = registry
         self.clock = clock
-        connection = ClusterConnection(configuration)
+        connection = ClusterConnection(configuration, clock: clock)
         applied = AppliedRevision()
         leases = LeaseLengthFetcher(registry: registry, connection: connection, counters: counters)
         keepAlives = KeepAlivePool(connection: connection, clock: clock)
+        keys = ClusterKeyMapping(configuration)
+        let recovery = LeaseRecovery(
+            registry: registry, keys: keys, connection: connection, keepAlives: keepAlives, clock: clock,
+            deadline: configuration.writeDeadline)
+        contact = ClusterContact(recovery: recovery, prefix: configuration.prefix, counters: counters, logger: logger)
+        probe = WriteProbe(
+            monitor: StoreWriteMonitor(clock: clock), connection: connection, deadline: configuration.writeDeadline)
         let follower = Follower(
-            configuration, registry: registry, connection: connection, applied: applied, leases: leases,
+            configuration, registry: registry, connection: connection, contact: contact, applied: applied,
+            leases: leases,
             counters: counters, clock: clock, logger: logger)
         self.follower = follower
         writer = ClusterWriter(
             configuration, registry: registry, connection: connection, applied: applied, keepAlives: keepAlives,
-            counters: counters, clock: clock, hasContent: { follower.currentStatus.hasContent })
+            contact: contact, probe: probe, counters: counters, clock: clock,
+            hasContent: { follower.currentStatus.hasContent })
         link = ProxyLink(configuration, counters: counters) {
             let status = follower.currentStatus
             return status.staleSince == nil ? status.endpoint : nil
         }
-        keys = ClusterKeyMapping(configuration)
         proxiesCalls = configuration.proxiesCalls
     }
 
@@ -70,6 +80,8 @@ package final class EtcdStore: Sendable {
             group.addTask { await self.follower.run() }
             group.addTask { await self.keepAlives.run() }
             group.addTask { await self.leases.run() }
+            group.addTask { await self.contact.run() }
+            group.addTask { await self.probe.run() }
             group.addTask { await self.writer.run() }
             if self.proxiesCalls { group.addTask { await self.link.run() } }
         }
@@ -94,7 +106,8 @@ package final class EtcdStore: Sendable {
         return ExternalStoreStatus(
             phase: status.phase, endpoint: status.endpoint, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
-            revision: status.position, lacksRoom: status.lacksRoom)
+            revision: status.position, lacksRoom: status.lacksRoom,
+            writeProblem: status.staleSince == nil ? probe.monitor.problem : nil)
     }
 
     package var extraMetrics: [MetricFamily] {

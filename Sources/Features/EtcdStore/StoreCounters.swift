@@ -18,6 +18,8 @@ package final class StoreCounters: Sendable, MetricSet {
     let failedWrites = AtomicCounter("failed_writes", "Writes to the etcd cluster that failed or were refused.")
     let lateWrites = AtomicCounter("late_writes", "Writes acknowledged before the local copy showed them.")
     let renewals = AtomicCounter("renewals", "Lease renewals sent to the etcd cluster.")
+    let restoredLeases = AtomicCounter(
+        "restored_leases", "Leases that ran out while no node could reach the store, and that this node restored.")
     let leaseLengthRequests = AtomicCounter(
         "lease_questions", "Requests to the etcd cluster for the duration of a lease.")
     let droppedRevocations = AtomicCounter(

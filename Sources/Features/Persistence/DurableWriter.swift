@@ -19,7 +19,8 @@ package struct DurableWriter: RegistryWriter {
         try await durability.waitForRoom()
         let receipt = try registry.apply(intents)
         // Wait even if the put changed nothing, because the existing value may not be persisted yet.
-        if !durability.isSettled { try await durability.settle() }
+        guard !durability.isSettled else { return receipt }
+        if let commit = DeferredCommit.current { commit.add(durability) } else { try await durability.settle() }
         return receipt
     }
 

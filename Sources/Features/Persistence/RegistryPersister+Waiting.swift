@@ -76,6 +76,14 @@ extension RegistryPersister {
     /// The reason why writes cannot be persisted at the moment, or nil if they can.
     package var failure: String? { state.withLock { $0.failure } }
 
+    /// For how many seconds the disk has not completed an operation, or nil if that is too short to report.
+    package var stalledSeconds: Int64? {
+        let duration: Duration = stalls.longest
+        return duration < Self.stallThreshold ? nil : duration.components.seconds
+    }
+
+    private static let stallThreshold: Duration = .seconds(5)
+
     /// Periodically writes the changes that no caller waits for, and syncs the WAL. When the task is cancelled, writes
     /// the remaining changes and closes the database.
     package func run() async {
@@ -85,7 +93,7 @@ extension RegistryPersister {
             let isSyncDue = ContinuousClock.now - lastSync >= settings.syncInterval
             if isSyncDue {
                 lastSync = .now
-                checkFile()
+                await onSyncQueue { self.checkFile() }
             }
             let position = registry.journalPosition
             // Write once per `syncInterval` (a second by default) even without changes: a put that leaves the value
@@ -102,7 +110,7 @@ extension RegistryPersister {
     private func onSyncQueue(_ work: @escaping @Sendable () -> Void) async {
         await withCheckedContinuation { done in
             syncing.async {
-                work()
+                self.stalls.track(work)
                 done.resume()
             }
         }

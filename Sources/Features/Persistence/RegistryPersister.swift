@@ -70,6 +70,7 @@ package final class RegistryPersister: Sendable {
     private let writing = DispatchQueue(label: "regdns.data.write")
     /// Syncs the WAL in the background, with `Sync.interval`.
     let syncing = DispatchQueue(label: "regdns.data.sync")
+    let stalls = StallTracker()
     /// Held while a group is written.
     let disk: Mutex<Disk>
     /// The position in the journal (the registry's queue of unwritten changes) up to which everything is persisted.
@@ -252,13 +253,13 @@ package final class RegistryPersister: Sendable {
         while true {
             waitForOthers()
             let written = disk.withLock { disk -> (group: Int, error: SQLiteError?)? in
-                beginGroup().map { ($0, write(&disk)) }
+                beginGroup().map { ($0, stalls.track { write(&disk) }) }
             }
             guard let written else { return }
             let isDone = finish(written.group, written.error)
             if isDone { break }
         }
-        checkpointLog()
+        stalls.track(checkpointLog)
     }
 
     /// Returns the number of the next group, or nil after closing. The caller must hold the `disk` lock, so that groups

@@ -15,6 +15,10 @@ final class RedisCounters: Sendable, MetricSet {
     let renewals = AtomicCounter("renewals", "Lease renewals written to Redis.")
     let restoredWrites = AtomicCounter(
         "restored_writes", "Concurrent changes that a lease renewal overwrote and this node wrote back.")
+    let restoredLeases = AtomicCounter(
+        "restored_leases", "Leases that ran out while no node could reach the store, and that this node restored.")
+    let lingeringMarks = AtomicCounter(
+        "lingering_marks", "Records of a change that were left to expire in Redis, because too many awaited removal.")
     let abortedWrites = AtomicCounter("aborted_writes", "Compare-and-set attempts that a concurrent write aborted.")
     let droppedWrites = AtomicCounter("dropped_writes", "Compare-and-set writes refused because too many were waiting.")
 }

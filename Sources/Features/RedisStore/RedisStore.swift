@@ -14,6 +14,7 @@ package final class RedisStore: Sendable {
     private let client: RESPClient
     private let follower: RedisFollower
     private let table: InstanceTable
+    private let contact: StoreContact
     private let writer: RedisWriter
     private let counters = RedisCounters()
     private let registry: Registry
@@ -28,13 +29,16 @@ package final class RedisStore: Sendable {
         pollMilliseconds = configuration.timings.scan
         client = RESPClient(configuration.server)
         table = InstanceTable(registry: registry, clock: clock, address: configuration.address)
+        let recovery = LeaseRecovery(
+            client: client, table: table, registry: registry, address: configuration.address, clock: clock)
+        contact = StoreContact(recovery: recovery, counters: counters, clock: clock, logger: logger)
         let follower = RedisFollower(
-            configuration, client: client, table: table, registry: registry, counters: counters, clock: clock,
-            logger: logger)
+            configuration, client: client, table: table, contact: contact, registry: registry, counters: counters,
+            clock: clock, logger: logger)
         self.follower = follower
         writer = RedisWriter(
             client: client, watcher: WatchConnection(client: client, counters: counters, logger: logger), table: table,
-            registry: registry, address: configuration.address, counters: counters,
+            contact: contact, registry: registry, address: configuration.address, counters: counters,
             clock: clock, hasContent: { follower.currentStatus.hasContent })
     }
 
@@ -51,7 +55,7 @@ package final class RedisStore: Sendable {
         return ExternalStoreStatus(
             phase: status.phase, endpoint: client.server, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
-            revision: registry.revision, lacksRoom: table.lacksRoom)
+            revision: registry.revision, lacksRoom: table.lacksRoom, writeProblem: contact.writes.problem)
     }
 
     package var extraMetrics: [MetricFamily] {

@@ -10,8 +10,6 @@ package struct DNSNames: Sendable {
     let ofEntry: @Sendable (Entry) -> [String]
     /// Returns the names that resolve to all instances of a service in a namespace.
     let ofService: @Sendable (String, Namespace) -> [String]
-    /// Returns whether this node omits an entry from DNS because of a failure that is not stored.
-    let isWithheld: @Sendable (Entry) -> Bool
     /// Returns the keys of the instances that failover holds in reserve in the service of an entry. O(instances of the
     /// service) if that has failover.
     let standbyKeys: @Sendable (Entry) -> Set<[UInt8]>
@@ -28,7 +26,6 @@ package struct DNSNames: Sendable {
         hasDomain: @escaping @Sendable (Namespace) -> Bool = { _ in true },
         ofEntry: @escaping @Sendable (Entry) -> [String],
         ofService: @escaping @Sendable (String, Namespace) -> [String],
-        isWithheld: @escaping @Sendable (Entry) -> Bool = { _ in false },
         standbyKeys: @escaping @Sendable (Entry) -> Set<[UInt8]> = { _ in [] },
         version: @escaping @Sendable () -> UInt64 = { 0 },
         areUsual: @escaping @Sendable ([Entry], _ mayWait: Bool) -> Bool = { _, _ in false }
@@ -36,7 +33,6 @@ package struct DNSNames: Sendable {
         self.hasDomain = hasDomain
         self.ofEntry = ofEntry
         self.ofService = ofService
-        self.isWithheld = isWithheld
         self.standbyKeys = standbyKeys
         self.version = version
         self.areUsual = areUsual

@@ -47,6 +47,7 @@ struct InstanceLists: Sendable {
         -> HTTPResponse
     {
         let (filter, namespace) = (try InstanceFilter(query: invocation.call.query), invocation.namespace)
+        try registry.checkSources(of: filter.service, in: namespace)
         sources.add(filter.service.map { .service(namespace, $0.lowercased()) } ?? .namespace(namespace))
         let entries: [Entry] =
             if let id = filter.id {
@@ -62,12 +63,14 @@ struct InstanceLists: Sendable {
     {
         let (name, namespace) = (invocation.parameters[0], invocation.namespace)
         let needsHealthy: Bool = try Self.needsHealthy(invocation.call.query)
+        try registry.checkSources(of: name, in: namespace)
         sources.add(.service(namespace, name.lowercased()))
         let entries: [Entry] = registry.instances(namespace: namespace, service: name)
         guard !entries.isEmpty else {
             throw APIError(.notFound, Self.serviceFailure, detail: "service \"\(name)\" has no instances")
         }
-        let listed: [Entry] = needsHealthy ? entries.filter(\.isHealthy) : entries
+        let local: LocalResults = registry.localHealth.results
+        let listed: [Entry] = needsHealthy ? entries.filter { local.shown($0).isHealthy } : entries
         return try await respond(listed, .standard, in: namespace, service: name, &sources) { _ in true }
     }
 
@@ -88,7 +91,9 @@ struct InstanceLists: Sendable {
         _ sources: inout ResponseSources, where isWanted: @escaping @Sendable (InstanceView) -> Bool
     ) async throws(APIError) -> HTTPResponse {
         sources.addLeases(of: entries)
-        let isUsual: Bool = names?.add(to: &sources, listing: fields.selected == nil ? entries : nil) ?? false
+        let local: LocalResults = registry.localHealth.results
+        let isUsual: Bool =
+            names?.add(to: &sources, listing: fields.selected == nil ? local.shown(entries) : nil) ?? false
         return try await LargeListLimiter.shared.write(of: entries.count, for: namespace) { () async throws(APIError) in
             try await ResponseMeter.respond(items: entries.count, contentType: HTTPResponse.jsonType) {
                 meter throws(APIError) in
@@ -100,7 +105,8 @@ struct InstanceLists: Sendable {
                 var standbys: (service: String, keys: Set<[UInt8]>)?
                 for (index, entry) in entries.enumerated() {
                     if Self.shouldYield(index) { await Task.yield() }
-                    guard var view = InstanceView(entry, in: registry, names: names), isWanted(view) else { continue }
+                    guard var view = InstanceView(entry, in: registry, names: names, showing: local), isWanted(view)
+                    else { continue }
                     view.hasUsualNames = isUsual
                     if fields.needsStandby, let names {
                         // The entries are sorted by service.
@@ -125,6 +131,7 @@ struct InstanceLists: Sendable {
         -> HTTPResponse
     {
         let namespace: Namespace = invocation.namespace
+        try registry.checkSources(of: nil, in: namespace)
         sources.add(.namespace(namespace))
         names?.add(to: &sources, listing: nil)
         var (json, tag) = (JSONWriter(), EntityTag())

@@ -17,6 +17,7 @@ struct InstanceView {
     /// The lease length in seconds, if an external registry owns the lease.
     private let externalLeaseSeconds: Int64?
     private let isStatic: Bool
+    private let hasLocalResults: Bool
     private let names: DNSNames?
     /// Whether it is already known that the default fields need no DNS names. See `DNSNames.add(to:listing:)`.
     var hasUsualNames: Bool = false
@@ -26,7 +27,9 @@ struct InstanceView {
     var host: ServiceHost { registration.host }
 
     /// Returns nil if the entry's value or key does not describe a service instance.
-    init?(_ entry: Entry, in registry: Registry, names: DNSNames?) {
+    init?(_ entry: Entry, in registry: Registry, names: DNSNames?, showing local: LocalResults = LocalResults()) {
+        hasLocalResults = local.results(of: entry) != nil
+        let entry: Entry = local.shown(entry)
         guard let registration = entry.registration, let identity = registry.identity(of: entry) else { return nil }
         self.entry = entry
         self.registration = registration
@@ -130,13 +133,13 @@ struct InstanceView {
         // A fail-open policy can make a critical instance resolve.
         let failsOpen = healthState == .critical && resolvingNames?.isEmpty == false
         var unresolvedReason = failsOpen ? nil : registration.unresolvedReason
-        if unresolvedReason == nil, !hasDomain {
+        if unresolvedReason != nil, hasLocalResults, healthState == .critical {
+            unresolvedReason = "the instance fails a check on this node, which cannot store or confirm the failure yet"
+        } else if unresolvedReason == nil, !hasDomain {
             unresolvedReason = "the namespace has no DNS domain; assign one with --namespace-domain"
         } else if unresolvedReason == nil, resolvingNames?.isEmpty == true {
             unresolvedReason =
-                names?.isWithheld(entry) == true
-                ? "the instance fails a check on this node, which cannot store or confirm the failure yet"
-                : "the instance has no DNS name: its key or names are too long, or outside the served domains"
+                "the instance has no DNS name: its key or names are too long, or outside the served domains"
         }
         if fields.wants(.dns) {
             json.name("dns")

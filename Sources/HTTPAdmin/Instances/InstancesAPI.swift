@@ -238,7 +238,7 @@ package struct InstancesAPI: Sendable {
         let filter = try InstanceFilter(query: invocation.call.query)
         let failure = "Instance not found"
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure),
-            var instance = InstanceView(entry, in: registry, names: names)
+            var instance = InstanceView(entry, in: registry, names: names, showing: registry.localHealth.results)
         else { throw APIError(.notFound, failure, detail: APIError.unknownInstanceDetail) }
         instance.isStandby = filter.fields.needsStandby && names?.standbyKeys(entry).contains(entry.key) == true
         var (json, tag) = (JSONWriter(), EntityTag())

@@ -27,6 +27,10 @@ package struct PrometheusAPI: Sendable {
     private func listTargets(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let filter = try TargetFilter(query: invocation.call.query)
         try writer.checkContent(failing: "Failed to list targets")
+        if !["true", Completeness.Gap.unreadSource.name].contains(invocation.call.headers[IncompleteHeader.allow]) {
+            try registry.checkSources(of: nil, in: invocation.namespace)
+            for service in filter.services { try registry.checkSources(of: service, in: invocation.namespace) }
+        }
         let gap: Completeness.Gap? = registry.completeness.gap
         let key = ResponseKey([invocation.call.target], of: invocation.call, in: invocation.namespace)
         var response: HTTPResponse = try await cache.respond(to: key) { sources throws(APIError) in
@@ -51,7 +55,7 @@ package struct PrometheusAPI: Sendable {
                 meter throws(APIError) in
                 var json = JSONWriter()
                 json.beginArray()
-                for entry in entries {
+                for entry in registry.localHealth.results.shown(entries) {
                     guard let target = ScrapeTarget(entry, in: registry), filter.matches(target) else { continue }
                     target.write(into: &json)
                     try await meter.flush(json.count) { json.takeBytes() }

@@ -15,7 +15,7 @@ package struct NativeAPIFeature: Feature {
         let served = ServedNames(view)
         let names = DNSNames(
             hasDomain: { served.isServed($0) }, ofEntry: { served.of($0) },
-            ofService: { served.of(service: $0, in: $1) }, isWithheld: { served.isWithheld($0) },
+            ofService: { served.of(service: $0, in: $1) },
             standbyKeys: { served.standbyKeys(inServiceOf: $0, registry) }, version: { served.version },
             areUsual: { served.areUsual(for: $0, mayWait: $1) })
         let operations = OperationsAPI(

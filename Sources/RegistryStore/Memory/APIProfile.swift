@@ -15,6 +15,8 @@ package struct APIProfile: Sendable {
     package var recordHealth: @Sendable (_ key: [UInt8], _ value: [UInt8]) -> InstanceHealth? = { _, _ in nil }
     /// The key prefix of the records that the API must write to release a lock, which even a full store accepts.
     package var releasePrefix: [UInt8]?
+    /// The key prefix of the records whose leases measure the heartbeats of TTL checks.
+    package var heartbeatPrefix: [UInt8]?
 
     package init(origin: String, instanceBytes: @escaping @Sendable ([UInt8]) -> Int) {
         self.origin = origin
@@ -35,6 +37,10 @@ extension [APIProfile] {
     /// Returns the health that an API's record has with the given value, or nil if it has no checks.
     func health(of value: [UInt8], at entry: Entry) -> InstanceHealth? {
         entry.isAPIRecord ? first { $0.recordKind == entry.namespace.kind }?.recordHealth(entry.key, value) : nil
+    }
+
+    func isHeartbeat(_ entry: Entry) -> Bool {
+        contains { $0.heartbeatPrefix.map(entry.key.starts) == true && $0.recordKind == entry.namespace.kind }
     }
 
     func releasesLock(_ entry: Entry) -> Bool {

@@ -64,7 +64,13 @@ package final class DNSServerService: Service {
         // The stub zones come first, so that a response that is cached after the view has changed has seen them.
         if let stubs { registry.addObserver(stubs) }
         registry.addObserver(view)
-        registry.completeness.observe { [view] in view.setLacksEntries($0.has(.refusedEntries)) }
+        registry.completeness.observe { [view] completeness in
+            view.setLacksEntries(completeness.has(.refusedEntries))
+            view.setAwaitsSource(completeness.has(.unreadSource))
+        }
+        registry.localHealth.observe { [view, weak registry] results in
+            if let registry { view.show(results, in: registry) }
+        }
         // Return the memory used for loading the registry and filling the view to the system.
         _ = malloc_trim(0)
     }

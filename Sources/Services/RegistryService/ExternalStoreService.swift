@@ -94,6 +94,7 @@ package struct ExternalStoreService: Service, ServerPart {
             list.append(
                 .init(what: "store", why: "out of sync for \(Int(seconds)) s, serving cached data\(why)"))
         }
+        if let problem = status.writeProblem { list.append(.init(what: "store", why: "writes fail: \(problem)")) }
         if let problem = tls?.problem { list.append(.init(what: "certificates", why: problem)) }
         return list
     }
@@ -108,6 +109,9 @@ package struct ExternalStoreService: Service, ServerPart {
             .gauge(
                 "regdns_store_revision", "Latest revision of \(noun) that this node has applied.",
                 Int(clamping: status.revision)),
+            .gauge(
+                "regdns_store_failing", "1 while \(noun) refuses or stalls this node's writes, otherwise 0.",
+                status.writeProblem == nil ? 0 : 1),
         ] + store.extraMetrics
     }
 }

@@ -159,8 +159,7 @@ struct Composition: Sendable {
             ?? server.cluster.map { .gossip($0.nodeMembership) } ?? .standalone
         let health = HealthService(
             plan.health, context: context, registry: server.registry, writer: writer, sharing: sharing,
-            defaultTTL: plan.dns.ttl, clock: clock,
-            withhold: { [view = dns.view, registry = server.registry] in view.withhold($0, in: registry) })
+            defaultTTL: plan.dns.ttl, clock: clock)
         let queryRate = QueryRate(dns)
         server.add(guards)
         server.add(queryRate)

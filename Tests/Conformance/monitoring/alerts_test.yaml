@@ -102,6 +102,16 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsStoreStale", alertstate="firing", job="regdns", instance="a", severity="critical"}', value: 1}
 
+  - name: the store refuses writes
+    interval: 1m
+    input_series:
+      - {series: 'regdns_store_failing{job="regdns", instance="a"}', values: 1x10}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsStoreFailing", alertstate="firing", job="regdns", instance="a", severity="critical"}', value: 1}
+
   - name: leases end in masses
     interval: 1m
     input_series:

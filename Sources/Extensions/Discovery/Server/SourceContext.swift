@@ -59,11 +59,10 @@ package struct SourceContext: Sendable {
             admit: admit, logger: logger)
     }
 
-    /// Makes missing names of the default namespace SERVFAIL until some node has loaded the shared source. Pass the
-    /// result to `makeFollower`.
+    /// Opens the gap `unreadSource` until some node has loaded the shared source. Pass the result to `makeFollower`.
     package func beginInitialLoad(of source: String) -> InitialLoad {
-        let setLoaded: @Sendable (Bool) -> Void = { [view, cluster] isLoaded in
-            view.setAwaitsSource(!isLoaded)
+        let setLoaded: @Sendable (Bool) -> Void = { [completeness = registry.completeness, cluster] isLoaded in
+            completeness.set(.unreadSource, to: !isLoaded)
             cluster?.advertise(source: source, isLoaded: isLoaded)
         }
         setLoaded(false)

@@ -5,7 +5,7 @@ import RegistryStore
 /// These heartbeats therefore cost the same as those of other APIs, are routed to the lease's owner, and expire even if
 /// the node that registered the check has failed.
 struct CheckHeartbeat: Sendable {
-    private static let keyStart = Array("check/".utf8)
+    static let keyStart = Array("check/".utf8)
 
     let node: String
     let check: String

@@ -10,6 +10,7 @@ extension APIProfile {
         profile.recordBytes = { value in 300 + value.count + requestBytes(ofChecksIn: value) }
         profile.recordHealth = health(ofRecord:value:)
         profile.releasePrefix = LockDelay.keyStart
+        profile.heartbeatPrefix = CheckHeartbeat.keyStart
         return profile
     }
 

@@ -23,6 +23,17 @@ extension ServiceRecord {
 
     // MARK: Reading
 
+    /// Reads an instance as clients see it. The record must not be stored.
+    init?(_ entry: Entry, showing local: LocalResults) {
+        self.init(local.shown(entry))
+        for result in local.results(of: entry) ?? [] {
+            guard let index = checks.firstIndex(where: { $0.id == result.id }) else { continue }
+            checks[index].status = Check.Status(result.state)
+            checks[index].output = result.output
+            if checks.status == .critical { derivedChecks.removeAll { [statusCheckID] in $0.id == statusCheckID } }
+        }
+    }
+
     /// Returns `agentFailedSince` without parsing `extra`.
     static func agentFailedSince(_ health: InstanceHealth?) -> Int64? {
         health?.results.first { $0.type == CheckResult.nodeType && $0.id == Check.agentFailure.id }?.since

@@ -52,7 +52,8 @@ extension ConsulAPI {
         let local = entries.filter {
             $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node
         }
-        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0)?.asDefinedAtAgent })
+        let results: LocalResults = changes.registry.localHealth.results
+        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0, showing: results)?.asDefinedAtAgent })
     }
 
     private func localServices(in namespace: Namespace) -> AnySequence<ServiceRecord> {

@@ -121,12 +121,14 @@ struct ConsulCatalog: Sendable {
     /// list that reaches `ResponseLimit` does not parse the remaining entries.
     func instances(_ entries: [Entry], servers: [ConsulMember], _ tenant: Namespace) -> AnySequence<CatalogInstance> {
         var nodes = NodeReader(lookup, tenant)
+        let local: LocalResults = registry.localHealth.results
         // A lazy `compactMap` over a collection may run its closure twice for an element.
         let items = AnySequence(ListItem.sorted(entries, servers: servers))
         let instances = items.lazy.compactMap { item -> CatalogInstance? in
             let node: NodeRecord? = nodes.node(named: item.node)
             switch item.source {
-            case .stored(let entry): return ServiceRecord(entry).map { CatalogInstance($0, entry: entry, on: node) }
+            case .stored(let entry):
+                return ServiceRecord(entry, showing: local).map { CatalogInstance($0, entry: entry, on: node) }
             case .server(let member): return node.map { CatalogInstance(server: member, on: $0) }
             }
         }
@@ -153,6 +155,7 @@ struct ConsulCatalog: Sendable {
 
     /// Responds with all service names, each with the union of its instances' tags.
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+        try registry.checkSources(of: nil, in: request.namespace)
         var services: [(name: String, tags: [String])]
         if request.nodeMeta.isEmpty, !request.hasFilter {
             services = summary.services.current(request.namespace).services
@@ -221,7 +224,10 @@ struct ConsulCatalog: Sendable {
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let (tenant, meta, wanted) = (request.namespace, request.nodeMeta, request.name)
         let keys: CheckedEntries = summary.entries(inState: wanted).current(tenant)
-        let entries = keys.instances.compactMap { registry.entry(namespace: tenant, key: $0) }
+        let local = registry.localHealth.results.byInstance[tenant]?.keys.compactMap {
+            registry.entry(namespace: tenant, id: $0)?.key
+        }
+        let entries = keys.instances.union(local ?? []).compactMap { registry.entry(namespace: tenant, key: $0) }
         let names: [String] =
             keys.nodes.compactMap(NodeRecord.name) + agent.members.servers.map { $0.name.lowercased() }
         let checks = nodeContents(Entry.sortedByService(entries.filter(\.isVisibleInstance)), adding: names, tenant)

@@ -54,8 +54,9 @@ extension ConsulCatalog {
         let sources: ResponseSources = cache.makeSources()
         let entries: [Entry] = registry.instances(namespace: tenant, ofServiceInAnyCase: request.name)
         let servers: [ConsulMember] = servers(running: request.name)
+        if servers.isEmpty { try registry.checkSources(of: request.name, in: tenant) }
         guard (2...EncodedInstances.maxInstances).contains(entries.count), servers.isEmpty, !request.hasFilter,
-            !request.has("near"), !request.has("pretty")
+            !request.has("near"), !request.has("pretty"), registry.localHealth.results.isEmpty
         else {
             return try .consul(
                 list: instances(entries, servers: servers, tenant).lazy.compactMap(render), schema, request)

@@ -247,7 +247,7 @@ struct ConsulChanges: Sendable {
         try await writer.fetchMissing([storeID], in: namespace, failing: Self.failure)
     }
 
-    private static let failure = "The change was rejected"
+    static let failure = "The change was rejected"
 
     func apply(_ intents: [Intent]) async throws(APIError) {
         do throws(RegistryError) {

@@ -11,6 +11,7 @@ actor Follower {
     private let endpoints: [EtcdStoreConfiguration.Endpoint]
     private let table: ClusterMirror
     private let connection: ClusterConnection
+    private let contact: ClusterContact
     private let applied: AppliedRevision
     private let leases: LeaseLengthFetcher
     private let counters: StoreCounters
@@ -40,8 +41,8 @@ actor Follower {
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        applied: AppliedRevision, leases: LeaseLengthFetcher, counters: StoreCounters, clock: RegistryClock,
-        logger: Logger
+        contact: ClusterContact, applied: AppliedRevision, leases: LeaseLengthFetcher, counters: StoreCounters,
+        clock: RegistryClock, logger: Logger
     ) {
         endpoints = configuration.endpoints.shuffled()
         let range = KeyRange(prefix: configuration.prefix)
@@ -51,6 +52,7 @@ actor Follower {
         table = ClusterMirror(registry: registry, keys: ClusterKeyMapping(configuration))
         staleAnswerSeconds = configuration.staleAnswerSeconds
         self.connection = connection
+        self.contact = contact
         self.applied = applied
         self.leases = leases
         self.counters = counters
@@ -81,6 +83,12 @@ actor Follower {
     }
 
     private func handle(_ input: FollowerCore.Input) {
+        var input = input
+        // The next events may be the expiries of an outage, which only a new connection recovers from.
+        if core.isLive, contact.isOverdue {
+            let reason = "no response within \(connection.contactTime.limitMilliseconds / 1_000) s"
+            input = .failed(GRPCStatus(.unavailable, reason), epoch: core.epoch)
+        }
         for effect in core.handle(input, now: clock.monotonicMilliseconds(), random: &random) { begin(effect) }
         updateStatus()
     }
@@ -107,6 +115,7 @@ actor Follower {
             core.storedList(revision: revision, restarts: restarts)
             didApply(table.replace(values, revision: revision, restarts: restarts))
             applied.advance(to: revision)
+            contact.noteList()
         case .apply(let batches):
             for batch in batches {
                 counters.events.count(batch.changes.count)
@@ -130,6 +139,7 @@ actor Follower {
 
     private func didApply(_ outcome: ClusterMirror.Outcome) {
         leases.fetch(for: outcome.newLeases)
+        if !outcome.newLeases.isEmpty { contact.noteLeases() }
         guard outcome.refused > 0 else { return }
         counters.refusedKeys.count(outcome.refused)
         if outcome.lacksRoom { core.lackRoom(now: clock.monotonicMilliseconds()) }
@@ -172,6 +182,8 @@ actor Follower {
         do throws(GRPCStatus) {
             try await connection.connect(to: endpoint)
             counters.connects.count()
+            let needsList = try await contact.resume(mirror: core.hasContent ? (core.clusterID, core.position) : nil)
+            if needsList { core.needsList = true }
             handle(.connected(epoch: epoch))
         } catch {
             handle(.failed(error, epoch: epoch))

@@ -14,6 +14,8 @@ final class ClusterWriter: Sendable {
     private let connection: ClusterConnection
     private let applied: AppliedRevision
     private let keepAlives: KeepAlivePool
+    private let contact: ClusterContact
+    private let probe: WriteProbe
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let deadline: Duration
@@ -32,8 +34,8 @@ final class ClusterWriter: Sendable {
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        applied: AppliedRevision, keepAlives: KeepAlivePool, counters: StoreCounters, clock: RegistryClock,
-        hasContent: @escaping @Sendable () -> Bool
+        applied: AppliedRevision, keepAlives: KeepAlivePool, contact: ClusterContact, probe: WriteProbe,
+        counters: StoreCounters, clock: RegistryClock, hasContent: @escaping @Sendable () -> Bool
     ) {
         self.registry = registry
         keys = ClusterKeyMapping(configuration)
@@ -41,6 +43,8 @@ final class ClusterWriter: Sendable {
         self.connection = connection
         self.applied = applied
         self.keepAlives = keepAlives
+        self.contact = contact
+        self.probe = probe
         self.counters = counters
         self.clock = clock
         self.hasContent = hasContent
@@ -61,9 +65,14 @@ final class ClusterWriter: Sendable {
     func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
         counters.writes.count()
         do throws(RegistryError) {
-            return try await tryApply(intents)
+            let receipt = try await tryApply(intents)
+            if intents.contains(where: \.putsInstance) { probe.monitor.setDenial(nil) }
+            return receipt
         } catch {
             counters.failedWrites.count()
+            if let denial = error.storeDenial, intents.contains(where: \.putsInstance) {
+                probe.monitor.setDenial("\(denial); check the permissions of the etcd user")
+            }
             throw error
         }
     }
@@ -73,6 +82,7 @@ final class ClusterWriter: Sendable {
             throw .unavailable(reason: "the initial sync with etcd has not finished", retryAfterSeconds: 1)
         }
         for intent in intents { try check(intent) }
+        try contact.checkWritable()
         // Leases that the mirror still shows but the cluster no longer has. The next plan does not reuse them.
         var distrusted: Set<LeaseID> = []
         for _ in 0..<Self.maxAttempts {
@@ -145,6 +155,7 @@ final class ClusterWriter: Sendable {
             answer = try await connection.call(
                 "/etcdserverpb.KV/Txn", plan.request(leases: leases.mapValues(\.id)), timeout: deadline)
         } catch {
+            probe.record(error)
             if error.code == .invalidArgument || error.code == .notFound { revokeLater(leases.values.map(\.id)) }
             return try outcome(of: error, plan)
         }
@@ -233,13 +244,11 @@ final class ClusterWriter: Sendable {
         return granted
     }
 
-    /// Grants a lease for a registration. The low 32 bits of its ID are its length in seconds, because SkyDNS and
-    /// CoreDNS before 1.12.4 use those bits as the DNS TTL. With etcd's own IDs the TTL would be years.
+    /// Grants a lease for a registration.
     private func grant(seconds: Int64) async throws(RegistryError) -> Granted {
         for _ in 0..<Self.maxGrantAttempts {
-            let id = Int64.random(in: 1...Int64(Int32.max)) << 32 | min(seconds, Int64(Int32.max))
             do throws(RegistryError) {
-                return try await grant(id: LeaseID(id), seconds: seconds)
+                return try await grant(id: .random(encoding: seconds), seconds: seconds)
             } catch {
                 guard case .leaseExists = error else { throw error }
             }
@@ -255,6 +264,7 @@ final class ClusterWriter: Sendable {
         do throws(GRPCStatus) {
             answer = try await connection.call("/etcdserverpb.Lease/LeaseGrant", request, timeout: deadline)
         } catch {
+            probe.record(error)
             if let id, error.code == .failedPrecondition || error.code == .alreadyExists { throw .leaseExists(id) }
             throw RegistryError(error)
         }
@@ -325,6 +335,7 @@ final class ClusterWriter: Sendable {
         guard let entry = registry.entry(namespace: namespace, id: id), !entry.isFromSource else {
             throw .notFound(key: Array(id.utf8.prefix(registry.limits.maxKeyBytes)))
         }
+        try contact.checkWritable()
         try await renew(entry)
     }
 
@@ -363,8 +374,7 @@ extension RegistryError {
         switch status.code {
         case .invalidArgument where status.message.contains("too large"):
             self = .limitExceeded(limit: "value_bytes", value: 1_572_865, bound: 1_572_864)
-        case .permissionDenied:
-            self = .unavailable(reason: "the etcd cluster denied the write: \(status.message)", retryAfterSeconds: 30)
+        case .permissionDenied: self = .denied(by: "the etcd cluster", status.message)
         case .resourceExhausted where status.message.contains("larger than max"):
             self = .limitExceeded(limit: "value_bytes", value: 1_572_865, bound: 1_572_864)
         case .resourceExhausted where status.message.contains("space exceeded"):

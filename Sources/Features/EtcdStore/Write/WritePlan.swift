@@ -353,7 +353,7 @@ struct WritePlan {
         return operation
     }
 
-    private static func compare(_ key: [UInt8], _ revision: Int64) -> EtcdCompare {
+    static func compare(_ key: [UInt8], _ revision: Int64) -> EtcdCompare {
         var compare = EtcdCompare()
         compare.key = Data(key)
         compare.target = .mod
@@ -362,7 +362,7 @@ struct WritePlan {
         return compare
     }
 
-    private static func rangeOperation(_ key: [UInt8]) -> EtcdRequestOp {
+    static func rangeOperation(_ key: [UInt8]) -> EtcdRequestOp {
         var range = EtcdRangeRequest()
         range.key = Data(key)
         range.keysOnly = true

@@ -39,10 +39,12 @@ struct EurekaLists: Sendable {
     func metrics() -> [MetricFamily] { deltaLog.metrics() + cache.metrics() + indexMemory.metrics() }
 
     private func document(_ root: ListDocument.Root, _ entries: [Entry], _ request: EurekaRequest) -> ListDocument {
-        ListDocument(root, entries.map { ListedInstance(entry: $0) }, for: request, in: registry)
+        let items = registry.localHealth.results.shown(entries).map { ListedInstance(entry: $0) }
+        return ListDocument(root, items, for: request, in: registry)
     }
 
     func all(_ request: EurekaRequest) async throws(APIError) -> HTTPResponse {
+        try registry.checkSources(of: nil, in: request.namespace)
         let key: ListCache.Key = request.listKey
         return try await cache.response(for: key) { previous async throws(APIError) in
             // Read the revision before the list. A client that sees a later change twice loses nothing.
@@ -69,6 +71,7 @@ struct EurekaLists: Sendable {
             let found: [Entry] = try await find(vip.uppercased(), in: isSecure ? secureVIPs : vips, request.namespace) {
                 $0.has(vip: vip, isSecure: isSecure, in: request.dialect)
             }
+            if found.isEmpty { try registry.checkSources(of: vip, in: request.namespace) }
             sources.addLeases(of: found)
             return try await respond(.applications(revision: revision), found, request)
         }
@@ -90,7 +93,7 @@ struct EurekaLists: Sendable {
             guard case .application = list,
                 let found = registry.fewInstancesIfUnlocked(
                     namespace: request.namespace, service: request.name, inAnyCase: request.dialect == .netflix),
-                !found.isEmpty
+                !found.isEmpty, registry.localHealth.results.isEmpty
             else { return nil }
             sources.add(.service(request.namespace, request.name.lowercased()))
             sources.addLeases(found.compactMap { $0.lease })
@@ -125,7 +128,9 @@ struct EurekaLists: Sendable {
         let (revision, namespace): (Int64, Namespace) = (registry.revision, request.namespace)
         // Building the index takes a while, so it must not happen between reading the changes and the hash code.
         _ = try await statuses.read(namespace) { _ in }
-        guard let changes = deltaLog.changes(in: namespace) else {
+        // Local results are in no delta. Once they have ended, the hash code shows whether a client still has them.
+        let hasLocalResults: Bool = registry.localHealth.results.byInstance[namespace] != nil
+        guard let changes = deltaLog.changes(in: namespace), !hasLocalResults else {
             // No list has this hash code, so every client fetches the full list.
             let root: ListDocument.Root = .applications(revision: revision, hash: "INCOMPLETE_1_")
             var response: HTTPResponse = try await document(root, [], request).response()
@@ -147,6 +152,7 @@ struct EurekaLists: Sendable {
             sources.add(.service(request.namespace, request.name.lowercased()))
             let entries: [Entry] = services().flatMap { registry.instances(namespace: request.namespace, service: $0) }
             guard !entries.isEmpty else {
+                try registry.checkSources(of: request.name, in: request.namespace)
                 throw APIError(
                     .notFound, "Failed to look-up application",
                     detail: "application \"\(request.name)\" has no instances")
@@ -158,6 +164,7 @@ struct EurekaLists: Sendable {
 
     func instance(_ request: EurekaRequest, _ view: EurekaView) -> HTTPResponse {
         var writer: DocumentWriter = DocumentWriter(isXML: request.wantsXML)
+        let view: EurekaView = EurekaView(registry.localHealth.results.shown(view.entry)) ?? view
         writer.beginDocument("instance")
         writer.beginItem("instance")
         view.write(registry.leaseInfo(of: view.entry), in: request.dialect, into: &writer)

@@ -74,6 +74,9 @@ final class ListCache: RegistryObserver {
         self.maxBytes = maxBytes
         memory = EncodedList.Memory(limit: 2 * maxBytes)
         registry.addObserver(self)
+        registry.localHealth.observe { [weak self] _ in
+            self?.state.withLock { $0.generations = $0.generations.mapValues { $0 + 1 } }
+        }
     }
 
     /// Returns the cached list, or else builds it.

@@ -96,10 +96,12 @@ package struct DataService: Service, ServerPart {
 
     // MARK: Status and metrics
 
+    private var stall: String? { persister.stalledSeconds.map { "the disk has not responded for \($0) s" } }
+
     package var statusFields: [StatusField] {
         [
             (name: "data_dir", value: settings.directory), (name: "sync", value: settings.sync.rawValue),
-            (name: "data", value: persister.failure.map { "cannot be written: \($0)" } ?? "ok"),
+            (name: "data", value: persister.failure.map { "cannot be written: \($0)" } ?? stall ?? "ok"),
         ]
     }
 
@@ -109,12 +111,14 @@ package struct DataService: Service, ServerPart {
             list.append(
                 .init(what: "data", why: "writes are refused because the data directory cannot be written: \(failure)"))
         }
+        if let stall { list.append(.init(what: "data", why: "writes are waiting because \(stall); check the disk")) }
         if let damage = start.damage { list.append(.init(what: "data", why: "\(damage)")) }
         return list
     }
 
     package func metrics() -> [MetricFamily] {
-        let help = "1 while writes are refused because the data directory cannot be written, otherwise 0."
-        return persister.counts.families() + [.gauge("regdns_data_failing", help, persister.failure == nil ? 0 : 1)]
+        let help = "1 while the data directory cannot be written or has not responded for 5 s, otherwise 0."
+        let isFailing: Bool = persister.failure != nil || stall != nil
+        return persister.counts.families() + [.gauge("regdns_data_failing", help, isFailing ? 1 : 0)]
     }
 }

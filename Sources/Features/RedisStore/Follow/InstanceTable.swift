@@ -31,6 +31,17 @@ final class InstanceTable: Sendable {
         }
     }
 
+    /// A key whose running lease measures heartbeats.
+    struct LeasedKey {
+        let key: [UInt8]
+        let entry: Entry
+        let leaseMilliseconds: Int64
+        /// The expiry time in monotonic milliseconds, as of the last reply.
+        let deadline: Int64
+        /// The instance's registration time in Unix milliseconds.
+        let registeredAt: Int64
+    }
+
     private struct Row {
         /// The entry's location in the registry, or nil if the value is not usable.
         var entryKey: (namespace: Namespace, key: [UInt8])?
@@ -41,6 +52,7 @@ final class InstanceTable: Sendable {
         var serial: UInt64
         /// The expiry time in monotonic milliseconds.
         var deadline = Int64.max
+        var registeredAt: Int64 = 0
     }
 
     private struct Lease {
@@ -192,6 +204,7 @@ final class InstanceTable: Sendable {
         guard let key else { return }
         if row.entryKey?.key != content.key { remove(row, reading.key, &batch) }
         row.entryKey = (key.namespace, content.key)
+        row.registeredAt = content.registeredAt
         row.lease = lease(of: content, reading.remaining, &state, over: row.lease)
         let previous = registry.entry(namespace: key.namespace, key: content.key)
         // A renewal alone is not a change.
@@ -211,6 +224,7 @@ final class InstanceTable: Sendable {
         var leaseMilliseconds: Int64 = 0
         /// For an instance that its owner has taken out of service, the time of its last renewal in Unix milliseconds.
         var outOfServiceRenewal: Int64?
+        var registeredAt: Int64 = 0
     }
 
     private func content(_ value: [UInt8], at key: RedisKey) throws(UnusableValueError) -> Content {
@@ -224,7 +238,8 @@ final class InstanceTable: Sendable {
         return Content(
             key: registry.layout.primaryKey(service: service, id: key.id),
             value: SkyDNSMessage.encode(instance.registration), leaseMilliseconds: instance.leaseMilliseconds,
-            outOfServiceRenewal: instance.isOutOfService ? instance.lastRenewal : nil)
+            outOfServiceRenewal: instance.isOutOfService ? instance.lastRenewal : nil,
+            registeredAt: instance.registeredAt)
     }
 
     private func remove(_ row: Row, _ key: [UInt8], _ batch: inout PendingBatch) {
@@ -254,6 +269,19 @@ final class InstanceTable: Sendable {
         } else {
             registry.setMirroredLease(
                 lease.id, lengthMilliseconds: lease.milliseconds, remainingMilliseconds: remaining)
+        }
+    }
+
+    /// Returns the keys that an outage can make expire although their clients are alive. O(keys).
+    func leasedKeys() -> [LeasedKey] {
+        state.withLock { $0.rows }.compactMap { key, row in
+            guard let lease = row.lease, lease.suspendedSince == nil, let location = row.entryKey,
+                let entry = registry.entry(namespace: location.namespace, key: location.key),
+                registry.awaitsHeartbeats(entry)
+            else { return nil }
+            return LeasedKey(
+                key: key, entry: entry, leaseMilliseconds: lease.milliseconds, deadline: row.deadline,
+                registeredAt: row.registeredAt)
         }
     }
 

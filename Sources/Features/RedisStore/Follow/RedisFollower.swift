@@ -18,6 +18,7 @@ final class RedisFollower: Sendable {
 
     private let client: RESPClient
     private let table: InstanceTable
+    private let contact: StoreContact
     private let registry: Registry
     private let configuration: RedisStoreConfiguration
     private let counters: RedisCounters
@@ -31,12 +32,13 @@ final class RedisFollower: Sendable {
     private static let pageKeys = 500
 
     init(
-        _ configuration: RedisStoreConfiguration, client: RESPClient, table: InstanceTable, registry: Registry,
-        counters: RedisCounters, clock: RegistryClock, logger: Logger
+        _ configuration: RedisStoreConfiguration, client: RESPClient, table: InstanceTable, contact: StoreContact,
+        registry: Registry, counters: RedisCounters, clock: RegistryClock, logger: Logger
     ) {
         self.configuration = configuration
         self.client = client
         self.table = table
+        self.contact = contact
         self.registry = registry
         self.counters = counters
         self.clock = clock
@@ -108,6 +110,7 @@ final class RedisFollower: Sendable {
     private func keepReading(_ connection: RESPConnection, _ subscriber: RESPConnection) async throws(RESPError) {
         var nextScan = clock.monotonicMilliseconds()
         while !Task.isCancelled {
+            try await awaitContact(over: connection)
             if clock.monotonicMilliseconds() >= nextScan {
                 let isComplete = try await readAll(over: connection)
                 noteLive(connection)
@@ -124,6 +127,20 @@ final class RedisFollower: Sendable {
             guard subscriber.isOpen else { throw .lost("the connection for keyspace events was closed") }
             // Cancellation ends the sleep early, and the loop then exits.
             try? await Task.sleep(for: .milliseconds(configuration.timings.tick))
+        }
+    }
+
+    /// Waits until a missing key means that its client is gone, and not that its heartbeats were refused.
+    private func awaitContact(over connection: RESPConnection) async throws(RESPError) {
+        while true {
+            do throws(RESPError) {
+                return try await contact.confirm(over: connection, maxAge: StoreOutage.pollMilliseconds)
+            } catch .refused(let reply) where !reply.meansServerCannotServe {
+                guard currentStatus.hasContent else { return }
+                guard (try? await Task.sleep(for: .milliseconds(configuration.timings.tick))) != nil else {
+                    throw .lost("stopping")
+                }
+            }
         }
     }
 
@@ -193,6 +210,7 @@ final class RedisFollower: Sendable {
 
     private func readPages(_ keys: [[UInt8]], over connection: RESPConnection) async throws(RESPError) {
         for start in stride(from: 0, to: keys.count, by: Self.pageKeys) {
+            try await awaitContact(over: connection)
             let page = Array(keys[start..<min(start + Self.pageKeys, keys.count)])
             let answers = try await connection.send(
                 [RESPCommand("MGET", page)] + page.map { RESPCommand("PTTL", [$0]) })

@@ -12,6 +12,8 @@ struct StoredInstance {
     var leaseMilliseconds: Int64
     /// The time of the last renewal in Unix milliseconds.
     var lastRenewal: Int64
+    /// The registration time that was read, in Unix milliseconds.
+    var registeredAt: Int64 = 0
 
     /// Whether the owner has taken the instance out of service, in which case its lease does not expire. A drained
     /// instance shows the same status, but its lease keeps running.
@@ -51,6 +53,7 @@ extension StoredInstance {
         let nanoseconds = value.member("TTL")?.int64Value ?? 0
         leaseMilliseconds = max(0, nanoseconds / 1_000_000)
         lastRenewal = CivilTime.unixMilliseconds(rfc3339: try value.checkedText("LastRenewal")) ?? 0
+        registeredAt = Self.registrationTime(in: value) ?? 0
     }
 
     private static func parse(_ bytes: [UInt8]) throws(UnusableValueError) -> JSONValue {
@@ -137,8 +140,11 @@ extension StoredInstance {
 
     /// Returns a value's `RegistrationTime` in Unix milliseconds.
     static func registrationTime(of bytes: [UInt8]) -> Int64? {
-        guard let value = try? JSONValue.parse(bytes) else { return nil }
-        return value.member("RegistrationTime")?.stringValue.flatMap { CivilTime.unixMilliseconds(rfc3339: $0) }
+        (try? JSONValue.parse(bytes)).flatMap(registrationTime(in:))
+    }
+
+    private static func registrationTime(in value: JSONValue) -> Int64? {
+        value.member("RegistrationTime")?.stringValue.flatMap { CivilTime.unixMilliseconds(rfc3339: $0) }
     }
 }
 

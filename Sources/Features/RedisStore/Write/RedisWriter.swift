@@ -7,6 +7,7 @@ struct RedisWriter: Sendable {
     let client: RESPClient
     let watcher: WatchConnection
     let table: InstanceTable
+    let contact: StoreContact
     let registry: Registry
     let address: StoredInstance.Address
     let counters: RedisCounters
@@ -16,12 +17,14 @@ struct RedisWriter: Sendable {
     /// The maximum number of attempts to write a key that other clients keep changing.
     private static let maxAttempts = 8
 
-    private func connection() throws(RegistryError) -> RESPConnection {
+    private func connection() async throws(RegistryError) -> RESPConnection {
         guard hasContent() else {
             throw .unavailable(reason: "the initial sync with Redis has not finished", retryAfterSeconds: 1)
         }
         do throws(RESPError) {
-            return try client.connection()
+            let connection = try client.connection()
+            try await contact.confirm(over: connection, maxAge: StoreOutage.minMilliseconds)
+            return connection
         } catch {
             throw RegistryError(error)
         }
@@ -57,7 +60,7 @@ struct RedisWriter: Sendable {
     func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
         counters.writes.count()
         do throws(RegistryError) {
-            let connection = try connection()
+            let connection = try await connection()
             if intents.contains(where: \.needsCompareAndSet) { return try await compareAndSet(intents, connection) }
             var batch = try translate(intents)
             try batch.checkSingleCondition()
@@ -66,10 +69,29 @@ struct RedisWriter: Sendable {
             if !keysToRead.isEmpty { batch = try translate(intents) }
             // Apply the built-in store's validation, as far as the mirror allows.
             _ = try registry.plan(intents)
-            return try await write(batch.writes, over: connection)
+            try await markChanges(of: batch, over: connection)
+            let receipt = try await write(batch.writes, over: connection)
+            if intents.contains(where: \.putsInstance) { contact.writes.setDenial(nil) }
+            return receipt
         } catch {
             counters.failedWrites.count()
+            if let denial = error.storeDenial, intents.contains(where: \.putsInstance) {
+                contact.writes.setDenial("\(denial); check the permissions of the Redis user")
+            }
             throw error
+        }
+    }
+
+    /// Ignores refusals, because a user without access to the marks gets no recovery either.
+    private func markChanges(of batch: WriteBatch, over connection: RESPConnection) async throws(RegistryError) {
+        let marks = batch.writes.filter(\.changesLeasedInstance).map {
+            contact.marks.mark($0.key, at: $0.value == nil ? batch.now + 1 : batch.now)
+        }
+        guard !marks.isEmpty else { return }
+        do throws(RESPError) {
+            _ = try await connection.send(marks)
+        } catch {
+            throw RegistryError(error)
         }
     }
 
@@ -105,7 +127,7 @@ struct RedisWriter: Sendable {
 
     /// Reads a key from Redis into the mirror.
     func read(_ key: RedisKey) async throws(RegistryError) {
-        let (found, serial) = try await fetch(at: key, over: try connection())
+        let (found, serial) = try await fetch(at: key, over: connection())
         table.take([found], serial: serial)
     }
 
@@ -185,7 +207,7 @@ struct RedisWriter: Sendable {
     /// back.
     func renew(_ key: RedisKey) async throws(RegistryError) {
         counters.renewals.count()
-        let connection = try connection()
+        let connection = try await connection()
         let (found, serial) = try await fetch(at: key, over: connection)
         guard var wanted = found.value else { throw notFound(key, serial) }
         var (remaining, expected) = (found.remaining, wanted)

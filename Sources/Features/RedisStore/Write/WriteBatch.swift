@@ -19,6 +19,8 @@ struct WriteBatch {
         var condition: Condition?
         /// Whether the write depends on the stored value, so that the key must be read again first.
         var dependsOnVersion = false
+        /// Whether a client changes or deletes an instance that `LeaseRecovery` could write back.
+        var changesLeasedInstance: Bool = false
         /// The index of the intent that has the condition.
         var index = 0
 
@@ -35,7 +37,8 @@ struct WriteBatch {
 
     private let registry: Registry
     private let current: [RedisKey: InstanceTable.Reading]
-    private let now: Int64
+    /// The registration time of the batch's instances, in Unix milliseconds.
+    let now: Int64
     private let address: StoredInstance.Address
 
     /// Throws for anything that Redis cannot store, which is everything except HTTP registrations, service definitions
@@ -68,7 +71,11 @@ struct WriteBatch {
         switch intent {
         case .put(let namespace, _, .registration(let registration)?, let lease, let conditions):
             let key = try Self.key(of: registration, in: namespace)
-            var write = try put(registry.resolvingHealth(of: registration, in: namespace), at: key, lease)
+            let resolved = registry.resolvingHealth(of: registration, in: namespace)
+            var write = try put(resolved, at: key, lease)
+            if let known = registry.entry(namespace: namespace, id: key.id), let old = registry.leaseInfo(of: known) {
+                write.changesLeasedInstance = known.registration != resolved || write.expiry != old.lengthMilliseconds
+            }
             // The checks inherit the stored results, which the mirror may not show yet.
             write.dependsOnVersion = registration.instance?.health != nil
             return try write.requiring(conditions)
@@ -87,7 +94,10 @@ struct WriteBatch {
             let record = record(at: key)
             return Write(key: key, value: record?.encoded, expiry: record?.expiry, condition: .exists)
         case .delete(let namespace, let key, let conditions):
-            return try self.key(of: key, in: namespace).map { Write(key: $0) }?.requiring(conditions)
+            let isLeased =
+                namespace.kind == .registrations && registry.entry(namespace: namespace, key: key)?.lease != nil
+            return try self.key(of: key, in: namespace).map { Write(key: $0, changesLeasedInstance: isLeased) }?
+                .requiring(conditions)
         case .expire(let namespace, let key, _): return self.key(of: key, in: namespace).map { Write(key: $0) }
         case .put, .reassert, .deleteRange, .require: throw .notForRedis
         }
@@ -229,7 +239,7 @@ extension RegistryError {
                 retryAfterSeconds: 2)
         case .refused(let refusal):
             switch refusal.code {
-            case "NOPERM": self = .unavailable(reason: "Redis denied the write: \(refusal)", retryAfterSeconds: 30)
+            case "NOPERM": self = .denied(by: "Redis", "\(refusal)")
             case "OOM", "MISCONF":
                 self = .unavailable(reason: "Redis is out of memory or disk space: \(refusal)", retryAfterSeconds: 30)
             default: self = .unavailable(reason: "Redis refused the write: \(refusal)", retryAfterSeconds: 2)

@@ -54,6 +54,7 @@ package final class ResponseCache: ServerPart {
     package init(registry: Registry, maxBytes: Int = MemoryPlan.unlimited.bytes(for: .consulResponses)) {
         self.registry = registry
         self.maxBytes = maxBytes
+        registry.localHealth.observe { [changes] _ in changes.changeAll() }
     }
 
     /// Returns the cached response, or builds and caches it.

@@ -59,11 +59,24 @@ extension Operation {
     }
 }
 
+extension Registry {
+    /// Throws instead of letting a request find no instances while a source may have some.
+    ///
+    /// - Parameter service: Nil for a list of all services.
+    package func checkSources(of service: String?, in namespace: Namespace) throws(APIError) {
+        guard completeness.has(.unreadSource), namespace == .default else { return }
+        let count: Int =
+            service.map { instanceCount(namespace: namespace, ofServiceInAnyCase: $0) }
+            ?? instanceCount(namespace: namespace)
+        if count == 0 { throw APIError(.unreadSource) }
+    }
+}
+
 extension Completeness {
     /// Returns the gap that prevents an API request other than a backup or an export, if there is one.
     package func gap(blockingList isList: Bool, isDelete: Bool) -> Gap? {
         switch gap {
-        case nil, .neverSynced: nil
+        case nil, .neverSynced, .unreadSource: nil
         case .loading: .loading
         // Deletes make room, which a node may need in order to finish loading.
         case .refusedEntries: isList || has(.loading) && !isDelete ? .refusedEntries : nil

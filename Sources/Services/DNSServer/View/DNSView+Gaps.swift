@@ -10,7 +10,7 @@ extension DNSView {
     }
 
     /// Sets whether a source of the default namespace has yet to be loaded.
-    package func setAwaitsSource(_ awaitsSource: Bool) { set(.unreadSource, to: awaitsSource) }
+    func setAwaitsSource(_ awaitsSource: Bool) { set(.unreadSource, to: awaitsSource) }
 
     /// Sets whether the registry lacks replicated entries that did not fit. They may belong to any namespace.
     func setLacksEntries(_ isLacking: Bool) {

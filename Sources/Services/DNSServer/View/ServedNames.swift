@@ -25,10 +25,7 @@ package struct ServedNames: Sendable {
         text(view.read { $0.servedNames(ofService: service, in: namespace) })
     }
 
-    /// Whether `DNSView.withhold` applies to an entry.
-    package func isWithheld(_ entry: Entry) -> Bool { view.withheld.withLock { $0.viewed(entry) !== entry } }
-
-    /// The instances that `DNSView.withhold` applies to at the moment.
+    /// The instances that have local results at the moment.
     package var withheld: WithheldInstances { view.withheld.withLock { $0 } }
 
     /// Changes whenever any name may have changed. It takes no lock.

@@ -2,31 +2,25 @@ package import RegistryStore
 import Synchronization
 
 extension DNSView {
-    /// Treats instances as critical in this node's responses, whatever their stored health is. Use it for failures that
-    /// cannot be written to the store. Each call replaces the previous set, so `[:]` withholds nothing.
+    /// Lets this node's own results decide whether instances resolve, whatever their stored health is. Each call
+    /// replaces the previous results.
     ///
     /// Thread-safe, and in effect when it returns. It takes the store's lock, so an observer must not call it.
     ///
-    /// - Parameters:
-    ///   - ids: The instance IDs by namespace. An ID stays withheld if its instance is updated or registered later.
-    ///   - registry: The registry that the view observes.
-    package func withhold(_ ids: [Namespace: Set<String>], in registry: Registry) {
-        registry.withEntries(ids: ids) { entries in
-            let changes: [Change] = withheld.withLock { $0.replace(by: ids, entries: entries) }
+    /// - Parameter registry: The registry that the view observes.
+    package func show(_ results: LocalResults, in registry: Registry) {
+        registry.withEntries(of: results) { entries in
+            let changes: [Change] = withheld.withLock { $0.replace(by: results, entries: entries) }
             apply(ChangeBatch(revision: 0, changes: changes))
         }
     }
 }
 
-/// Replaces the entries of withheld instances by critical copies before the view sees them, so that the rest of the
-/// view needs no special case. It changes only under the store's lock.
+/// Replaces the entries that have local results by copies before the view sees them, so that the rest of the view needs
+/// no special case. It changes only under the store's lock.
 package struct WithheldInstances: Sendable {
-    private static let failure: CheckResult = CheckResult(
-        id: "local", type: "local", state: .critical,
-        output: "this node sees the instance failing and cannot write to the store", since: 0)
-
-    private var ids: [Namespace: Set<String>] = [:]
-    /// The registry's entry and the view's copy for each withheld instance that exists.
+    private var results = LocalResults()
+    /// The registry's entry and the view's copy for each instance with local results.
     private var copies: [EntryKey: (stored: Entry, copy: Entry)] = [:]
 
     /// Returns the entry that the view has for an entry of the registry.
@@ -41,14 +35,14 @@ package struct WithheldInstances: Sendable {
 
     package init() {}
 
-    /// Replaces the set, and returns the changes that the view must apply.
+    /// Replaces the results, and returns the changes that the view must apply.
     ///
-    /// - Parameter entries: The registry's entries for `ids`.
-    mutating func replace(by ids: [Namespace: Set<String>], entries: [Entry]) -> [Change] {
-        self.ids = ids.filter { !$0.value.isEmpty }
-        let released: [Entry] = copies.values.map(\.stored).filter { !includes($0) }
-        let added: [Entry] = entries.filter { includes($0) && viewed($0) === $0 }
-        return (released + added).map { entry in
+    /// - Parameter entries: The registry's entries for `results`.
+    mutating func replace(by results: LocalResults, entries: [Entry]) -> [Change] {
+        let old: LocalResults = exchange(&self.results, with: results)
+        let released: [Entry] = copies.values.map(\.stored).filter { results.results(of: $0) == nil }
+        let changed: [Entry] = entries.filter { results.results(of: $0) != old.results(of: $0) }
+        return (released + changed).map { entry in
             translate(
                 Change(kind: .write, previous: entry, current: entry, contentChanged: true, version: entry.version))
         }
@@ -56,7 +50,7 @@ package struct WithheldInstances: Sendable {
 
     /// Returns a batch of the registry as the view must apply it.
     mutating func translate(_ batch: ChangeBatch) -> ChangeBatch {
-        guard !ids.isEmpty else { return batch }
+        guard !results.isEmpty else { return batch }
         return ChangeBatch(revision: batch.revision, changes: batch.changes.map { translate($0) })
     }
 
@@ -64,17 +58,12 @@ package struct WithheldInstances: Sendable {
         let key: EntryKey = EntryKey(change.namespace, change.key)
         let previous: Entry? = copies.removeValue(forKey: key)?.copy ?? change.previous
         var current: Entry? = change.current
-        if let stored: Entry = current, includes(stored) {
-            let copy: Entry = stored.adding(Self.failure)
+        if let stored: Entry = current, results.results(of: stored) != nil {
+            let copy: Entry = results.shown(stored)
             (copies[key], current) = ((stored, copy), copy)
         }
         return Change(
             kind: change.kind, previous: previous, current: current, contentChanged: change.contentChanged,
             version: change.version, isRenewal: change.isRenewal)
-    }
-
-    private func includes(_ entry: Entry) -> Bool {
-        guard entry.instance != nil, let id: String = entry.identity?.id else { return false }
-        return ids[entry.namespace]?.contains(id) == true
     }
 }

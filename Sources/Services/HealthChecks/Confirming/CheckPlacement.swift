@@ -49,8 +49,8 @@ struct CheckPlacement {
     private var handedOver: Set<EntryKey> = []
     /// The instances that pass on another node, and that this node should run but gets no response from.
     private(set) var unreachable: Set<EntryKey> = []
-    /// The instances whose failure is not stored because the witnesses do not reply.
-    private(set) var unconfirmed: [EntryKey: InstanceID] = [:]
+    /// The failures that are not stored because the witnesses do not reply.
+    private(set) var unconfirmed: [EntryKey: (InstanceID, [CheckResult])] = [:]
 
     init(_ service: HealthService) {
         self.service = service
@@ -87,6 +87,7 @@ struct CheckPlacement {
         }
         decision.suspects = Set(suspects.map(\.id))
         let failed = suspects.filter { status[$0.id]?.result.state.isHealthy == false }
+        let failure = (InstanceID(key.namespace, id), failed.compactMap { status[$0.id]?.result })
         if service.isStoreCurrent?() == false {
             inquiries.close(key)
             decision.revisitAt = now.monotonic + Self.outageMilliseconds
@@ -100,13 +101,13 @@ struct CheckPlacement {
             case _ where failed.isEmpty: break
             case .counts(let time) where time <= now.monotonic: return decision
             case .counts(let time):
-                if wasUnconfirmed { unconfirmed[key] = InstanceID(key.namespace, id) }
+                if wasUnconfirmed { unconfirmed[key] = failure }
                 decision.revisitAt = time
             case .unanswered(let start, _) where start > now.monotonic: decision.revisitAt = start
             case .unanswered(_, let end):
                 decision.lacksReplies = true
                 if end <= now.monotonic { return decision }
-                (unconfirmed[key], decision.revisitAt) = (InstanceID(key.namespace, id), end)
+                (unconfirmed[key], decision.revisitAt) = (failure, end)
             case .reachable(let witness):
                 (decision.movesTo, decision.havePassed, decision.suspects) = (witness, true, [])
                 decision.isBlocked = failed.contains { status[$0.id]?.history.failure == .blocked }

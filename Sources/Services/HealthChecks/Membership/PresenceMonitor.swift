@@ -89,7 +89,7 @@ struct PresenceMonitor {
             try await writer.apply([put(PresenceRecord.running)])
             return true
         } catch {
-            if case .unavailable(let reason, _) = error { isDenied = reason.contains("denied the write") }
+            isDenied = error.storeDenial != nil
             if !isDenied || !canSkipRecord { onFailure(error) }
             return false
         }

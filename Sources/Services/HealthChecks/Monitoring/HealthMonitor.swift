@@ -109,7 +109,8 @@ package struct HealthMonitor {
         service.membership.setNeedsPresence(!checked.isEmpty, for: "checks")
         service.statistics.setDrainCount(drainRecords.count)
         service.statistics.update(from: placement)
-        service.localFailures.set(Set(placement.unconfirmed.values), for: .unconfirmed)
+        let unconfirmed = Dictionary(placement.unconfirmed.values) { first, _ in first }
+        service.unstoredResults.set(unconfirmed, for: .unconfirmed)
     }
 
     /// Adds the instances that a record in the health namespace affects.

@@ -52,7 +52,7 @@ package struct ProbeOutcome: Hashable, Sendable {
 
     private init(errno code: Int32) {
         switch code {
-        case ECONNREFUSED: self.init(.critical, "connection refused")
+        case ECONNREFUSED: self.init(.critical, Self.refusal)
         case ECONNRESET, EPIPE: self.init(.critical, "connection reset")
         case ETIMEDOUT: self.init(.timeout, "connection timed out")
         case EHOSTUNREACH, EHOSTDOWN: self.init(.critical, "no route to host")
@@ -64,6 +64,8 @@ package struct ProbeOutcome: Hashable, Sendable {
         }
     }
 
+    /// How an output ends if the host has refused the connection.
+    static let refusal: String = "connection refused"
     static let closed = ProbeOutcome(.critical, "connection closed without a response")
     static let noAddress = ProbeOutcome(.critical, "there is no address and port to connect to")
     static let outOfResources = ProbeOutcome(.skipped, "the server is out of file descriptors or memory")

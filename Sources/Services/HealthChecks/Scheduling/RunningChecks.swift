@@ -128,11 +128,11 @@ package final class RunningChecks: Sendable {
         state.withLock { $0.groups[group]?.checks.mapValues(\.status) ?? [:] }
     }
 
-    /// The instances with a check that is critical on this node.
-    var failingInstances: Set<InstanceID> {
-        func isFailing(_ check: Check) -> Bool { !check.status.result.state.isHealthy }
-        return state.withLock { state in
-            Set(state.groups.values.filter { $0.checks.values.contains(where: isFailing) }.compactMap(\.instance))
+    /// The latest results of the checks that decide an instance's health, in the order of their IDs.
+    var resultsByInstance: [InstanceID: [CheckResult]] {
+        state.withLock { $0.groups }.values.reduce(into: [:]) { results, group in
+            guard let instance = group.instance else { return }
+            results[instance, default: []] += group.checks.values.map(\.status.result).sorted { $0.id < $1.id }
         }
     }
 

@@ -17,7 +17,7 @@ extension HealthService {
     /// - Parameter defaultTTL: The DNS TTL, in seconds, of a registration that sets none.
     package convenience init(
         _ configuration: HealthConfiguration, context: ServerContext, registry: Registry, writer: any RegistryWriter,
-        sharing: Sharing, defaultTTL: UInt32, clock: RegistryClock, withhold: @escaping Withholder
+        sharing: Sharing, defaultTTL: UInt32, clock: RegistryClock
     ) {
         let logger = context.logs.logger("health")
         let membership: NodeMembership
@@ -41,6 +41,6 @@ extension HealthService {
             registry: registry, writer: writer, clock: clock, targetPolicy: configuration.targetPolicy,
             scheduler: CheckScheduler(policy: configuration.targetPolicy, slots: slots), membership: membership,
             signer: signer, defaultTTL: defaultTTL, isStoreCurrent: isStoreCurrent, store: externalStore,
-            withhold: withhold, listBridges: ContainerBridges.ofThisMachine, logger: logger)
+            listBridges: ContainerBridges.ofThisMachine, logger: logger)
     }
 }

@@ -12,8 +12,6 @@ import ServiceLifecycle
 package final class HealthService: Service, ServerPart {
     /// Returns a signature that only this machine can make.
     package typealias Signer = @Sendable ([UInt8]) -> String
-    /// Makes this node's DNS responses omit the instances with these IDs, instead of those of the previous call.
-    package typealias Withholder = @Sendable ([Namespace: Set<String>]) -> Void
 
     /// Runs the checks of the whole server, including those of the Consul API and of containers.
     package let checks: RunningChecks
@@ -31,7 +29,7 @@ package final class HealthService: Service, ServerPart {
     let isStoreCurrent: (@Sendable () -> Bool)?
     let store: (any ExternalStore)?
     let listBridges: @Sendable () -> [ContainerBridges.Network]
-    let localFailures: LocalFailures
+    let unstoredResults: UnstoredResults
     private let defaultTTL: UInt32
     /// Whether this node cannot hold all entries. It still receives health records and changes to those that it has.
     var lacksRoom: Bool { registry.completeness.has(.refusedEntries) }
@@ -48,7 +46,6 @@ package final class HealthService: Service, ServerPart {
         targetPolicy: TargetPolicy = TargetPolicy(), scheduler: (any ProbeScheduling)? = nil,
         membership: NodeMembership? = nil, signer: Signer? = nil, defaultTTL: UInt32 = 3_600,
         isStoreCurrent: (@Sendable () -> Bool)? = nil, store: (any ExternalStore)? = nil,
-        withhold: @escaping Withholder = { _ in },
         listBridges: @escaping @Sendable () -> [ContainerBridges.Network] = { [] },
         logger: Logger = Logger(label: "health") { _ in SwiftLogNoOpLogHandler() }
     ) {
@@ -64,7 +61,7 @@ package final class HealthService: Service, ServerPart {
         self.defaultTTL = defaultTTL
         self.isStoreCurrent = isStoreCurrent
         self.store = store
-        localFailures = LocalFailures(withhold)
+        unstoredResults = UnstoredResults(registry.localHealth)
         self.listBridges = listBridges
         registrants = LocalRegistrants(sign: signer)
         statistics = HealthStatistics(clock: clock, logger: logger)
@@ -119,25 +116,16 @@ package final class HealthService: Service, ServerPart {
                         var monitor = presence
                         await monitor.run()
                     }
-                    group.addTask { await self.withholdFailures(presence.isStoreCurrent) }
+                    group.addTask {
+                        var prober = OutageProber(self)
+                        await prober.run()
+                    }
                 }
                 var monitor = HealthMonitor(self)
                 await monitor.run()
             }
         }
         await presence?.announceShutdown()
-    }
-
-    /// Keeps the instances that fail on this node out of its DNS responses while the store cannot record that. Each
-    /// stays out for as long as it fails here, which covers the time until the store has the result.
-    private func withholdFailures(_ isStoreCurrent: () -> Bool) async {
-        var withheld: Set<InstanceID> = []
-        while (try? await Task.sleep(for: .milliseconds(500))) != nil {
-            let isDown = !isStoreCurrent() || statistics.writeProblem != nil
-            guard isDown || !withheld.isEmpty else { continue }
-            withheld = isDown ? checks.failingInstances : checks.failingInstances.intersection(withheld)
-            localFailures.set(withheld, for: .outage)
-        }
     }
 
     package var statusFields: [StatusField] { statistics.summary.map { [(name: "instance_health", value: $0)] } ?? [] }

@@ -1,0 +1,149 @@
+import Basics
+import EtcdMessages
+import FoundationEssentials
+import GRPC
+import Logging
+import Metrics
+import RegistryStore
+import Synchronization
+
+/// Polls the cluster, and recovers the leases before this node uses it after an outage.
+///
+/// The contact mark of `StoreOutage` is a lease that all nodes with the same prefix renew, which adds no revisions.
+/// A new leader restarts it together with all other leases.
+final class ClusterContact: Sendable {
+    private struct State {
+        /// Whether the mirror still has the leases from before a recovery.
+        var awaitsList = false
+        /// Whether the mirror has had a lease. Without one, the mark is not created.
+        var hasLeases = false
+    }
+
+    private let recovery: LeaseRecovery
+    private let counters: StoreCounters
+    private let logger: Logger
+    private let mark: LeaseID
+    private let state = Mutex(State())
+    private var connection: ClusterConnection { recovery.connection }
+    private var now: Int64 { recovery.clock.monotonicMilliseconds() }
+
+    init(recovery: LeaseRecovery, prefix: [UInt8], counters: StoreCounters, logger: Logger) {
+        self.recovery = recovery
+        self.counters = counters
+        self.logger = logger
+        mark = LeaseID(Int64(FNV1a(Array("regdns contact ".utf8) + prefix).value >> 1) | 1)
+    }
+
+    /// Whether the cluster may have ended leases that `resume` has yet to restore.
+    var isOverdue: Bool { awayMilliseconds ?? 0 >= connection.contactTime.limitMilliseconds }
+
+    private var awayMilliseconds: Int64? { connection.contactTime.awayMilliseconds }
+
+    /// Throws while a heartbeat would find its lease missing, or a recovery could undo a delete.
+    func checkWritable() throws(RegistryError) {
+        guard isOverdue || state.withLock({ $0.awaitsList }), connection.isConnected else { return }
+        throw .unavailable(reason: "this node has lost contact with the etcd cluster", retryAfterSeconds: 1)
+    }
+
+    func noteLeases() { state.withLock { $0.hasLeases = true } }
+    func noteList() { state.withLock { $0.awaitsList = false } }
+
+    /// Renews the mark until the task is cancelled. Once contact is overdue, only `resume` makes it again.
+    func run() async {
+        while (try? await Task.sleep(for: .milliseconds(StoreOutage.pollMilliseconds))) != nil {
+            guard !isOverdue else { continue }
+            do throws(GRPCStatus) {
+                let idle = try await idleMilliseconds()
+                guard !isOverdue else { continue }
+                // An error that means "no such lease" is a response too.
+                connection.contactTime.noteResponse()
+                try await renewMark(idle: idle)
+            } catch {
+                // The follower reconnects once contact is overdue.
+            }
+        }
+    }
+
+    /// Makes contact on a new connection, and returns whether keys were restored. The follower must then list them,
+    /// because the watch would delete them first.
+    ///
+    /// - Parameter mirror: The cluster and the revision that the mirror shows, or nil if it is empty.
+    func resume(mirror: (clusterID: UInt64, revision: Int64)?) async throws(GRPCStatus) -> Bool {
+        var needsList = false
+        if let mirror, isOverdue {
+            do throws(GRPCStatus) {
+                needsList = try await recover(mirror)
+            } catch  where !error.meansNoResponse {
+                logger.warning("cannot restore the leases after an outage", metadata: ["reason": "\(error)"])
+            }
+        }
+        defer { connection.contactTime.resume() }
+        return state.withLock { state in
+            state.awaitsList = state.awaitsList || needsList
+            return state.awaitsList
+        }
+    }
+
+    private func recover(_ mirror: (clusterID: UInt64, revision: Int64)) async throws(GRPCStatus) -> Bool {
+        // The node that finishes a recovery writes the fence and then renews the mark, so read them the other way.
+        guard let idle = try await idleMilliseconds() else { return false }
+        let (fence, header) = try await readFence()
+        guard header.clusterID == mirror.clusterID, header.revision >= mirror.revision else { return false }
+        guard fence?.modRevision ?? 0 <= mirror.revision else { return true }
+        let kind = StoreOutage.recovery(idle: idle, away: awayMilliseconds)
+        guard kind != .none else { return false }
+        let ended = try await recovery.extend(afterIdle: idle)
+        var count: Int?
+        if kind == .restore, !ended.isEmpty, let fence {
+            count = try await recovery.restore(ended, unless: fence)
+            var put = EtcdPutRequest()
+            put.key = Data(fence.key)
+            put.lease = mark.rawValue
+            let _: EtcdPutResponse = try await connection.call("/etcdserverpb.KV/Put", put, timeout: recovery.deadline)
+        }
+        // A retry finds the fence, and lists too.
+        try await renewMark(idle: idle)
+        counters.restoredLeases.count(count ?? 0)
+        logger.notice(
+            "restarted the leases after an outage of the store",
+            metadata: ["duration_ms": "\(idle)", "count": "\(count ?? 0)"])
+        return count != nil
+    }
+
+    private func readFence() async throws(GRPCStatus) -> (LeaseRecovery.Fence?, EtcdResponseHeader) {
+        let key: [UInt8]? = recovery.keys.remote(LeaseRecovery.Fence.namespace, LeaseRecovery.Fence.name)
+        var request = EtcdRangeRequest()
+        request.key = Data(key ?? recovery.keys.range.requestKey)
+        let response: EtcdRangeResponse = try await connection.call(
+            "/etcdserverpb.KV/Range", request, timeout: recovery.deadline)
+        let revision: Int64 = response.kvs.first?.modRevision ?? 0
+        return (key.map { LeaseRecovery.Fence(key: $0, modRevision: revision) }, response.header)
+    }
+
+    /// Returns the age of the mark to within half a second, or nil if there is none.
+    private func idleMilliseconds() async throws(GRPCStatus) -> Int64? {
+        var request = EtcdLeaseTimeToLiveRequest()
+        request.id = mark.rawValue
+        do throws(GRPCStatus) {
+            let response: EtcdLeaseTimeToLiveResponse = try await connection.call(
+                "/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: recovery.deadline)
+            let seconds: Int64 = StoreOutage.markMilliseconds / 1_000
+            return (0...seconds).contains(response.ttl) ? (seconds - response.ttl) * 1_000 - 500 : nil
+        } catch  where !error.meansNoResponse {
+            return nil
+        }
+    }
+
+    private func renewMark(idle: Int64?) async throws(GRPCStatus) {
+        if let idle {
+            guard idle >= StoreOutage.pollMilliseconds else { return }
+            _ = try await recovery.keepAlives.renew(mark, until: now + StoreOutage.pollMilliseconds)
+        } else if state.withLock({ $0.hasLeases }) {
+            var request = EtcdLeaseGrantRequest()
+            request.id = mark.rawValue
+            request.ttl = StoreOutage.markMilliseconds / 1_000
+            let _: EtcdLeaseGrantResponse = try await connection.call(
+                "/etcdserverpb.Lease/LeaseGrant", request, timeout: .milliseconds(StoreOutage.pollMilliseconds))
+        }
+    }
+}

@@ -1,0 +1,105 @@
+import Basics
+import Logging
+import Metrics
+import RESP
+import RegistryStore
+import Synchronization
+
+/// Maintains the contact mark of `StoreOutage`, and recovers the leases before this node uses Redis after an outage.
+/// Writing the mark also shows whether Redis accepts writes.
+final class StoreContact: Sendable {
+    static let key: [UInt8] = Array("regdns:contact".utf8)
+    static let renewal = RESPCommand("SET", [key], "1 PX \(StoreOutage.markMilliseconds)")
+    /// Changes nothing while the mark exists, but is refused like any other write.
+    private static let probe = RESPCommand("SET", [key], "1 PX \(StoreOutage.markMilliseconds) NX")
+
+    private struct State {
+        var lastContact: Moment?
+        /// The reply with which Redis refuses all writes, and its monotonic time.
+        var refusal: (reply: RESPErrorReply, at: Int64)?
+    }
+
+    let writes: StoreWriteMonitor
+    let marks: ChangeMarks
+    private let recovery: LeaseRecovery
+    private let counters: RedisCounters
+    private let clock: RegistryClock
+    private let logger: Logger
+    private let turn = AsyncSemaphore(1)
+    private let state = Mutex(State())
+
+    init(recovery: LeaseRecovery, counters: RedisCounters, clock: RegistryClock, logger: Logger) {
+        self.recovery = recovery
+        self.counters = counters
+        self.clock = clock
+        self.logger = logger
+        writes = StoreWriteMonitor(clock: clock)
+        marks = ChangeMarks(counters: counters, clock: clock)
+    }
+
+    /// Returns the age of the mark, or nil if there is none.
+    static func idleMilliseconds(over connection: RESPConnection) async throws(RESPError) -> Int64? {
+        let remaining = try await connection.call(RESPCommand("PTTL", [key])).number ?? -1
+        return remaining < 0 ? nil : StoreOutage.markMilliseconds - remaining
+    }
+
+    /// Makes contact, unless the last one was less than `maxAge` milliseconds ago.
+    ///
+    /// - Throws: `refused` while Redis accepts neither heartbeats nor deletes, which counts as an outage.
+    func confirm(over connection: RESPConnection, maxAge: Int64) async throws(RESPError) {
+        guard try isDue(maxAge: maxAge) else { return }
+        try await turn.take { () async throws(RESPError) in
+            guard try isDue(maxAge: maxAge) else { return }
+            do throws(RESPError) {
+                try await renew(over: connection)
+                writes.setRefusal(nil)
+            } catch .refused(let reply) where !reply.meansServerCannotServe {
+                try record(reply)
+            }
+            state.withLock { $0 = State(lastContact: clock.now) }
+        }
+    }
+
+    private func isDue(maxAge: Int64) throws(RESPError) -> Bool {
+        let known = state.withLock { $0 }
+        let now = clock.monotonicMilliseconds()
+        if let refusal = known.refusal, now - refusal.at < StoreOutage.pollMilliseconds {
+            throw .refused(refusal.reply)
+        }
+        return known.refusal != nil || known.lastContact.map { now - $0.monotonic >= maxAge } ?? true
+    }
+
+    private func renew(over connection: RESPConnection) async throws(RESPError) {
+        if writes.isRefusing { _ = try await connection.call(Self.probe) }
+        // Reading first also keeps a renewal from waiting in a hung server, where it would later hide the outage.
+        let idle = try await Self.idleMilliseconds(over: connection)
+        if let idle, idle >= StoreOutage.minMilliseconds, let lastContact = state.withLock({ $0.lastContact }),
+            let count = try await recovery.run(beside: connection, lastContact: lastContact)
+        {
+            counters.restoredLeases.count(count)
+            logger.notice(
+                "restarted the leases after an outage of the store",
+                metadata: ["duration_ms": "\(idle)", "count": "\(count)"])
+        } else if idle ?? .max >= StoreOutage.pollMilliseconds {
+            _ = try await connection.call(Self.renewal)
+        }
+        // A mark that cannot be removed expires.
+        if let removal = marks.takeRemoval() { _ = try await connection.send([removal]) }
+    }
+
+    /// Reports a refused write, and throws it if it counts as an outage.
+    private func record(_ reply: RESPErrorReply) throws(RESPError) {
+        switch reply.code {
+        // Deletes still work, and restored keys would take the room that expiry has made.
+        case "OOM": writes.setRefusal("Redis is out of memory; raise maxmemory or delete keys (\(reply))")
+        case "MISCONF", "NOREPLICAS":
+            let remedy = reply.code == "MISCONF" ? "free or repair its disk" : "start or reconnect its replicas"
+            writes.setRefusal("Redis refuses all writes; \(remedy) (\(reply))")
+            state.withLock { $0.refusal = (reply, clock.monotonicMilliseconds()) }
+            throw .refused(reply)
+        // A user that was set up for an earlier version has no access to the mark, and gets no recovery.
+        case "NOPERM": writes.setRefusal(nil)
+        default: writes.setRefusal("Redis refuses writes: \(reply)")
+        }
+    }
+}

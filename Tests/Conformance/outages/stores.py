@@ -1,0 +1,142 @@
+"""Two nodes on a store that can hang or be cut off. Needs `enter_private_network`."""
+
+import http.server
+import os
+import signal
+import subprocess
+import threading
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from servers import ServerTest, wait_for
+
+GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/external-stores.md"
+# Each node reaches the store at its own address, so that one can be cut off alone.
+HOSTS = "10.77.0.11", "10.77.0.12"
+
+
+def output(*command, **options):
+    environment = {**os.environ, "ETCDCTL_API": "3"}
+    result = subprocess.run(command, capture_output=True, text=True, timeout=30, env=environment, **options)
+    return result.stdout.strip()
+
+
+@contextmanager
+def dropping(*hosts):
+    """Drops the packets to these addresses of the store."""
+    rule = f"ip daddr {{ {', '.join(hosts)} }} drop"
+    output(
+        "nft",
+        "-f",
+        "-",
+        input=f"table ip cut {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}\n",
+        check=True,
+    )
+    try:
+        yield
+    finally:
+        output("nft", "delete table ip cut", check=True)
+
+
+class Backend(http.server.ThreadingHTTPServer):
+    status = 200
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_response(self.server.status)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+
+    def __init__(self, host):
+        super().__init__((host, 0), self.Handler)
+        self.host, self.endpoint = host, f"{host}:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def server_bind(self):
+        # The base class would look up the host's name.
+        http.server.socketserver.TCPServer.server_bind(self)
+
+    def stop(self):
+        self.shutdown()
+        self.server_close()
+
+
+class StoreTest(ServerTest):
+    """A subclass starts the store in `start_store`, and returns each node's flags."""
+
+    def setUp(self):
+        self.nodes = [self.server(*flags, node=f"n{number}") for number, flags in enumerate(self.start_store(), 1)]
+
+    def spawn(self, *command):
+        self.store = subprocess.Popen(
+            command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.directory()
+        )
+        self.addCleanup(self.store.wait)
+        self.addCleanup(self.store.kill)
+
+    def backend(self, host):
+        backend = Backend(host)
+        self.addCleanup(backend.stop)
+        return backend
+
+    @contextmanager
+    def hung_store(self):
+        self.store.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.store.send_signal(signal.SIGCONT)
+
+    def expect(self, service, *addresses, nodes=None):
+        for node in nodes or self.nodes:
+            wait_for(
+                lambda node=node: sorted(node.addresses(service)) == list(addresses),
+                f"{node.name} resolves {service} to {addresses}",
+                40,
+            )
+
+    def wait_until_stale(self, node, seconds):
+        wait_for(lambda: node.metric("regdns_store_stale_seconds") >= seconds, f"{node.name} has lost its store", 60)
+
+    def wait_until_writable(self, node):
+        def writes():
+            with suppress(AssertionError):
+                return node.register("probe", "10.0.9.1:80", instance_id="probe", lease="never")
+
+        wait_for(lambda: "out of sync" not in str(node.call("GET", "/api/v1/status")) and writes(), "writes work", 60)
+
+    def wait_for_problem(self, node, words):
+        """Waits until the node reports that writes fail, or with None that they work."""
+        wait_for(lambda: node.metric("regdns_store_failing") == bool(words), f"{node.name} reports {words}")
+        status = str(node.call("GET", "/api/v1/status"))
+        self.assertIn(words, status) if words else self.assertNotIn("writes fail", status)
+
+
+class Etcd(StoreTest):
+    def start_store(self):
+        url = "http://0.0.0.0:2379"
+        self.spawn("etcd", "--listen-client-urls", url, "--advertise-client-urls", url, "--quota-backend-bytes=2000000")
+        wait_for(lambda: self.etcdctl("get", "--write-out=json", "/"), "etcd responds")
+        return [
+            ("--store", "etcd", "--store-address", f"http://{host}:2379", "--etcd", "127.0.0.1:0") for host in HOSTS
+        ]
+
+    def etcdctl(self, *arguments):
+        return output("etcdctl", "--endpoints", "http://127.0.0.1:2379", *arguments)
+
+
+class Redis(StoreTest):
+    def start_store(self):
+        """The nodes have only the permissions that the guide lists, and get no keyspace events."""
+        directory = self.directory()
+        user = next(line for line in GUIDE.read_text().splitlines() if line.startswith("user regdns "))
+        (directory / "conf").write_text("\n".join(["bind 0.0.0.0", "protected-mode no", 'save ""', user]))
+        self.spawn("redis-server", directory / "conf")
+        wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
+        return [("--store", "redis", "--store-address", f"redis://regdns:s3cret@{host}") for host in HOSTS]
+
+    def redis(self, *arguments):
+        return output("redis-cli", "-h", "127.0.0.1", "--raw", *arguments)

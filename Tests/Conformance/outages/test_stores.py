@@ -1,0 +1,219 @@
+"""Leases, checks and late writes while etcd or Redis hangs, is cut off or refuses writes."""
+
+import json
+import threading
+import time
+import urllib.request
+from contextlib import contextmanager, suppress
+
+import stores
+from servers import enter_private_network, wait_for
+from stores import HOSTS, dropping
+
+LEASE = 10
+CHECK = {"type": "http", "path": "/", "interval": "200ms", "timeout": "2s", "fall": 2}
+
+
+def setUpModule():
+    enter_private_network()
+
+
+class OutageCases:
+    def register(self, name, address, node=0):
+        self.nodes[node].register(name, f"{address}:80", instance_id=name, ttl=LEASE)
+
+    def wait_for_leases(self):
+        """Waits until the store's deadlines have passed."""
+        self.wait_until_stale(self.nodes[0], LEASE)
+
+    @contextmanager
+    def always_resolving(self, *services):
+        """Fails if any node's answer lacks a service, from now until after both have synced again."""
+        gaps, done = [], threading.Event()
+
+        def watch():
+            while not done.wait(0.01):
+                gaps.extend((node.name, name) for node in self.nodes for name in services if not node.addresses(name))
+
+        thread = threading.Thread(target=watch)
+        thread.start()
+        try:
+            yield
+            for node in self.nodes:
+                self.wait_until_writable(node)
+        finally:
+            done.set()
+            thread.join()
+        self.assertEqual(set(gaps), set())
+
+    def check_leases_outlast(self, outage):
+        first, second = self.nodes
+        self.register("leased", "10.0.0.1")
+        second.register(
+            "reported", "10.0.0.2:80", {"type": "ttl", "ttl": f"{LEASE}s"}, instance_id="reported", lease="never"
+        )
+        second.call("PUT", "/api/v1/instances/reported/checks/ttl", {"state": "passing"})
+        self.expect("leased", "10.0.0.1")
+        self.expect("reported", "10.0.0.2")
+        self.wait_for_mark()
+        with self.always_resolving("leased", "reported"), outage:
+            self.wait_for_leases()
+        first.call("PUT", "/api/v1/instances/leased/heartbeat")
+        self.assertGreaterEqual(sum(node.metric("regdns_store_restored_leases_total") for node in self.nodes), 2)
+        # Clients that stay silent get one lease, and no more.
+        self.expect("leased")
+        self.expect("reported")
+
+    def test_leases_outlast_a_hung_store(self):
+        self.check_leases_outlast(self.hung_store())
+
+    def test_leases_outlast_a_cut_link(self):
+        self.check_leases_outlast(dropping(*HOSTS))
+
+    def test_a_node_that_was_cut_off_alone_brings_nothing_back(self):
+        first, second = self.nodes
+        self.register("deleted", "10.0.0.1")
+        self.register("dead", "10.0.0.2")
+        self.expect("dead", "10.0.0.2")
+        self.wait_for_mark()
+        with dropping(HOSTS[0]):
+            second.call("DELETE", "/api/v1/instances/deleted")
+            self.expect("dead", nodes=[second])
+            self.wait_for_leases()
+        self.wait_until_writable(first)
+        self.expect("probe", "10.0.9.1")
+        self.assertEqual([node.addresses(name) for node in self.nodes for name in ("deleted", "dead")], [[]] * 4)
+
+    def test_a_write_that_timed_out_never_arrives(self):
+        first, second = self.nodes
+        first.register("db", "10.0.0.1:80", instance_id="db", lease="never")
+        self.expect("db", "10.0.0.1")
+        with dropping(HOSTS[0]):
+            with self.assertRaisesRegex(AssertionError, "503"):
+                first.register("db", "10.0.0.2:80", instance_id="db", lease="never")
+            unsent = stores.output("ss", "--no-header", "--tcp", "--numeric", "state", "connected", "dst", HOSTS[0])
+            second.register("db", "10.0.0.3:80", instance_id="db", lease="never")
+        # A close or a connection attempt counts as one byte, and a ping as a few dozen.
+        self.assertEqual([line for line in unsent.splitlines() if int(line.split()[2]) > 100], [])
+        self.wait_until_writable(first)
+        self.expect("db", "10.0.0.3")
+
+    def test_every_node_and_api_follows_the_backends_during_an_outage(self):
+        good, dying, recovering = (self.backend(f"10.77.0.{number}") for number in (2, 3, 4))
+        recovering.status = 500
+        for backend in (good, dying, recovering):
+            self.nodes[0].register("web", backend.endpoint, CHECK, instance_id=backend.host, lease="never")
+        self.expect("web", good.host, dying.host)
+        for node in self.nodes:
+            self.assertEqual(self.listed(node), [[good.host, dying.host]] * 3)
+        with urllib.request.urlopen(
+            f"http://{self.nodes[1].http}/v1/health/service/web?passing", timeout=20
+        ) as response:
+            index = response.headers["X-Consul-Index"]
+        with self.hung_store():
+            dying.stop()
+            recovering.status = 200
+            woken = self.nodes[1].call("GET", f"/v1/health/service/web?passing&index={index}&wait=50s")
+            self.assertNotEqual([item["Service"]["Address"] for item in woken], [good.host, dying.host])
+            self.expect("web", good.host, recovering.host)
+            for node in self.nodes:
+                wait_for(lambda node=node: self.listed(node) == [[good.host, recovering.host]] * 3, "the APIs agree", 2)
+        self.wait_until_writable(self.nodes[0])
+        recovering.status = 500
+        self.expect("web", good.host)
+
+    def listed(self, node):
+        """Returns the healthy instances of `web` according to three APIs."""
+        eureka = node.call("GET", "/eureka/apps", headers={"Accept": "application/json"})["applications"]["application"]
+        lists = (
+            [item["id"] for item in node.call("GET", "/api/v1/services/web?healthy=true")["instances"]],
+            [item["Service"]["Address"] for item in node.call("GET", "/v1/health/service/web?passing")],
+            [item["ipAddr"] for item in eureka[0]["instance"] if item["status"] == "UP"],
+        )
+        return [sorted(items) for items in lists]
+
+
+class EtcdTest(OutageCases, stores.Etcd):
+    def wait_for_mark(self):
+        def has_mark():
+            leases = self.etcdctl("lease", "list").splitlines()[1:]
+            return any("TTL(86400s)" in self.etcdctl("lease", "timetolive", lease) for lease in leases)
+
+        # Without the mark, the test fails later and for a clearer reason.
+        with suppress(AssertionError):
+            wait_for(has_mark, "the nodes have a contact mark", 5)
+
+    def test_a_consul_ttl_check_outlasts_an_outage_but_sessions_and_v3_leases_do_not(self):
+        node = self.nodes[0]
+        check = {"TTL": f"{LEASE}s", "Status": "passing"}
+        node.call("PUT", "/v1/agent/service/register", {"Name": "agent", "Address": "10.0.0.1", "Check": check})
+        session = node.call("PUT", "/v1/session/create", {"TTL": f"{LEASE}s", "Checks": [], "NodeChecks": []})["ID"]
+        self.assertTrue(node.call("PUT", f"/v1/kv/lock?acquire={session}", "x"))
+        lease = self.etcdctl("lease", "grant", str(LEASE)).split()[1]
+        self.etcdctl("put", "--lease", lease, "/skydns/local/skydns/raw/a", json.dumps({"host": "10.0.0.2"}))
+        self.expect("agent", "10.0.0.1")
+        self.expect("raw", "10.0.0.2")
+        self.wait_for_mark()
+        with self.always_resolving("agent"), dropping(*HOSTS):
+            wait_for(lambda: session not in self.etcdctl("get", "--prefix", "--keys-only", "/"), "the session ends", 60)
+            self.wait_for_leases()
+        self.assertEqual(node.addresses("raw"), [])
+        self.assertEqual(node.call("GET", f"/v1/session/info/{session}"), [])
+
+    def test_a_full_cluster_degrades_every_node_until_it_is_repaired(self):
+        deadline = time.monotonic() + 60
+        while self.nodes[0].request("PUT", "/v1/kv/one", f"{time.time()}" + "x" * 60_000)[0] == 200:
+            self.assertLess(time.monotonic(), deadline)
+        for node in self.nodes:
+            self.wait_for_problem(node, "etcdctl compact")
+        revision = json.loads(self.etcdctl("get", "--write-out=json", "/"))["header"]["revision"]
+        for command in (f"compact --physical {revision}", "defrag", "alarm disarm"):
+            self.etcdctl(*command.split())
+        for node in self.nodes:
+            self.wait_for_problem(node, None)
+
+
+class RedisTest(OutageCases, stores.Redis):
+    def wait_for_mark(self):
+        """A node writes it before it is ready."""
+
+    def test_changes_that_the_restoring_node_has_not_seen_are_not_undone(self):
+        first, second = self.nodes
+        for name in ("deleted", "moved", "kept"):
+            self.register(name, "10.0.0.1")
+        self.expect("kept", "10.0.0.1")
+        self.expect("moved", "10.0.0.1")
+        self.expect("deleted", "10.0.0.1")
+        with dropping(HOSTS[0]):
+            second.call("DELETE", "/api/v1/instances/deleted")
+            self.register("moved", "10.0.0.2", node=1)
+            second.kill()
+            self.wait_for_leases()
+        self.wait_until_writable(first)
+        self.assertEqual([first.addresses(name) for name in ("deleted", "moved", "kept")], [[], [], ["10.0.0.1"]])
+
+    def test_leases_outlast_a_master_without_replicas(self):
+        self.register("leased", "10.0.0.1")
+        self.expect("leased", "10.0.0.1")
+        with self.always_resolving("leased"):
+            self.redis("config", "set", "min-replicas-to-write", "1")
+            wait_for(lambda: self.redis("exists", "reg:ns:default:inst:leased") == "0", "the key expires")
+            self.assertEqual(self.nodes[0].request("PUT", "/api/v1/instances/leased/heartbeat")[0], 503)
+            self.wait_for_problem(self.nodes[1], "replicas")
+            self.redis("config", "set", "min-replicas-to-write", "0")
+        self.nodes[1].call("PUT", "/api/v1/instances/leased/heartbeat")
+
+    def test_a_full_server_degrades_every_node_until_it_has_room(self):
+        for limit, words in (("1", "maxmemory"), ("0", None)):
+            self.redis("config", "set", "maxmemory", limit)
+            for node in self.nodes:
+                self.wait_for_problem(node, words)
+
+    def test_denied_registrations_degrade_the_node_until_one_succeeds(self):
+        self.redis("acl", "setuser", "regdns", "-set")
+        with self.assertRaisesRegex(AssertionError, "denied the write"):
+            self.register("web", "10.0.0.1")
+        self.wait_for_problem(self.nodes[0], "permissions")
+        self.redis("acl", "setuser", "regdns", "+set")
+        self.register("web", "10.0.0.1")
+        self.wait_for_problem(self.nodes[0], None)
