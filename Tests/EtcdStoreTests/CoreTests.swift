@@ -182,6 +182,19 @@ struct CoreTests {
         #expect(script.feed(.watched(Script.created(60), epoch: script.core.epoch)) == ["live"])
     }
 
+    @Test("A node with a copy notices within 1.5 s that an unreachable cluster is back")
+    func reconnectsSoon() {
+        var script = Script()
+        script.follow(from: 4)
+        for _ in 0..<100 {
+            let failure = FollowerCore.Input.failed(GRPCStatus(.unavailable, "refused"), epoch: script.core.epoch)
+            for case .wake(let pause) in script.core.handle(failure, now: script.now, random: &script.random) {
+                #expect(pause <= 1_500)
+            }
+            _ = script.wait(5_000)
+        }
+    }
+
     @Test("The backoff grows randomly up to its limit, and resets after a long-lived watch")
     func backoff() {
         var script = Script()

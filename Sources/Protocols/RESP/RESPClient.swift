@@ -69,6 +69,7 @@ package final class RESPClient: Sendable {
             var startedAt: ContinuousClock.Instant?
             var candidates: [RESPConfiguration.Server] = []
             let reason: String
+            var isUnreachable = false
             do throws(RESPError) {
                 candidates = try await locate()
                 let connection = try await open(candidates[attempt % candidates.count])
@@ -76,16 +77,21 @@ package final class RESPClient: Sendable {
                 reason = await runSession(connection, use)
             } catch {
                 reason = error.description
+                if case .unavailable = error { isUnreachable = true }
                 state.withLock { $0.unavailableReason = reason }
             }
             guard !Task.isCancelled else { return }
             attempt &+= 1
             let uptime = startedAt.map { Int64((ContinuousClock.now - $0) / .milliseconds(1)) } ?? 0
-            let pause = backoff.next(afterUse: uptime, random: &random)
+            var pause = backoff.next(afterUse: uptime, random: &random)
+            if isUnreachable { pause %= Self.maxReconnectMilliseconds }
             lost(reason, pause)
             await backOff(milliseconds: pause, after: Set(candidates))
         }
     }
+
+    /// Limits the delay while the server is unreachable. Once it is back, a copy is outdated until the next attempt.
+    private static let maxReconnectMilliseconds: Int64 = 1_500
 
     /// Waits before the next attempt. Returns early when Sentinel names a master that has not just been tried.
     private func backOff(milliseconds: Int64, after tried: Set<RESPConfiguration.Server>) async {

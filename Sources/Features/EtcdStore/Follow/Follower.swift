@@ -246,7 +246,7 @@ actor Follower {
             // Shutting down also closes the streams, which is not a loss.
             guard !Task.isCancelled else { return }
             counters.losses.count()
-            status.withLock { $0.problem = reason }
+            guard status.withLock({ exchange(&$0.problem, with: reason) }) != reason else { return }
             let meanwhile = core.hasContent ? "serving cached data" : "responding with SERVFAIL"
             logger.warning(
                 "cannot sync with the etcd cluster; \(meanwhile)",

@@ -173,7 +173,8 @@ struct FollowerCore {
     mutating func fail(
         _ status: GRPCStatus, now: Int64, random: inout some RandomNumberGenerator
     ) -> [Effect] {
-        let pause = pauses.next(afterUse: phase == .watching ? now - watchSince : 0, random: &random)
+        var pause = pauses.next(afterUse: phase == .watching ? now - watchSince : 0, random: &random)
+        if hasContent, status.meansNoResponse, phase == .connecting { pause %= timings.maxReconnectDelay }
         epoch += 1
         phase = .backingOff
         wakeAt = now + pause

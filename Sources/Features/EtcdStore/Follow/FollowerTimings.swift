@@ -20,6 +20,8 @@ package struct FollowerTimings: Sendable {
     /// `maxBackoff`.
     package var minBackoff: Int64 = 50
     package var maxBackoff: Int64 = 5_000
+    /// The limit while the cluster is unreachable. Once it is back, the mirror is outdated until the next attempt.
+    package var maxReconnectDelay: Int64 = 1_500
     /// How long a watch must last to reset the backoff.
     package var goodWatch: Int64 = 30_000
 
