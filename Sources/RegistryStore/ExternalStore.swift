@@ -58,10 +58,12 @@ package struct ExternalStoreStatus: Sendable {
     package var lacksRoom: Bool
     /// Why the store refuses or stalls writes although it responds, with the remedy.
     package var writeProblem: String?
+    /// Whether heartbeats still work despite `writeProblem`, so that an expiry means that the client is silent.
+    package var stillRenews: Bool
 
     package init(
         phase: String, endpoint: String, hasContent: Bool, staleSeconds: Double? = nil, problem: String? = nil,
-        revision: Int64 = 0, lacksRoom: Bool = false, writeProblem: String? = nil
+        revision: Int64 = 0, lacksRoom: Bool = false, writeProblem: String? = nil, stillRenews: Bool = false
     ) {
         self.phase = phase
         self.endpoint = endpoint
@@ -71,6 +73,7 @@ package struct ExternalStoreStatus: Sendable {
         self.revision = revision
         self.lacksRoom = lacksRoom
         self.writeProblem = writeProblem
+        self.stillRenews = stillRenews
     }
 }
 

@@ -107,7 +107,8 @@ package final class EtcdStore: Sendable {
             phase: status.phase, endpoint: status.endpoint, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
             revision: status.position, lacksRoom: status.lacksRoom,
-            writeProblem: status.staleSince == nil ? probe.monitor.problem : nil)
+            writeProblem: status.staleSince == nil ? probe.monitor.problem : nil,
+            stillRenews: status.staleSince == nil && probe.isOutOfSpace)
     }
 
     package var extraMetrics: [MetricFamily] {

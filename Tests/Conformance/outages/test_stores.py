@@ -27,7 +27,7 @@ class OutageCases:
         self.wait_until_stale(self.nodes[0], LEASE)
 
     @contextmanager
-    def always_resolving(self, *services):
+    def always_resolving(self, *services, ends_writable=True):
         """Fails if any node's answer lacks a service, from now until after both have synced again."""
         gaps, done = [], threading.Event()
 
@@ -39,7 +39,7 @@ class OutageCases:
         thread.start()
         try:
             yield
-            for node in self.nodes:
+            for node in self.nodes if ends_writable else ():
                 self.wait_until_writable(node)
         finally:
             done.set()
@@ -160,10 +160,31 @@ class EtcdTest(OutageCases, stores.Etcd):
         self.assertEqual(node.addresses("raw"), [])
         self.assertEqual(node.call("GET", f"/v1/session/info/{session}"), [])
 
-    def test_a_full_cluster_degrades_every_node_until_it_is_repaired(self):
+    def fill(self):
         deadline = time.monotonic() + 60
         while self.nodes[0].request("PUT", "/v1/kv/one", f"{time.time()}" + "x" * 60_000)[0] == 200:
             self.assertLess(time.monotonic(), deadline)
+
+    def test_ttl_checks_expire_on_every_node_while_the_cluster_is_full(self):
+        node = self.nodes[0]
+        check = {"TTL": f"{LEASE}s", "Status": "passing"}
+        node.call("PUT", "/v1/agent/service/register", {"Name": "agent", "Address": "10.0.0.1", "Check": check})
+        for name in ("silent", "live"):
+            node.register(name, "10.0.0.1:80", {"type": "ttl", "ttl": f"{LEASE}s"}, instance_id=name, lease="never")
+            node.call("PUT", f"/api/v1/instances/{name}/checks/ttl", {"state": "passing"})
+        for name in ("agent", "silent", "live"):
+            self.expect(name, "10.0.0.1")
+        self.fill()
+
+        def have_expired():
+            node.call("PUT", "/api/v1/instances/live/checks/ttl", {"state": "passing"})
+            return not any(each.addresses(name) for each in self.nodes for name in ("agent", "silent"))
+
+        with self.always_resolving("live", ends_writable=False):
+            wait_for(have_expired, "the silent instances have left DNS", 40)
+
+    def test_a_full_cluster_degrades_every_node_until_it_is_repaired(self):
+        self.fill()
         for node in self.nodes:
             self.wait_for_problem(node, "etcdctl compact")
         revision = json.loads(self.etcdctl("get", "--write-out=json", "/"))["header"]["revision"]

@@ -54,6 +54,7 @@ extension ConsulAPI {
         let due: [Entry] = takeDue(adding: ended.entries, &backlog)
         index.noteDeferredExpiries(backlog.deferred.count)
         (backlog.pending, failure) = await handleEnded(backlog.pending + due)
+        checks.running.setUnstoredExpiries(backlog.pending.flatMap(affectedChecks))
         backlog.needsFullScan = backlog.needsFullScan || ended.needsFullScan
         if backlog.needsFullScan {
             do throws(APIError) {
@@ -64,6 +65,19 @@ extension ConsulAPI {
             }
         }
         return (ended.position, failure)
+    }
+
+    /// Returns the instances that an expired heartbeat entry makes critical, each with the ID of the check.
+    private func affectedChecks(of entry: Entry) -> [(instance: Entry, check: String)] {
+        let (registry, namespace) = (changes.registry, entry.namespace.with(.registrations))
+        guard let heartbeat = CheckHeartbeat(entry), registry.entry(namespace: entry.namespace, key: entry.key) == nil
+        else { return [] }
+        let instances: [Entry] =
+            switch heartbeat.holder {
+            case .service(let id): registry.entry(namespace: namespace, id: id).map { [$0] } ?? []
+            case .node(let name): registry.instances(namespace: namespace).filter { $0.health?.node == name }
+            }
+        return instances.map { ($0, heartbeat.check) }
     }
 
     /// Defers the expired entries that their agent should handle, and returns those that this node must handle now.

@@ -12,6 +12,8 @@ struct WriteProbe: Sendable {
     private static let outOfSpace: String =
         "etcd is out of space; run etcdctl compact, defrag and alarm disarm, and set --auto-compaction-retention"
 
+    var isOutOfSpace: Bool { monitor.problem == Self.outOfSpace }
+
     /// Records the failure of a write.
     func record(_ status: GRPCStatus) {
         if status.code == .resourceExhausted, status.message.contains("space exceeded") {

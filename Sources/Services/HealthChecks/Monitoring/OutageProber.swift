@@ -23,6 +23,9 @@ struct OutageProber {
     private var listedRevision: Int64?
     /// This node's own instances whose results are shown.
     private var shown: Set<InstanceID> = []
+    /// The TTL checks whose reports ran out in a full store, and the registry's revision when they were found.
+    private var expired: [InstanceID: [CheckResult]] = [:]
+    private var expiredRevision: Int64?
 
     init(_ service: HealthService) {
         self.service = service
@@ -44,7 +47,30 @@ struct OutageProber {
         let isProbing: Bool = now.monotonic < probesUntil
         await updateProbes(isProbing: isProbing, now: now)
         let own = ownResults(includingNew: isDown || isProbing || service.statistics.writeProblem != nil)
-        service.unstoredResults.set(own.merging(otherResults()) { own, _ in own }, for: .outage)
+        await updateExpired(isFull: service.store?.status.stillRenews == true)
+        let results = own.merging(otherResults()) { own, _ in own }
+        service.unstoredResults.set(results.merging(expired, uniquingKeysWith: +), for: .outage)
+    }
+
+    /// Finds the expiries that no runner can store. Each stays until its runner has, or a report has arrived.
+    private mutating func updateExpired(isFull: Bool) async {
+        let revision: Int64? = isFull || !expired.isEmpty ? registry.revision : nil
+        guard revision != expiredRevision else { return }
+        expiredRevision = revision
+        var found: [InstanceID: [CheckResult]] = [:]
+        let (registry, known, now) = (registry, expired, service.clock.now.unix)
+        for namespace in registry.namespaces() where revision != nil && namespace.kind == .registrations {
+            await registry.scan(namespace) { chunk in
+                for entry in chunk where entry.storedValue == nil {
+                    guard let id = entry.indexedID.map({ InstanceID(namespace, $0) }), isFull || known[id] != nil
+                    else { continue }
+                    let results = CheckReport.results(of: entry, in: registry, detectsExpiry: true, now: now).values
+                    let news = results.filter { !$0.state.isHealthy && Self.contradicts($0, entry) }
+                    if !news.isEmpty { found[id] = news.sorted { $0.id < $1.id } }
+                }
+            }
+        }
+        expired = found
     }
 
     /// Returns the results of this node's checks that contradict the stored health. Each stays until the store has it.

@@ -60,6 +60,7 @@ package final class RunningChecks: Sendable {
         /// When a healthy TTL check expires, or a critical check is deregistered, in monotonic milliseconds.
         var deadlines: [CheckKey: Int64] = [:]
         var ttlChecks: [InstanceID: CheckKey] = [:]
+        var unstoredExpiries: [InstanceID: [CheckResult]] = [:]
         var lastRun: UInt64 = 0
 
         subscript(key: CheckKey) -> Check? {
@@ -130,10 +131,23 @@ package final class RunningChecks: Sendable {
 
     /// The latest results of the checks that decide an instance's health, in the order of their IDs.
     var resultsByInstance: [InstanceID: [CheckResult]] {
-        state.withLock { $0.groups }.values.reduce(into: [:]) { results, group in
+        let (groups, expiries) = state.withLock { ($0.groups, $0.unstoredExpiries) }
+        return groups.values.reduce(into: expiries) { results, group in
             guard let instance = group.instance else { return }
             results[instance, default: []] += group.checks.values.map(\.status.result).sorted { $0.id < $1.id }
         }
+    }
+
+    /// Replaces the TTL checks whose expiry an API has seen in the store and failed to record. They count as results.
+    package func setUnstoredExpiries(_ checks: [(instance: Entry, check: String)]) {
+        var expiries: [InstanceID: [CheckResult]] = [:]
+        for (entry, check) in checks {
+            guard let id = entry.indexedID, let stored = entry.health?.results.first(where: { $0.id == check })
+            else { continue }
+            // A constant time keeps the result the same from call to call.
+            expiries[InstanceID(entry.namespace, id), default: []].append(stored.expiring(now: stored.since))
+        }
+        state.withLock { $0.unstoredExpiries = expiries }
     }
 
     /// Records a heartbeat for an instance's TTL check. Returns false if this node runs no such check.

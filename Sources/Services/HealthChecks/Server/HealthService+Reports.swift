@@ -29,12 +29,21 @@ extension HealthService {
             mark: entry.health?.result(of: check).flatMap {
                 $0.isPending || registry.isReplicating ? $0.reportMark : nil
             })
-        // Like a heartbeat, a report does not wait for the disk and is accepted while it is full.
-        try await (registry.isMirror ? writer : registry).apply([
-            .put(
-                namespace: namespace.with(.health), key: CheckReport.key(instance: instanceID, check: checkID),
-                value: .bytes(report.value), lease: .own(milliseconds: check.ttl.wholeMilliseconds))
-        ])
+        let (records, key) = (namespace.with(.health), CheckReport.key(instance: instanceID, check: checkID))
+        let lease = LeaseRequest.own(milliseconds: check.ttl.wholeMilliseconds)
+        do throws(RegistryError) {
+            // Like a heartbeat, a report does not wait for the disk and is accepted while it is full.
+            try await (registry.isMirror ? writer : registry).apply([
+                .put(namespace: records, key: key, value: .bytes(report.value), lease: lease)
+            ])
+        } catch {
+            // A full store can still keep the last report valid, which differs at most in its output.
+            guard store?.status.stillRenews == true, report.mark == nil,
+                registry.entry(namespace: records, key: key).flatMap(CheckReport.init)?.state == state
+            else { throw error }
+            try await writer.apply([.renew(namespace: records, key: key)])
+            return
+        }
         try await amend([entry.key], in: namespace) { entry, health in
             guard health.node == membership.localNode else { return }
             let results = CheckReport.results(
