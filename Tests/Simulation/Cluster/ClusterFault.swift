@@ -45,11 +45,13 @@ package struct ClusterFault: Hashable, Sendable {
         case oldDisk
         /// All nodes stop, and restart 31 days later by their wall clocks.
         case outage
+        /// If `node` starts while this is active, it has a new address. The old one is silent from then on.
+        case readdress
 
         /// Whether the fault is harmless enough that the cluster still counts as healthy for the checks.
         var isQuiet: Bool {
             switch self {
-            case .duplicate, .drift, .flip, .babble: true
+            case .duplicate, .drift, .flip, .babble, .readdress: true
             default: false
             }
         }

@@ -36,7 +36,7 @@ extension ClusterWorld {
         case .babble:
             network.isRecording = true
             heap.insert(.babble(faultIndex), at: now)
-        case .offset, .drift, .silence: break
+        case .offset, .drift, .silence, .readdress: break
         }
     }
 
@@ -65,7 +65,7 @@ extension ClusterWorld {
         case .late: node.late = 0
         case .jump: node.clock.shiftWallClock(milliseconds: -fault.amount)
         case .babble: network.isRecording = false
-        case .offset, .drift, .silence: break
+        case .offset, .drift, .silence, .readdress: break
         }
     }
 
@@ -93,6 +93,18 @@ extension ClusterWorld {
     }
 
     // MARK: Processes
+
+    /// Gives a starting node an address that no node has had, if a fault calls for that.
+    func readdressIfDue(_ node: ClusterNode) {
+        guard
+            active.contains(where: { scenario.faults[$0].kind == .readdress && scenario.faults[$0].node == node.number }
+            )
+        else { return }
+        numbers[node.address] = nil
+        node.address = GossipNetwork.address(node.number + nodes.count * node.boots)
+        numbers[node.address] = node.number
+        log("n\(node.number) is now at \(node.address)")
+    }
 
     private func pause(_ node: ClusterNode, _ faultIndex: Int) {
         node.isPaused = true

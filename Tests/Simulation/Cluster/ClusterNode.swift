@@ -11,7 +11,7 @@ import Synchronization
 final class ClusterNode {
     let number: Int
     let name: String
-    let address: GossipAddress
+    var address: GossipAddress
     let clock = VirtualClock()
     let registryClock: RegistryClock
     /// How fast the clocks run, in parts per million above nominal.

@@ -118,6 +118,7 @@ package struct ClusterScenario: Hashable, Sendable {
         if drawn.hasDisk, random.oneIn(3) { drawn.drawOldDisks(&random) }
         if !random.oneIn(3) { (drawn.checked, drawn.hasVariedBackends) = (SimulatedBackend.Kind.allCases.count, true) }
         if drawn.checked > 0, random.oneIn(4) { drawn.drawRollingRestart(&random) }
+        if random.oneIn(2) { drawn.drawNewAddresses(&random) }
         // Preservation would retain an expired heartbeat.
         drawn.hasConsulChecks = drawn.checked > 0 && drawn.preservation == 0
         return drawn
@@ -209,13 +210,21 @@ package struct ClusterScenario: Hashable, Sendable {
         sortFaults()
     }
 
+    /// Ends half of the restarts at a new address.
+    private mutating func drawNewAddresses(_ random: inout SeededRandom) {
+        for fault in faults where [.crash, .stop, .leave, .oldDisk].contains(fault.kind) && random.oneIn(2) {
+            faults.append(ClusterFault(.readdress, at: fault.end - 1, length: 2, node: fault.node))
+        }
+        sortFaults()
+    }
+
     mutating func sortFaults() { faults.sort { ($0.at, $0.text) < ($1.at, $1.text) } }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
         // One run in twelve has no faults, so the limits for a healthy cluster are checked from the start.
         guard !random.oneIn(12) else { return }
-        // These three are drawn separately.
-        let all = ClusterFault.Kind.allCases.filter { ![.silence, .oldDisk, .outage].contains($0) }
+        // These are drawn separately.
+        let all = ClusterFault.Kind.allCases.filter { ![.silence, .oldDisk, .outage, .readdress].contains($0) }
         var kinds = all.filter { _ in random.oneIn(4) }
         if kinds.isEmpty { kinds = [all[random.below(all.count)]] }
         for kind in kinds {

@@ -190,6 +190,7 @@ package final class ClusterWorld {
 
     /// Starts a process on a machine, optionally from persisted state.
     func boot(_ node: ClusterNode, from content: DurableContent?) {
+        readdressIfDue(node)
         node.boots += 1
         node.isPaused = false
         node.isLeaving = false
