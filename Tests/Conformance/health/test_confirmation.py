@@ -158,7 +158,7 @@ class StoreCases(ConfirmationCases):
         self.assertIn("fails a check on this node", listed[0]["dns_reason"])
         self.assertEqual(home.metric('regdns_registry_service_healthy_instances{namespace="default",service="web"}'), 1)
         for page in ("/ui/", "/ui/hosts", "/ui/service?name=web"):
-            self.assertIn("this node sees the instance failing", home.call("GET", page))
+            self.assertIn("connection refused", home.call("GET", page))
         dying.start()
         self.expect("web", healthy.host, dying.host)
 
