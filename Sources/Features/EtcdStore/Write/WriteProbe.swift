@@ -26,7 +26,7 @@ struct WriteProbe: Sendable {
     /// Runs until the task is cancelled. `record` ignores the errors of an outage, which the follower reports.
     func run() async {
         while (try? await Task.sleep(for: Self.interval)) != nil {
-            // A node that nobody writes through learns of a full cluster from its alarms.
+            // A node that receives no writes learns of a full cluster from its alarms.
             let status: EtcdStatusResponse? = try? await connection.call(
                 "/etcdserverpb.Maintenance/Status", EtcdStatusRequest(), timeout: deadline)
             guard monitor.isRefusing || status?.errors.contains(where: { $0.contains("NOSPACE") }) == true else {

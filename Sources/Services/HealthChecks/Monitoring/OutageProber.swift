@@ -1,9 +1,9 @@
 import RegistryStore
 
-/// Keeps this node's responses true while its external store carries no results.
+/// Keeps the health in this node's responses current while its external store is down or refuses writes.
 ///
-/// It shows the results of this node's own checks, and probes the instances of other nodes too. Nobody can confirm what
-/// it sees, so silence counts only with evidence that this node's network is not the cause.
+/// It shows the results of this node's own checks, and probes the instances of other nodes too. No other node can
+/// confirm a failure, so silence counts only with evidence that this node's network is not the cause.
 struct OutageProber {
     private static let stepMilliseconds: Int64 = 500
     /// A shorter outage is not worth every node probing every instance.
