@@ -32,6 +32,7 @@ extension Registry {
             state.core.tombstones.pendingUpdates = TombstoneUpdates()
             state.core.leases.touched = []
             state.core.repeatedWrites.unsaved = [:]
+            state.core.bases.unsaved = [:]
         }
     }
 
@@ -45,6 +46,7 @@ extension Registry {
             let pendingUpdates = state.core.tombstones.takeUpdates()
             let touched = state.core.leases.takeTouched()
             let repeatedWrites = state.core.repeatedWrites.takeUnsaved()
+            let bases = state.core.bases.takeUnsaved()
             let hasLostPuts = state.core.feed.hasLostPuts
             let unpersisted = state.core.feed.takeUnpersistedPuts(persistedThrough: known ?? 0)
             if journal.hasOverflowed || hasLostPuts {
@@ -64,6 +66,7 @@ extension Registry {
             group.tombstones = pendingUpdates.inserted
             group.forgotten = pendingUpdates.forgotten
             group.repeatedWrites = repeatedWrites
+            group.bases = bases
             for id in touched.sorted() {
                 if let slot = state.core.leases.slot(of: LeaseID(id)) {
                     group.leases.append(state.core.leases.durableLease(slot))
@@ -123,7 +126,9 @@ extension Registry.State {
             core.tombstones.pendingUpdates?.count ?? 0, core.leases.touched?.count ?? 0,
             core.repeatedWrites.unsaved?.count ?? 0)
         if waiting > journal.maxCount { self.journal?.overflow() }
-        guard self.journal?.hasOverflowed == true, waiting > 0 else { return }
+        guard self.journal?.hasOverflowed == true else { return }
+        core.bases.unsaved = [:]
+        guard waiting > 0 else { return }
         core.tombstones.pendingUpdates = TombstoneUpdates()
         core.leases.touched = []
         core.repeatedWrites.unsaved = [:]

@@ -27,6 +27,18 @@ extension Registry {
 
     package func setDiscardHandler(_ handler: @escaping DiscardHandler) { locked { $0.discardHandler = handler } }
 
+    /// Updates `session.orphans` with a page. Only a repair shows all keys that the sender has.
+    func findOrphans(with page: SyncPage, in session: inout SyncSession) {
+        guard session.isRepairing, let context = session.resetContext else { return }
+        if page.opening != nil {
+            for (dot, base) in locked({ $0.core.bases.dots }) where context.contains(base) && !context.contains(dot) {
+                if let entry = locked({ $0.core.entry(withDot: dot) }) { session.orphans[EntryKey(entry)] = dot }
+            }
+        }
+        guard !session.orphans.isEmpty else { return }
+        for operation in page.operations { session.orphans[EntryKey(operation.namespace, operation.key)] = nil }
+    }
+
     /// Entries examined per hold of the lock.
     private static let discardSteps = 2000
 

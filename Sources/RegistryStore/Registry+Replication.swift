@@ -118,6 +118,7 @@ extension Registry {
     @discardableResult
     package func receive(_ page: SyncPage, in session: inout SyncSession) throws(SyncError) -> SyncProgress {
         guard try session.admit(page) else { return SyncProgress(receipt: .empty(revision: revision), state: .open) }
+        findOrphans(with: page, in: &session)
         var progress: SyncProgress
         if session.bulkLoad != nil {
             session.bulkLoad?.add(page.operations, now: clock.now)
@@ -133,6 +134,7 @@ extension Registry {
             progress = SyncProgress(receipt: receipt, state: .open)
         }
         session.refused += progress.receipt.refused
+        session.retain(progress.receipt.outdated)
         guard session.hasAllPages, let end = session.end else { return progress }
         defer { session.close() }
         guard case .complete(let rows) = end, let joined = session.endContext else {
@@ -140,7 +142,7 @@ extension Registry {
             return progress
         }
         // Discard even if operations were rejected: the stale entries may be what leaves no room for them.
-        if let context = session.resetContext, !discard(seenIn: context, live: DotSet(session.live), &progress) {
+        if let context = session.discardContext, !discard(seenIn: context, live: DotSet(session.live), &progress) {
             progress.state = .void
             return progress
         }
@@ -203,7 +205,9 @@ extension StoreCore {
 }
 
 extension StoreCore.Outcome {
-    var mergeReceipt: MergeReceipt { MergeReceipt(receipt: receipt, fresh: fresh, refused: refused) }
+    var mergeReceipt: MergeReceipt {
+        MergeReceipt(receipt: receipt, fresh: fresh, refused: refused, outdated: outdated)
+    }
 }
 
 extension MergeReceipt {

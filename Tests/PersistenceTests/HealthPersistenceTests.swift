@@ -51,6 +51,27 @@ struct HealthPersistenceTests {
         }
     }
 
+    @Test("In a cluster, an amendment's base survives a restart and goes with its entry", arguments: [true, false])
+    func base(isFullSnapshot: Bool) async throws {
+        let directory = try TemporaryDirectory()
+        let store = try PersistedRegistry(directory)
+        store.registry.startReplicating()
+        let written = try #require(try await store.writer.apply([register]).changes.first).version
+        for state in [HealthState.warning, .passing] {
+            try await store.writer.apply([amendment(state, in: store.registry)])
+            if isFullSnapshot { store.registry.requestFullSnapshot() }
+            try await store.persister.settle()
+        }
+        let copy = try directory.copy()
+        let restored = try PersistedRegistry(copy).registry
+        #expect(restored.operation(namespace: .default, key: key("web/1"))?.base == written.dot)
+        try await store.writer.apply([.delete(namespace: .default, key: key("web/1"))])
+        let rows = try store.persister.disk.withLock {
+            try $0.file?.database.integer("SELECT count(*) FROM amendments")
+        }
+        #expect(rows == 0)
+    }
+
     @Test("An amendment succeeds while the disk is full, is persisted later, and is rejected after closing")
     func fullDisk() async throws {
         let directory = try TemporaryDirectory()

@@ -106,6 +106,7 @@ extension SeededRandom {
         var type: UInt64 = 0
         for _ in 0..<below(3) {
             type += UInt64(1 + below(200))
+            if type == Frame.basesExtension { type += 1 }
             extensions.append(FrameExtension(type: type, bytes: bytes(upTo: 9)))
         }
         return Frame(body, extensions: extensions)

@@ -10,6 +10,16 @@ struct FrameTests {
     static let vectors: [(String, Frame)] = [
         ("d01001 00 00 00", Frame(.delta([]))),
         (
+            "d01001 01 0700000000000000 01 016e 01 00 00 05 0100ab0000000000 00 016b 00 020a 00 0300000000000000 09",
+            Frame(
+                .delta([
+                    RemoteOperation(
+                        namespace: Namespace("n"), key: Array("k".utf8),
+                        version: Version(hlc: 0xab_0001, kind: .write, origin: 7, sequence: 5), value: .bytes([]),
+                        base: Dot(origin: 3, sequence: 9))
+                ]))
+        ),
+        (
             "d01001 01 0700000000000000 02 016e 0874656e616e742d31 01 44 00 05 0100ab0000000000 01 03 6b6579"
                 + " 0100000000000040 b0ea01 00 06 01 0a000001 a001 00 00 00 3c 00 00"
                 + " 01 73 01 69 01 02 7431 02 5550 03 746370 01 65 02 7b7d 08 616d616c67616d38",

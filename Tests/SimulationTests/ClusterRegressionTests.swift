@@ -162,6 +162,10 @@ struct ClusterRegressionTests {
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "health changes and drains during a partition": "seed=6 writers=7 checked=3 faults=split@20000+40000:0,0,1",
         "a node that runs checks fails for good": "seed=7 nodes=4 writers=7 checked=6 faults=gone@50000+1000:1,0,0",
+        "a node amends entries before it finds its cluster again": """
+        seed=1 tick=50 latency=150 jitter=10 warmup=6000 chaos=70000 tombstones=20 page=16 renewing=5 putting=4 \
+        permanent=0 granted=2 contested=2 lease=6000 checked=12 faults=stop@8000+50000:0,0,0;isolate@57000+18000:0,0,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

@@ -27,6 +27,10 @@ extension StoreCore {
         try checkAmendQuota(of: index.namespace, growth: growth)
         try checkCeiling(for: current, over: previous, usesReserve: true)
         let before = batch.changes.count
+        if replica != nil {
+            let dot: Dot = previous.version.dot
+            batch.bases[version.dot] = batch.bases[dot] ?? bases.dots[dot] ?? dot
+        }
         replace(previous, by: current, in: index, &batch)
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(namespace: index.namespace, key: key, reason: reason)
@@ -100,10 +104,32 @@ extension StoreCore {
         guard known.kind == .expiry, operation.version.isSameClientWrite(as: known), let lease = operation.lease,
             !lease.isShared, !lease.isSuspended, ByteOrder.same(lease.ownerNode, leases.node), replica != nil
         else { return false }
-        let version = clock.stamp(.expiry, hlc: operation.version.hlc)
-        tombstones.insert(operation.namespace, operation.key, version, at: now.monotonic, wasLeased: true)
-        silentOperations.add(EntryKey(operation.namespace, operation.key), version)
+        removeOnArrival(operation, as: clock.stamp(.expiry, hlc: operation.version.hlc), now: now)
         return true
+    }
+
+    /// Removes a peer's amendment of a write that this node has seen, but of whose key it has neither an entry nor a
+    /// tombstone. That write was removed long ago, and the peer has missed it.
+    ///
+    /// - Returns: False if the operation is not such an amendment.
+    mutating func removeOrphanedAmendment(_ operation: RemoteOperation, now: Moment) -> Bool {
+        // A repair sends known operations, to restore entries that this node has lost.
+        guard let base = operation.base, isKnown(base), !isKnown(operation.version.dot) else { return false }
+        // The write may only have expired, so a client that still renews it on the other side must keep it. A delete
+        // also covers the peer's further amendments, which have the same millisecond.
+        let version: Version =
+            operation.lease?.isSuspended == false
+            ? clock.stamp(.expiry, hlc: operation.version.hlc)
+            : clock.stamp(.delete, hlc: operation.version.hlc | 0xffff)
+        removeOnArrival(operation, as: version, now: now)
+        return true
+    }
+
+    /// Stores and replicates the removal of a peer's write that observers have not seen.
+    mutating func removeOnArrival(_ operation: RemoteOperation, as version: Version, now: Moment) {
+        tombstones.insert(
+            operation.namespace, operation.key, version, at: now.monotonic, wasLeased: operation.lease != nil)
+        silentOperations.add(EntryKey(operation.namespace, operation.key), version)
     }
 }
 

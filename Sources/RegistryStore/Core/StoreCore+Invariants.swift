@@ -3,6 +3,7 @@ extension StoreCore {
     /// simulator.
     func checkInvariants() -> String? {
         var sums = (entries: 0, bytes: 0, instances: 0, services: 0, owned: 0)
+        var unusedBases: Set<Dot> = Set(bases.dots.keys)
         for (name, index) in namespaces {
             if index.isEmpty || index.namespace != name { return "namespace \(name) is empty or misplaced" }
             if let problem = check(index) { return "namespace \(name): \(problem)" }
@@ -12,12 +13,14 @@ extension StoreCore {
             var problem: String?
             index.byKey.forEach { entry in
                 sums.bytes += entry.cost
+                unusedBases.remove(entry.version.dot)
                 if entry.lease != nil { sums.owned += 1 }
                 problem = checkLease(of: entry)
                 return problem == nil
             }
             if let problem { return "namespace \(name): \(problem)" }
         }
+        if !unusedBases.isEmpty { return "the base of an amendment has outlived its entry" }
         if tenants.values.reduce(0, +) != namespaces.count { return "the number of tenants is wrong" }
         if let problem = checkCatalogs() { return "catalogs: \(problem)" }
         if let problem = checkReplica() { return "replication: \(problem)" }

@@ -3,7 +3,7 @@ extension StoreCore {
     /// and malformed operations (a write without a value, or one over a limit) change nothing.
     mutating func merge(_ operations: [RemoteOperation], now: Moment) -> Outcome {
         merge(operations, now: now) { core, operation in
-            !core.isKnown(operation.version)
+            !core.isKnown(operation.version.dot)
         } onSuperseded: { _, _, _, _ in
         }
     }
@@ -19,6 +19,7 @@ extension StoreCore {
         batch.hasTombstones = true
         var fresh: [RemoteOperation] = []
         var refused = 0
+        var outdated: [Dot] = []
         var new = NewEntries(hasRoom: hasRoom(for: operations))
         steps.add(operations.count)
         for operation in operations where shouldMerge(self, operation) {
@@ -30,12 +31,17 @@ extension StoreCore {
             if new.mustFlush(before: operation, in: index) { flush(&new, &batch) }
             let current = index.byKey.find(operation.key)
             let known = current?.version ?? tombstones.find(operation.namespace, operation.key)?.version
+            if known == nil, removeOrphanedAmendment(operation, now: now) {
+                remember(operation.version)
+                continue
+            }
             let wins = MergeRule.wins(operation.version, over: known)
             guard !wins || hasRoom(for: operation, over: current) else {
                 refused += 1
                 counters.remoteBeyondLimit += 1
                 let dot = operation.version.dot
                 refusedThrough[dot.origin] = max(refusedThrough[dot.origin] ?? 0, dot.sequence)
+                if let current { outdated.append(current.version.dot) }
                 continue
             }
             clock.observe(operation.version.hlc, unix: now.unix)
@@ -48,6 +54,7 @@ extension StoreCore {
             if let current, heal(operation, over: current, in: index, &batch, now: now) { continue }
             if current == nil, let known, expireLateAmendment(operation, after: known, now: now) { continue }
             fresh.append(operation)
+            if let base = operation.base { batch.bases[operation.version.dot] = base }
             if known == nil, new.hasRoom, bufferNewEntry(operation, in: index, &new, &batch, now: now) { continue }
             if let value = operation.value {
                 write(operation, value, over: current, in: index, &batch, now: now)
@@ -67,6 +74,7 @@ extension StoreCore {
         var outcome = commit(batch, now: now)
         outcome.fresh = fresh
         outcome.refused = refused
+        outcome.outdated = outdated
         counters.remoteRefused += refused
         return outcome
     }
@@ -89,9 +97,8 @@ extension StoreCore {
     }
 
     /// Returns whether the operation has been applied. One with this process's origin was either made here or is bogus.
-    private func isKnown(_ version: Version) -> Bool {
-        if version.origin == clock.origin { return true }
-        return context.contains(origin: version.origin, sequence: version.sequence)
+    func isKnown(_ dot: Dot) -> Bool {
+        dot.origin == clock.origin || context.contains(origin: dot.origin, sequence: dot.sequence)
     }
 
     /// Adds an operation to the causal context. This process's own operations are tracked by the clock's sequence

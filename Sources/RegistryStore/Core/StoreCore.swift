@@ -49,6 +49,7 @@ struct StoreCore: ~Copyable {
     /// See `Registry.setRejoining`.
     var isRejoining = false
     var repeatedWrites = RepeatedWrites()
+    var bases = AmendmentBases()
     var silentOperations = SilentOperations()
     /// The number of reset sessions completed. A reset removes entries without tombstones, so it voids this node's own
     /// outgoing sessions.
@@ -157,6 +158,8 @@ struct StoreCore: ~Copyable {
         var restamps: [Change] = []
         /// Times of same-value puts for `repeatedWrites`.
         var repeats: [(EntryKey, UInt64)] = []
+        /// The bases of the batch's amendments. See `AmendmentBases`.
+        var bases: [Dot: Dot] = [:]
         /// Tombstones of missing keys, which are stored on commit.
         var unseenDeletes: [(EntryKey, Version)] = []
         /// Whether the batch has a removal. A later put of the same key needs a newer version than the removal.
@@ -189,6 +192,8 @@ struct StoreCore: ~Copyable {
         var fresh: [RemoteOperation] = []
         /// The number of remote operations that this node rejected.
         var refused = 0
+        /// See `MergeReceipt.outdated`.
+        var outdated: [Dot] = []
         /// Objects that the batch discarded. They are freed with the outcome, after the lock is released.
         var garbage: [any Sendable] = []
         /// Entries that got a new version and nothing else.
@@ -229,6 +234,7 @@ struct StoreCore: ~Copyable {
         for slot in batch.forwarded { _ = forward(slot, now: now) }
         if !batch.hasTombstones { updateTombstones(batch.changes[...], run: batch.run, now: now) }
         commitUnseenDeletes(batch, now: now)
+        bases.commit(batch)
         let restamps = commitSameValuePuts(batch)
         let hasUnseenDeletes = !batch.unseenDeletes.isEmpty
         guard !batch.changes.isEmpty else {

@@ -30,7 +30,10 @@ extension StoreCore {
             return false
         }
         guard let entry = index.byKey.find(operation.key) else { return true }
-        restamp(entry, as: clock.successor(.write, over: max(operation.version.hlc, entry.version.hlc)), &batch)
+        let version: Version = clock.successor(.write, over: max(operation.version.hlc, entry.version.hlc))
+        let source: Dot = operation.value == nil ? current.version.dot : operation.version.dot
+        batch.bases[version.dot] = operation.base ?? bases.dots[source] ?? source
+        restamp(entry, as: version, &batch)
         return true
     }
 

@@ -260,6 +260,8 @@ package struct DurableContent: Hashable, Sendable {
     package var leases: [DurableLease] = []
     /// The hybrid time of the latest same-value put of periodically rewritten entries.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
+    /// The write that each amendment derives from, by the dot of the amendment.
+    package var bases: [Dot: Dot] = [:]
     /// The causal context, keyed by origin.
     package var origins: [UInt64: DurableOrigin] = [:]
     /// Nil if nothing has been persisted yet.
@@ -302,6 +304,8 @@ package struct CommitGroup: Sendable {
     package var endedLeases: [LeaseID] = []
     /// Changes to `DurableContent.repeatedWrites`, with 0 for removed keys.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
+    /// Changes to `DurableContent.bases`, with nil for removed ones. Each accompanies one of `notes`.
+    package var bases: [Dot: Dot?] = [:]
     /// The causal context, floors, clock and revision as of the end of the group.
     package var context: CausalContext
     package var floors: [UInt64: UInt64]

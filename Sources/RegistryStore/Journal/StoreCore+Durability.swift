@@ -4,7 +4,7 @@ extension StoreCore {
         steps.add(namespaces.count)
         return StoreContent(
             spaces: namespaces.values.map { ($0.namespace, $0.byKey) }, leases: leases.readOnlyCopy,
-            tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times)
+            tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times, bases: bases.dots)
     }
 
     /// Returns a `CommitGroup` with only the store-wide state and no per-key changes.
@@ -34,6 +34,7 @@ struct StoreContent: Sendable {
     let leases: LeaseTable
     let tombstones: OrderedTree<TombstoneOrder>
     let repeatedWrites: [EntryKey: UInt64]
+    let bases: [Dot: Dot]
 
     /// Turns a group from `emptyCommitGroup` into a full snapshot.
     func fill(_ group: inout CommitGroup) {
@@ -46,6 +47,7 @@ struct StoreContent: Sendable {
         }
         group.tombstones = tombstones.elements
         group.repeatedWrites = repeatedWrites
+        group.bases = bases
         group.leases = leases.persistedGrantedLeases()
     }
 }

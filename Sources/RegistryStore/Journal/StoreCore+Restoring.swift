@@ -26,6 +26,7 @@ extension StoreCore {
             restoredCount += restoreNamespace(content.entries, from: &position, isRenamed: isRenamed, &batch, now: now)
         }
         leases.endRestoring()
+        bases.load(content.bases, of: batch.changes)
         assignFreedIDs(&batch)
         updateOverlays(&batch)
         for (key, time) in content.repeatedWrites where self.entry(key.namespace, key: key.key) != nil {

@@ -8,6 +8,8 @@ package struct RemoteOperation: Sendable {
     package var lease: RemoteLease?
     /// For a removal, whether the entry had a lease, which shortens the tombstone's retention.
     package var wasLeased: Bool
+    /// For an amendment, the write that it derives from. Releases up to 0.3.0 neither send nor relay it.
+    package var base: Dot?
 
     /// The lease of a replicated write, including its owner node.
     package struct RemoteLease: Hashable, Sendable {
@@ -30,7 +32,7 @@ package struct RemoteOperation: Sendable {
 
     package init(
         namespace: Namespace, key: [UInt8], version: Version, value: PutValue?, lease: RemoteLease? = nil,
-        wasLeased: Bool = false
+        wasLeased: Bool = false, base: Dot? = nil
     ) {
         self.namespace = namespace
         self.key = key
@@ -38,6 +40,7 @@ package struct RemoteOperation: Sendable {
         self.value = value
         self.lease = lease
         self.wasLeased = wasLeased
+        self.base = base
     }
 }
 
@@ -51,6 +54,7 @@ extension RemoteOperation {
         case nil: break
         }
         if let lease { count += 24 + lease.ownerNode.utf8.count }
+        if base != nil { count += 16 }
         return count
     }
 }
@@ -63,6 +67,8 @@ package struct MergeReceipt: Sendable {
     /// The number of operations that were malformed or exceeded a limit. They are not added to the causal context, so
     /// peers will send them again.
     package let refused: Int
+    /// The entries whose newer version did not fit.
+    var outdated: [Dot] = []
 
     /// Changes in the order of the operations.
     package var changes: [Change] { receipt.changes }

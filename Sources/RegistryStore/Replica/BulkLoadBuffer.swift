@@ -30,6 +30,7 @@ struct BulkLoadBuffer: Sendable {
     private var sums = ReplicaIndex.Sums()
     /// Removals and invalid operations, which go through a normal merge afterwards.
     private var others: [RemoteOperation] = []
+    private var bases: [Dot: Dot] = [:]
     private var context: CausalContext
     /// The greatest hybrid timestamp of the buffered writes.
     private var latestTime: UInt64 = 0
@@ -90,6 +91,7 @@ struct BulkLoadBuffer: Sendable {
                     slot: slot ?? LeaseDeadlines.none))
             estimatedEntryBytes += Entry.cost(of: operations[index].value ?? .bytes([]), key: operations[index].key)
             let version = operations[index].version
+            if let base = operations[index].base { bases[version.dot] = base }
             latestTime = max(latestTime, version.hlc)
             context.insert(origin: version.origin, sequence: version.sequence)
         }
@@ -153,7 +155,7 @@ struct BulkLoadBuffer: Sendable {
     private func operation(of entry: Entry) -> RemoteOperation {
         RemoteOperation(
             namespace: entry.namespace, key: entry.key, version: entry.version, value: entry.putValue,
-            lease: entry.lease.map { _ in leases[Int(entry.deadlineSlot)].lease })
+            lease: entry.lease.map { _ in leases[Int(entry.deadlineSlot)].lease }, base: bases[entry.version.dot])
     }
 
     /// Builds the indexes for a bulk load. Returns nil if the operations must be merged normally instead.
@@ -161,7 +163,7 @@ struct BulkLoadBuffer: Sendable {
         guard !isInconsistent, count > 0 else { return nil }
         var bulkContent = BulkLoadContent(
             revision: revision, revisionBefore: revisionBefore, origin: origin, leases: leases, context: context,
-            latestTime: latestTime, bytes: bytes, rest: others)
+            latestTime: latestTime, bytes: bytes, bases: bases, rest: others)
         bulkContent.changes.reserveCapacity(count)
         var hasKey = [Bool](repeating: false, count: leases.count)
         // Build the replica index in the background while the other indexes are built here.
@@ -301,6 +303,7 @@ struct BulkLoadContent {
     let latestTime: UInt64
     /// The estimated size of all entries.
     let bytes: Int
+    let bases: [Dot: Dot]
     /// Removals and invalid operations, to be merged after the load.
     var rest: [RemoteOperation]
     /// Entries whose instance ID another key claims too. They are inserted individually after all the others.
@@ -317,6 +320,7 @@ extension StoreCore {
     /// Whether the store has been empty since the process started.
     var isBlank: Bool {
         entryCount == 0 && tombstones.count == 0 && leases.slotCount == 0 && context.origins.isEmpty && !isMirror
+            && clock.sequence == 0
     }
 
     /// Loads prebuilt entries as one batch. Returns nil if they exceed a limit or the store has changed since they were
@@ -358,6 +362,7 @@ extension StoreCore {
         batch.changes = bulkContent.changes
         batch.skipped = bulkContent.skipped
         for entry in bulkContent.contested { add(entry, to: ensureIndex(for: entry.namespace), &batch) }
+        bases.load(bulkContent.bases, of: batch.changes)
         // Release leases that only a superseded version of an entry used.
         for slot in 0..<UInt32(bulkContent.leases.count) where leases.attached(slot).isEmpty { leases.release(slot) }
         return commit(batch, now: now)

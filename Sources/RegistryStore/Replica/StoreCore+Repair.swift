@@ -25,5 +25,5 @@ extension StoreCore {
 }
 
 extension CausalContext {
-    fileprivate func contains(_ dot: Dot) -> Bool { contains(origin: dot.origin, sequence: dot.sequence) }
+    func contains(_ dot: Dot) -> Bool { contains(origin: dot.origin, sequence: dot.sequence) }
 }

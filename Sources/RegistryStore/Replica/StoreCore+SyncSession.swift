@@ -49,6 +49,15 @@ extension StoreCore {
         return (stale, resume)
     }
 
+    func entry(withDot dot: Dot) -> Entry? {
+        var found: Entry?
+        replica?.forEach(from: dot) { entry in
+            if entry.version.dot == dot { found = entry }
+            return false
+        }
+        return found
+    }
+
     /// Returns whether this node owns the entry's lease and its deadline has not passed.
     func isLeaseRunningLocally(_ entry: Entry, now: Moment) -> Bool {
         entry.lease != nil && leases.isOwnedLocally(entry.deadlineSlot)

@@ -254,7 +254,8 @@ extension StoreCore {
                 isSuspended: leases.isSuspended(slot), ownerNode: leases.ownerNodeName(slot))
         }
         return RemoteOperation(
-            namespace: entry.namespace, key: entry.key, version: entry.version, value: entry.putValue, lease: lease)
+            namespace: entry.namespace, key: entry.key, version: entry.version, value: entry.putValue, lease: lease,
+            base: bases.dots[entry.version.dot])
     }
 
     private static func operation(of tombstone: Tombstone) -> RemoteOperation {

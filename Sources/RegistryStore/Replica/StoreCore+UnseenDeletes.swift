@@ -64,9 +64,7 @@ extension StoreCore {
             remove(current, version: version, in: ensureIndex(for: current.namespace), &batch)
             updateTombstones(batch.changes.suffix(1), now: now)
         } else {
-            tombstones.insert(
-                operation.namespace, operation.key, version, at: now.monotonic, wasLeased: operation.lease != nil)
-            silentOperations.add(EntryKey(operation.namespace, operation.key), version)
+            removeOnArrival(operation, as: version, now: now)
         }
     }
 }

@@ -80,7 +80,7 @@ extension CausalContext {
 extension RemoteOperation: Hashable {
     package static func == (a: RemoteOperation, b: RemoteOperation) -> Bool {
         a.version == b.version && a.key == b.key && a.namespace == b.namespace && a.lease == b.lease
-            && a.wasLeased == b.wasLeased && a.hasSameValue(as: b)
+            && a.wasLeased == b.wasLeased && a.base == b.base && a.hasSameValue(as: b)
     }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(version) }

@@ -27,6 +27,8 @@ package struct SyncSession: Sendable {
     package private(set) var isRepairing = false
     /// In a reset, the dots of the sender's live entries that have been listed so far.
     private(set) var live: [DotRange] = []
+    /// In a repair, the amended entries of which the sender has seen only the base, and has sent no operation so far.
+    var orphans: [EntryKey: Dot] = [:]
     private(set) var end: SyncEnd?
     /// The sender's final context, or nil if the session is void.
     private(set) var endContext: CausalContext?
@@ -77,8 +79,20 @@ package struct SyncSession: Sendable {
         return true
     }
 
+    /// Exempts entries from a reset's discard. The sender has replaced them, and their absence would mean a removal.
+    mutating func retain(_ dots: [Dot]) {
+        live += dots.map { DotRange(origin: $0.origin, sequences: $0.sequence...$0.sequence) }
+    }
+
     private func read(_ rows: [SyncOrigin]) throws(SyncError) -> CausalContext {
         guard let context = CausalContext(checking: rows, limits: limits) else { throw .malformed }
+        return context
+    }
+
+    /// In a reset, the writes that the sender has removed unless they are `live`.
+    var discardContext: CausalContext? {
+        var context: CausalContext? = resetContext
+        for dot in orphans.values.sorted() { context?.insert(origin: dot.origin, sequence: dot.sequence) }
         return context
     }
 

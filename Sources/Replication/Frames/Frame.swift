@@ -72,7 +72,7 @@ package struct Frame: Hashable, Sendable {
             writer.raw(bytes)
             return writer.bytes
         }
-        for item in extensions {
+        for item in encodedExtensions {
             writer.varint(item.type)
             writer.string(item.bytes)
         }
@@ -122,6 +122,7 @@ package struct Frame: Hashable, Sendable {
         }
         let body = try Self.body(kind, &reader)
         self.init(body, extensions: try reader.extensions())
+        guard decodeBases() else { throw reader.malformed(.extensions) }
     }
 
     private static func body(_ kind: Kind, _ reader: inout ByteReader) throws(ByteError) -> Body {

@@ -50,7 +50,7 @@ extension Replicator {
         let isRepair =
             switch purpose {
             case .repair, .rejoin: true
-            case .catchUp, .bootstrap, .stallRecovery, .adoption: false
+            case .catchUp, .bootstrap, .stallRecovery, .adoption: awaitsComparison
             }
         effects.append(.pull(id: pulls.lastID, from: peer, isRepair: isRepair))
         return true

@@ -14,6 +14,10 @@ package struct Rejoin: Hashable, Sendable {
 /// Peers may have forgotten deletes that this node missed, so an ordinary sync would not reveal them. The node keeps
 /// all its entries and compares them with the full contents of up to `ReplicatorSettings.bootstrapPeers` peers.
 extension Replicator {
+    /// Whether no comparison has finished yet. Every sync must be one until then, because an ordinary sync would mark a
+    /// forgotten delete as applied, and leave the entry if this node has amended it.
+    var awaitsComparison: Bool { pulls.rejoinedPeers?.isEmpty == true }
+
     mutating func rejoinIfIsolated() {
         guard let isolation = registry.takeIsolation() else { return }
         counters.freshStarts += 1

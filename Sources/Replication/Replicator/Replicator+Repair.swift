@@ -170,7 +170,7 @@ extension Replicator {
             // Do not count operations that the peer lacks too.
             missing &+= UInt64(max(0, (own?.missing ?? 0) - row.missing))
         }
-        guard missing <= ReplicatorSettings.maxPacketOperations,
+        guard !awaitsComparison, missing <= ReplicatorSettings.maxPacketOperations,
             repair.sessions.count < ReplicatorSettings.maxPacketSessions, requestByPacket(peer)
         else {
             _ = pull(from: peer, for: .catchUp)

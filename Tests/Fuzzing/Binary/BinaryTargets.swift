@@ -51,7 +51,7 @@ extension Parser {
         "data-file",
         paths: files(
             in: "Features/Persistence/File", "HistoryBytes", "RegistrationBytes", "RegistryFile+HistoryReading",
-            "RegistryFile+Reading", "RepeatedWriteTable", "Row")
+            "RegistryFile+Reading", "RepeatedWriteTable", "AmendmentTable", "Row")
             + files(in: "RegistryStore/Codec", "ByteReader", "RegistrationFormat"))
 
     fileprivate static let backups = Parser(

@@ -59,7 +59,7 @@ struct DataRowsPart: FuzzPart {
             [[1], field("revisions".utf8), field("1--1".utf8)],
             [[2], two, one, field(HistoryBytes.encode([DurableBatch(revision: 2, changes: changes)]))],
             [[3], one, one, one, team], [[4], two, number(9), field("2-3".utf8), one], [[5], team, team],
-            [[6], team, team, one], [[7], one, team],
+            [[6], team, team, one], [[7], one, team], [[8], one, one, two, one],
         ]
         return rows.map { Array($0.joined()) }
     }

@@ -27,6 +27,7 @@ struct DataTable {
         DataTable(name: "notes", columns: [("key", .blob), ("value", .blob)]),
         DataTable(name: "repeated_writes", columns: [("namespace", .text), ("key", .blob), ("hlc", .integer)]),
         DataTable(name: "lease_tenants", columns: [("id", .integer), ("tenant", .text)]),
+        DataTable(name: "amendments", columns: integers("origin", "sequence", "base_origin", "base_sequence")),
     ]
 
     private static func integers(_ names: String...) -> [(name: String, kind: Column)] { names.map { ($0, .integer) } }

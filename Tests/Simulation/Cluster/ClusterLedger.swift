@@ -151,10 +151,8 @@ struct ClusterLedger {
         if change.current != nil, had[node].insert(version.dot).inserted { _ = isLate(version, key, now) }
         if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now),
             // A node cannot order its own write after a tombstone that has expired. That matters only if the clock of
-            // the delete was further ahead than tombstones are retained. Nor can it reject an amendment of the removed
-            // write, which a node makes that was away for that long.
-            !((version.origin == origin || isAmendment(version, key)) && before.kind != .write
-                && isLate(before, key, now))
+            // the delete was further ahead than tombstones are retained.
+            !(version.origin == origin && before.kind != .write && isLate(before, key, now))
         {
             throw violation(
                 .resurrection, now, "\(name(key)) went back at n\(node) from \(before.brief) to \(version.brief)")
@@ -179,11 +177,6 @@ struct ClusterLedger {
     /// Returns whether a version regresses. Of two removals, a node may validly remember only the older one.
     private static func goesBack(_ version: Version, _ before: Version) -> Bool {
         version < before && (version.kind == .write || before.kind == .write)
-    }
-
-    /// Returns whether a write repeats an earlier version of the same client write.
-    private func isAmendment(_ version: Version, _ key: Int) -> Bool {
-        byKey[key].contains { $0.version.hlc < version.hlc && $0.version.isSameClientWrite(as: version) }
     }
 
     /// Returns whether an operation is older than the tombstone retention time, and if so exempts its key from the

@@ -161,6 +161,7 @@ struct ClusterDisk {
     private var leases: [LeaseID: DurableLease] = [:]
     private var origins: [UInt64: DurableOrigin] = [:]
     private var repeatedWrites: [EntryKey: UInt64] = [:]
+    private var bases: [Dot: Dot] = [:]
     private var clock: DurableClock?
     /// The writes that are not yet synced, oldest first.
     private var waiting: [(at: Int64, group: CommitGroup)] = []
@@ -180,7 +181,8 @@ struct ClusterDisk {
     }
 
     private mutating func fill(_ group: CommitGroup) {
-        if group.isFullSnapshot { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
+        if group.isFullSnapshot { (rows, leases, repeatedWrites, bases) = ([:], [:], [:], [:]) }
+        for (dot, base) in group.bases { bases[dot] = base }
         for (key, time) in group.repeatedWrites { repeatedWrites[key] = time == 0 ? nil : time }
         var notes: [EntryKey: JournalRecord] = [:]
         for note in group.notes { notes[EntryKey(note.entry.namespace, note.entry.key)] = note }
@@ -225,6 +227,7 @@ struct ClusterDisk {
         content.tombstones = sorted.compactMap(\.value.tombstone)
         content.leases = leases.values.sorted { $0.id < $1.id }
         content.repeatedWrites = repeatedWrites
+        content.bases = bases
         content.origins = origins
         content.clock = clock
         return content

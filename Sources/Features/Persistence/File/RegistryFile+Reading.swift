@@ -29,6 +29,9 @@ extension SQLiteDatabase {
         try loaded.recordingDamage("write times") { (loaded) throws(SQLiteError) in
             try RepeatedWriteTable.read(from: self, into: &loaded)
         }
+        try loaded.recordingDamage("amendments") { (loaded) throws(SQLiteError) in
+            try AmendmentTable.read(from: self, into: &loaded)
+        }
         if try format >= 2 {
             try loaded.recordingDamage("history") { (loaded) throws(SQLiteError) in try readHistory(&loaded) }
             try loaded.recordingDamage("notes") { (loaded) throws(SQLiteError) in try readNotes(&loaded) }

@@ -51,6 +51,7 @@ struct RegistryFile: Sendable {
     private let putNote: SQLiteStatement
     private let dropNote: SQLiteStatement
     private let repeatedWrites: RepeatedWriteTable
+    private let amendments: AmendmentTable
     private(set) var history: HistoryTable
     /// The metadata as currently stored in the file.
     private(set) var metadata: DatabaseMetadata
@@ -78,6 +79,7 @@ struct RegistryFile: Sendable {
         \(notesSchema)
         \(tenantsSchema)
         \(RepeatedWriteTable.schema)
+        \(AmendmentTable.schema)
         CREATE TABLE entries(namespace TEXT NOT NULL, key BLOB NOT NULL, kind INTEGER NOT NULL, flags INTEGER NOT NULL,
           value BLOB, hlc INTEGER NOT NULL, origin INTEGER NOT NULL, sequence INTEGER NOT NULL, time INTEGER NOT NULL,
           lease INTEGER NOT NULL, length INTEGER NOT NULL, home TEXT, checksum INTEGER NOT NULL,
@@ -95,7 +97,7 @@ struct RegistryFile: Sendable {
 
     /// Upgrades a file from an older format to the current one, atomically.
     static func upgrade(_ database: SQLiteDatabase) throws(SQLiteError) {
-        try database.execute(tenantsSchema + RepeatedWriteTable.schema)
+        try database.execute(tenantsSchema + RepeatedWriteTable.schema + AmendmentTable.schema)
         guard try database.integer("PRAGMA user_version") == 1 else { return }
         do throws(SQLiteError) {
             try database.execute(
@@ -152,6 +154,7 @@ struct RegistryFile: Sendable {
         putNote = try SQLiteStatement(database, "INSERT OR REPLACE INTO notes VALUES(?1,?2,?3)")
         dropNote = try SQLiteStatement(database, "DELETE FROM notes WHERE key=?1")
         repeatedWrites = try RepeatedWriteTable(database)
+        amendments = try AmendmentTable(database)
         history = try HistoryTable(database)
     }
 
@@ -236,11 +239,12 @@ struct RegistryFile: Sendable {
         if group.isFullSnapshot {
             try database.execute(
                 "DELETE FROM entries; DELETE FROM leases; DELETE FROM lease_tenants; DELETE FROM origins;")
-            try database.execute("DELETE FROM repeated_writes")
+            try database.execute("DELETE FROM repeated_writes; DELETE FROM amendments;")
             (contextOrigins, floors) = ([:], [:])
         }
         try putFinalStates(group)
         try repeatedWrites.write(group.repeatedWrites)
+        try amendments.write(group.bases)
         for tombstone in group.forgotten { try forget(tombstone) }
         for lease in group.leases { try put(lease) }
         for id in group.endedLeases {
@@ -258,14 +262,10 @@ struct RegistryFile: Sendable {
         for entry in content.entries { try put(Row(entry)) }
         for tombstone in content.tombstones { try put(Row(tombstone)) }
         try repeatedWrites.write(content.repeatedWrites)
+        try amendments.write(content.bases)
         for lease in content.leases { try put(lease) }
         for (origin, stored) in content.origins { try put(origin, stored) }
         if let clock = content.clock { try put(clock) }
-    }
-
-    private struct EntryKey: Hashable {
-        let namespace: Namespace
-        let key: [UInt8]
     }
 
     /// The final state of a key within a group.
@@ -283,13 +283,10 @@ struct RegistryFile: Sendable {
         var finalStates: [EntryKey: FinalState] = [:]
         finalStates.reserveCapacity(group.notes.count + group.tombstones.count)
         for record in group.notes {
-            finalStates[EntryKey(namespace: record.entry.namespace, key: record.entry.key), default: FinalState()]
-                .record =
-                record
+            finalStates[EntryKey(record.entry.namespace, record.entry.key), default: FinalState()].record = record
         }
         for tombstone in group.tombstones {
-            finalStates[EntryKey(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone =
-                tombstone
+            finalStates[EntryKey(tombstone.namespace, tombstone.key), default: FinalState()].tombstone = tombstone
         }
         for finalState in finalStates.values { try put(finalState, group.now) }
     }
