@@ -13,7 +13,7 @@ quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload 
 quick_regdns_suites+=(APIDescription DropInVariable OutputPage SettingValues TenantRoutes)
 
 # `make test-more` runs only these files of three suites. `make test-long` runs all of their files.
-health=health/test_api,test_backup,test_cli,test_consul,test_etcd_watch,test_policies,test_probes
+health=health/test_api,test_backup,test_cli,test_clones,test_consul,test_etcd_watch,test_policies,test_probes
 authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dnssec_forwarding,test_tsig,test_updates
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node
 integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads

@@ -24,6 +24,12 @@ extension Registry {
     /// The node name in the data directory at startup, if it differs from `node`.
     package var formerNode: String? { locked { $0.formerNode } }
 
+    /// The origin of the process that last wrote the data directory before startup.
+    package var previousOrigin: UInt64? { locked { $0.previousOrigin } }
+
+    /// Whether this process started without data that it had stored under its name.
+    package var isNewcomer: Bool { locked { $0.previousOrigin == nil || $0.formerNode != nil } }
+
     /// Sets `formerNode`. The persistence layer calls this before it restores the content.
     package func setFormerNode(_ name: String?) { locked { $0.formerNode = name } }
 }

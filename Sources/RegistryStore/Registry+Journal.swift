@@ -10,6 +10,7 @@ extension Registry {
         let (notifications, refused) = state.withLock { state in
             // Nothing waits for the lock during startup, so leave these steps out of the metrics.
             defer { _ = state.core.steps.take() }
+            state.previousOrigin = content.clock?.origin
             let result = state.core.restore(content, isRenamed: isRenamed, now: clock.now)
             return (state.publish([result.outcome]), result.refused)
         }

@@ -8,12 +8,26 @@ extension Registry {
             guard state.core.replica != nil, let removal = state.core.tombstones.find(entry.namespace, entry.key),
                 removal.version.kind == .expiry, removal.version.origin != state.core.clock.origin
             else { return false }
-            let namespace = DeleteSelector.namespace(for: entry.namespace)
-            for selector in selectors {
-                let time = state.core.tombstones.find(namespace, selector.key)?.version.hlc
-                if let time, time > removal.version.hlc { return false }
-            }
-            return true
+            return !state.core.hasDelete(by: selectors, in: entry.namespace, after: removal.version)
         }
+    }
+
+    /// Returns whether a client has written or deleted an entry's key since the entry was current.
+    package func isSuperseded(_ entry: Entry, orDeletedBy selectors: [DeleteSelector] = []) -> Bool {
+        locked { state in
+            let latest: Version? =
+                state.core.entry(entry.namespace, key: entry.key)?.version
+                ?? state.core.tombstones.find(entry.namespace, entry.key)?.version
+            if let latest, latest.kind == .delete || !latest.isSameClientWrite(as: entry.version) { return true }
+            return state.core.hasDelete(by: selectors, in: entry.namespace, after: entry.version)
+        }
+    }
+}
+
+extension StoreCore {
+    fileprivate func hasDelete(by selectors: [DeleteSelector], in namespace: Namespace, after version: Version) -> Bool
+    {
+        let namespace: Namespace = DeleteSelector.namespace(for: namespace)
+        return selectors.contains { tombstones.find(namespace, $0.key)?.version.hlc ?? 0 > version.hlc }
     }
 }

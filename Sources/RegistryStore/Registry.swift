@@ -64,6 +64,7 @@ package final class Registry: Sendable {
         var discardHandler: DiscardHandler?
         var lockSteps = LockSteps()
         var formerNode: String?
+        var previousOrigin: UInt64?
     }
 
     /// - Parameters:

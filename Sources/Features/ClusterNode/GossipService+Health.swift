@@ -37,7 +37,9 @@ extension GossipService {
                 continue
             }
             list.nodes[name] = .alive
-            list.origins[name] = UInt64(PeerTags(member).origin, radix: 16)
+            let tags = PeerTags(member)
+            list.origins[name] = UInt64(tags.origin, radix: 16)
+            if tags.isNewcomer { list.newcomers.insert(name) }
             let capabilities = NodeCapabilities(member)
             for kind in capabilities.unmanagedKinds { list.nodesWithoutAPI[kind, default: []].insert(name) }
             if !capabilities.hasChecks { list.legacyNodes.insert(name) }

@@ -84,6 +84,7 @@ package final class GossipService: Service {
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
         tags.capabilities.unmanagedKinds = dependencies.unmanagedKinds
         tags.searchesEpochs = dependencies.configuration.keys.followsDate
+        tags.isNewcomer = dependencies.registry.isNewcomer
         tags.mark = dependencies.configuration.mark
         tags.take(chain)
         dependencies.protection.use(clusterSecrets: chain.cookieSecrets)
@@ -120,7 +121,7 @@ package final class GossipService: Service {
         logger = dependencies.logger
         lookup = dependencies.lookup
         clock = dependencies.clock
-        nodeMembership = .shared(dependencies.registry.node, formerNode: dependencies.registry.formerNode)
+        nodeMembership = .shared(by: dependencies.registry)
         let isolation = IsolationMonitor(
             hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil,
             knewPeers: files?.knowsPeers ?? false)

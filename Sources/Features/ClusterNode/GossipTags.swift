@@ -22,6 +22,8 @@ struct GossipTags: Hashable, Sendable {
     var epoch: UInt32?
     /// Whether this node finds the epoch of a peer that is further ahead than one. Releases up to 0.3.0 do not.
     var searchesEpochs: Bool = false
+    /// See `Registry.isNewcomer`.
+    var isNewcomer: Bool = false
     /// The marker embedded in the revisions and lease IDs that this node gives to etcd clients. It is 0 until chosen.
     var revisionMarker: UInt8 = 0
     /// For each shared source, by short name, whether this node currently has access to it.
@@ -61,6 +63,7 @@ struct GossipTags: Hashable, Sendable {
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
         if epoch != nil, searchesEpochs { tags["es"] = "1" }
+        if isNewcomer { tags["nw"] = "1" }
         if revisionMarker != 0 { tags["m"] = "\(revisionMarker)" }
         tags["z"] = zoneSerials
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
@@ -113,6 +116,7 @@ package struct PeerTags: Sendable {
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     var searchesEpochs: Bool { tags?["es"] != nil }
+    var isNewcomer: Bool { tags?["nw"] != nil }
     package var revisionMarker: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     var zoneSerials: String? { tags?["z"] }
     /// The origin ID of the peer's process, in hexadecimal.

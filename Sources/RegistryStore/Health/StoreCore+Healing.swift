@@ -67,8 +67,11 @@ extension StoreCore {
             operation.version.isSameClientWrite(as: current.version), !isCatchingUp(now)
         else { return false }
         if operation.version.kind == .expiry {
-            guard current.storedValue == nil, let own = current.health else { return false }
-            return !own.isFailing && seniority.hasSeen(own.node, without: origin)
+            guard current.storedValue == nil, let id = current.instance?.id, current.health?.isFailing != true else {
+                return false
+            }
+            // A service without checks names its agent only in its ID.
+            return seniority.hasSeen(current.health?.node ?? NodeServiceID.node(of: id), without: origin)
         }
         guard let own = current.storedValue.flatMap({ limits.apis.health(of: $0, at: current) }),
             let theirs = operation.value?.bytes.flatMap({ limits.apis.health(of: $0, at: current) })

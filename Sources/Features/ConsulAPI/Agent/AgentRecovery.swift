@@ -14,6 +14,7 @@ struct AgentRecovery: Sendable {
     private let changes: ConsulChanges
     private let inventory: AgentInventory
     private let membership: NodeMembership
+    private let adoptions: AgentAdoptions
     /// Monotonic milliseconds.
     private let startedAt: Int64
 
@@ -21,6 +22,7 @@ struct AgentRecovery: Sendable {
         self.changes = changes
         self.inventory = inventory
         self.membership = membership
+        adoptions = AgentAdoptions(changes: changes, membership: membership)
         startedAt = changes.clock.monotonicMilliseconds()
     }
 
@@ -28,6 +30,7 @@ struct AgentRecovery: Sendable {
     ///
     /// - Parameter isUrgent: Whether to skip the delay, because a client is about to use the agent's services.
     func step(isUrgent: Bool = false) async throws(APIError) {
+        if !isUrgent { try await adoptions.reviewAll() }
         let (removals, former) = (inventory.removals, inventory.formerRecords)
         guard !removals.isEmpty || !former.isEmpty else { return }
         let view = membership.view
@@ -58,10 +61,20 @@ struct AgentRecovery: Sendable {
     private func recover(_ key: RecordKey, _ last: Entry, isRenamed: Bool) async throws(APIError) {
         let current = key.entry(in: changes.registry)
         guard current == nil ? wasRemovedForAbsence(last) : isRenamed else { return }
+        if isRenamed {
+            // The former name went on running after the data directory was copied.
+            if current == nil, changes.registry.isSuperseded(last) { return }
+            try await adoptions.review(key)
+            // A peer's amendment has brought the record back. A client may have deregistered its copy meanwhile.
+            guard !adoptions.contains(key) else {
+                try await changes.applyWithRetry { removal(of: key) }
+                return
+            }
+        }
         if key.isNode {
-            try await recoverNode(current ?? last, in: key.namespace, isRenamed: isRenamed)
+            try await recoverNode(key, current ?? last, isRenamed: isRenamed)
         } else {
-            try await recoverService(current ?? last, isRenamed: isRenamed)
+            try await recoverService(key, current ?? last, isRenamed: isRenamed)
         }
     }
 
@@ -77,14 +90,14 @@ struct AgentRecovery: Sendable {
         }
     }
 
-    private func recoverService(_ entry: Entry, isRenamed: Bool) async throws(APIError) {
+    private func recoverService(_ key: RecordKey, _ entry: Entry, isRenamed: Bool) async throws(APIError) {
         guard let saved = ServiceRecord(consul: entry) else { return }
         let (namespace, registry) = (entry.namespace, changes.registry)
         var record = saved
         (record.node, record.nodeAddress, record.isOfAgent) = (changes.agent.node, changes.agent.address, true)
         if isRenamed { try await moveDrain(from: saved.storeID, to: record.storeID, in: namespace) }
-        try await changes.applyWithRetry {
-            var intents = isRenamed ? removal(of: entry, node: saved.node, checks: saved.checks, in: namespace) : []
+        let receipt: Receipt? = try await changes.applyWithRetry {
+            var intents = isRenamed ? removal(of: key) : []
             // A client may have registered the service again already.
             if registry.entry(namespace: namespace, id: record.storeID) == nil {
                 intents += changes.registrationIntents(
@@ -92,11 +105,14 @@ struct AgentRecovery: Sendable {
             }
             return intents
         }
+        if isRenamed, let copy = receipt?.changes.compactMap(\.current).first(where: { $0.instance != nil }) {
+            adoptions.insert(.init(source: entry, copy: copy), for: key)
+        }
     }
 
-    private func recoverNode(_ entry: Entry, in namespace: Namespace, isRenamed: Bool) async throws(APIError) {
+    private func recoverNode(_ key: RecordKey, _ entry: Entry, isRenamed: Bool) async throws(APIError) {
         guard let saved = NodeRecord(entry) else { return }
-        let agent = changes.agent
+        let (agent, namespace) = (changes.agent, key.namespace)
         let present = changes.node(agent.node, in: namespace)?.checks.byID ?? [:]
         let started = saved.checks.filter { present[$0.id] == nil }.map(\.id)
         try await changes.change(node: agent.node, in: namespace, cause: .request, heartbeats: started) { current in
@@ -106,24 +122,34 @@ struct AgentRecovery: Sendable {
             return node
         }
         guard isRenamed else { return }
-        try await changes.applyWithRetry { removal(of: entry, node: saved.name, checks: saved.checks, in: namespace) }
+        if !started.isEmpty, let copy = changes.node(agent.node, in: namespace)?.entry {
+            adoptions.insert(.init(source: entry, copy: copy, checkIDs: started), for: key)
+        }
+        try await changes.applyWithRetry { removal(of: key) }
     }
 
-    /// Returns the intents that delete a record of the former name, and its heartbeat entries.
-    private func removal(of entry: Entry, node: String, checks: [Check], in namespace: Namespace) -> [Intent] {
-        [.delete(namespace: entry.namespace, key: entry.key)]
+    /// Returns the intents that remove a record of the former name.
+    private func removal(of key: RecordKey) -> [Intent] {
+        guard let entry = key.entry(in: changes.registry) else { return [] }
+        // In a cluster the name may belong to another node. That node undoes an expiry, and needs its heartbeats.
+        guard !changes.registry.isReplicating else {
+            return [.expire(namespace: entry.namespace, key: entry.key, modRevision: entry.modRevision)]
+        }
+        let checks: [Check]? = key.isNode ? NodeRecord(entry)?.checks : ServiceRecord(consul: entry)?.checks
+        return [.delete(namespace: entry.namespace, key: entry.key)]
             + changes.heartbeatIntents(
-                [], node: node, service: entry.instance?.id ?? "", from: checks, to: [], in: namespace)
+                [], node: inventory.formerNode ?? "", service: entry.instance?.id ?? "", from: checks ?? [], to: [],
+                in: key.namespace)
     }
 
-    /// A drain refers to the instance ID, which contains the node's name.
+    /// A drain refers to the instance ID, which contains the node's name. In a cluster the old one stays, like that of
+    /// any instance that may return.
     private func moveDrain(from oldID: String, to newID: String, in tenant: Namespace) async throws(APIError) {
         let namespace = tenant.with(.health)
         let (oldKey, newKey) = (DrainRecord.Target.instance(id: oldID).key, DrainRecord.Target.instance(id: newID).key)
         guard let value = changes.registry.entry(namespace: namespace, key: oldKey)?.storedValue else { return }
-        try await changes.apply([
-            .put(namespace: namespace, key: newKey, value: .bytes(value), lease: .permanent),
-            .delete(namespace: namespace, key: oldKey),
-        ])
+        var intents: [Intent] = [.put(namespace: namespace, key: newKey, value: .bytes(value), lease: .permanent)]
+        if !changes.registry.isReplicating { intents.append(.delete(namespace: namespace, key: oldKey)) }
+        try await changes.apply(intents)
     }
 }

@@ -257,14 +257,14 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// Applies the intents that `body` returns, and calls it again on a conflict.
-    func applyWithRetry(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
+    /// Applies the intents that `body` returns, and calls it again on a conflict. Returns nil if there are none.
+    @discardableResult
+    func applyWithRetry(_ body: () throws(APIError) -> [Intent]) async throws(APIError) -> Receipt? {
         for _ in 0..<Self.maxAttempts {
             let intents = try body()
-            if intents.isEmpty { return }
+            if intents.isEmpty { return nil }
             do throws(RegistryError) {
-                try await writer.apply(intents)
-                return
+                return try await writer.apply(intents)
             } catch .preconditionFailed, .notFound {
                 continue
             } catch {

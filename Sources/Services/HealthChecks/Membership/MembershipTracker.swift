@@ -17,6 +17,8 @@ package struct MemberList: Hashable, Sendable {
     package var leaving: Set<String> = []
     /// The origin of each live node's writes, in a gossip cluster.
     package var origins: [String: UInt64] = [:]
+    /// The live nodes that started without data that they had stored under their name.
+    package var newcomers: Set<String> = []
 
     package init(nodes: [String: State] = [:], successors: [String] = []) {
         self.nodes = nodes
@@ -49,12 +51,14 @@ struct MembershipTracker {
     /// The monotonic times of recent returns.
     private var returnedAt: [String: Int64] = [:]
     private var formerNode: String?
+    private let formerOrigin: UInt64?
     /// The monotonic time since which the former name has been listed as alive.
     private var formerNodeAliveSince: Int64?
 
-    init(_ view: MembershipView, formerNode: String? = nil) {
+    init(_ view: MembershipView, formerNode: String? = nil, formerOrigin: UInt64? = nil) {
         self.view = view
         self.formerNode = formerNode
+        self.formerOrigin = formerOrigin
     }
 
     /// Starts to wait for a node that is not listed, so that it becomes `absent` if it does not appear.
@@ -91,7 +95,7 @@ struct MembershipTracker {
             case (.failed, _): view.nodes[node] = .failed(since: now.unix)
             }
         }
-        trackFormerNode(now: now.monotonic)
+        trackFormerNode(in: list, now: now.monotonic)
         declareAbsent(now: now.monotonic)
         if view.nodes.count > Self.maxNodes {
             view.nodes = view.nodes.filter { list.nodes[$0.key] != nil || $0.value == .formerSelf }
@@ -123,15 +127,20 @@ struct MembershipTracker {
         view.seniority = seniority
     }
 
-    private mutating func trackFormerNode(now: Int64) {
+    private mutating func trackFormerNode(in list: MemberList, now: Int64) {
         guard let name = formerNode else { return }
         guard view.nodes[name] == .alive else {
             (view.nodes[name], formerNodeAliveSince) = (.formerSelf, nil)
+            view.original = nil
             return
         }
+        // Only the process that wrote the data directory can be this node's own previous run.
+        let isOtherProcess: Bool = list.origins[name].map { $0 != formerOrigin ?? $0 } ?? false
+        // A newcomer merely reuses the name of a renamed node.
+        view.original = isOtherProcess && list.newcomers.contains(name) ? nil : name
         let since = formerNodeAliveSince ?? now
         formerNodeAliveSince = since
-        if now - since > Self.renameMilliseconds { formerNode = nil }
+        if isOtherProcess || now - since > Self.renameMilliseconds { formerNode = nil }
     }
 
     private mutating func declareAbsent(now: Int64) {

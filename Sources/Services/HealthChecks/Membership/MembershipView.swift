@@ -44,6 +44,9 @@ package struct MembershipView: Hashable, Sendable {
     /// The Unix time in milliseconds at which the grace period ends, for each node that recently shut down cleanly.
     package var graceEnds: [String: Int64] = [:]
     package var seniority = NodeSeniority()
+    /// The node on a copy of whose data directory this one started, once it has been seen alive. What this node has
+    /// adopted from its former name belongs to that node.
+    package var original: String?
 
     /// The most nodes that probe an instance to confirm another node's failure.
     static let maxWitnesses = 3

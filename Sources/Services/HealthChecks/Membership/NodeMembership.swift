@@ -25,11 +25,13 @@ package final class NodeMembership: Sendable {
 
     /// Creates a membership that starts with `view`.
     ///
-    /// - Parameter formerNode: The name that this node had before it restarted, if it differs.
-    package init(_ view: MembershipView, formerNode: String? = nil) {
+    /// - Parameters:
+    ///   - formerNode: The name that this node had before it restarted, if it differs.
+    ///   - formerOrigin: The origin of the process that had that name.
+    package init(_ view: MembershipView, formerNode: String? = nil, formerOrigin: UInt64? = nil) {
         localNode = view.localNode
         isShared = view.unlisted != .formerSelf
-        state = Mutex(State(tracker: MembershipTracker(view, formerNode: formerNode)))
+        state = Mutex(State(tracker: MembershipTracker(view, formerNode: formerNode, formerOrigin: formerOrigin)))
         (demandChanges, demandContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -39,10 +41,16 @@ package final class NodeMembership: Sendable {
     }
 
     /// Returns the membership of a node that shares its data. Other nodes are `unknown` until the first `update`.
-    package static func shared(_ node: String, formerNode: String? = nil) -> NodeMembership {
+    package static func shared(_ node: String, formerNode: String? = nil, formerOrigin: UInt64? = nil) -> NodeMembership
+    {
         var view = MembershipView(localNode: node, unlisted: .unknown)
         view.isSettled = false
-        return NodeMembership(view, formerNode: formerNode)
+        return NodeMembership(view, formerNode: formerNode, formerOrigin: formerOrigin)
+    }
+
+    /// Returns the membership of a gossip node, whose registry has been restored.
+    package static func shared(by registry: Registry) -> NodeMembership {
+        shared(registry.node, formerNode: registry.formerNode, formerOrigin: registry.previousOrigin)
     }
 
     /// Returns a node's status. A name that was never seen is `unknown` for a few seconds from the first call, and then
