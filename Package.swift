@@ -341,8 +341,8 @@ let testTargets: [Target] = [
     testSupport(
         "Simulation",
         [
-            "APISupport", "Basics", "ConsulAPI", "DNSWire", "EtcdAPI", "EurekaAPI", "HTTPAdmin", "HTTPServer",
-            "HealthChecks", "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication", "Logging",
+            "APISupport", "Basics", "ConsulAPI", "DNSWire", "Discovery", "EtcdAPI", "EurekaAPI", "HTTPAdmin",
+            "HTTPServer", "HealthChecks", "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication", "Logging",
         ], exclude: ["README.md"]),
     tests(
         "AccessControlTests",

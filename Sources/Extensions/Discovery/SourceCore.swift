@@ -149,6 +149,8 @@ struct SourceCore: Sendable {
     /// Whether other nodes may write the entries of this source.
     var hasOtherWriters: Bool { isClustered || rules.sharesStore }
 
+    var needsProbes: Bool { hasOtherWriters && phase != .connecting }
+
     /// Records the result of a probe of the source.
     mutating func recordProbe(succeeded: Bool, sentAt: Int64, now: Int64) {
         let wasUnreachable = isUnreachable

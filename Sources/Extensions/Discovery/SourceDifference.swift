@@ -71,7 +71,7 @@ struct SourceDifference {
         var known = [SourceKey: Entry](minimumCapacity: owned.count)
         for entry in owned { if let key = entry.sourceKey { known[key] = entry } }
         guard let wanted else {
-            if renews { for (key, entry) in known { renew(entry, key) } }
+            if renews { for (key, entry) in known.sorted(by: { $0.key < $1.key }) { renew(entry, key) } }
             return
         }
         for (key, item) in wanted {

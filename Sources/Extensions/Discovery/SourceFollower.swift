@@ -35,7 +35,7 @@ package final class SourceFollower: Sendable {
 
     private typealias EventHandler = @Sendable (SourceEvent<SourceReading>) -> Void
 
-    private let rules: SourceRules
+    let rules: SourceRules
     private let follow: @Sendable (@escaping EventHandler) async throws(SourceError) -> Void
     /// Nil for a source that only this node can see.
     private let shared: (any SharedSourceFeed)?
@@ -44,9 +44,9 @@ package final class SourceFollower: Sendable {
     private let writer: any RegistryWriter
     private let isComplete: @Sendable () -> Bool
     private let members: @Sendable (Bool) -> [String]
-    private let time: Time
+    let time: Time
     private let logger: Logger
-    private let core: Mutex<SourceCore>
+    let core: Mutex<SourceCore>
     /// Whether startup can stop waiting for this source. See `SourceStatus.isSettled`.
     private let isSettled = Atomic<Bool>(false)
     /// When the registry first finished its initial sync; `Int64.min` before that.
@@ -196,7 +196,7 @@ package final class SourceFollower: Sendable {
         guard let shared else { return }
         while !Task.isCancelled {
             await time.sleep(Self.memberPause)
-            guard core.withLock({ $0.hasOtherWriters && $0.phase != .connecting }) else { continue }
+            guard core.withLock({ $0.needsProbes }) else { continue }
             let sentAt = time.clock.monotonicMilliseconds()
             let succeeded = await shared.isReachable(within: .milliseconds(rules.breakTime))
             guard !Task.isCancelled else { return }
@@ -247,7 +247,7 @@ package final class SourceFollower: Sendable {
     private static let shortPause: Int64 = 250
 
     /// Whether the registry has loaded its initial state and can be compared with a listing.
-    private var canWrite: Bool {
+    var canWrite: Bool {
         guard writer.hasContent else { return false }
         if completeAt.load(ordering: .acquiring) != .min { return true }
         guard isComplete() else { return false }
@@ -256,7 +256,7 @@ package final class SourceFollower: Sendable {
     }
 
     /// Milliseconds between checks of which nodes can reach the source.
-    private static let memberPause: Int64 = 1_000
+    static let memberPause: Int64 = 1_000
 
     /// Returns when the next comparison is due, or when this node gains or loses the writer role.
     private func waitForNextCheck() async {
@@ -265,9 +265,12 @@ package final class SourceFollower: Sendable {
         while !Task.isCancelled, case let rest = end - clock.monotonicMilliseconds(), rest > 0 {
             await time.sleep(rules.scope == .node && !awaitsInitialLoad ? rest : min(rest, Self.memberPause))
             checkInitialLoad()
-            if let members = sharers, core.withLock({ $0.isChange(members) }) { return }
+            if isRoleChanging() { return }
         }
     }
+
+    /// Reads the member list, and returns whether this node gains or loses the writer role.
+    func isRoleChanging() -> Bool { sharers.map { members in core.withLock { $0.isChange(members) } } ?? false }
 
     /// The nodes that can reach the source; nil for a per-node source and before the initial sync.
     private var sharers: [String]? {
@@ -290,7 +293,7 @@ package final class SourceFollower: Sendable {
     }
 
     /// Writes the difference between the listing and the registry.
-    private func settle() async {
+    func settle() async {
         guard canWrite else { return }
         checkInitialLoad()
         let members = sharers ?? []

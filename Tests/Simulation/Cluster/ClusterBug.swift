@@ -30,7 +30,7 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case floorsForgotten
     /// Wants omit the gaps in their context.
     case gapsForgotten
-    /// Leases restored from disk expire immediately.
+    /// Leases restored from disk expire as soon as the node is ready.
     case restoredOver
     /// The leases of an absent owner expire immediately.
     case stewardAtOnce
@@ -72,6 +72,10 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case restartedNodeUnasked
     /// The health that a node wrote while it was cut off is merged like any other write.
     case returningNodeTrusted
+    /// A node that refuses writes remains the writer of a shared source.
+    case fencedSourceWriter
+    /// An amendment does not name the write that it derives from.
+    case basesLeftOut
 
     /// Adjusts a scenario so that it triggers the bug.
     package func prepare(_ scenario: inout ClusterScenario) {
@@ -131,6 +135,9 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             for node in 0..<4 {
                 scenario.faults.append(ClusterFault(.stop, at: warm + 41_000, length: 300, node: node))
             }
+        case .fencedSourceWriter:
+            scenario.sourced = 4
+            scenario.faults = [ClusterFault(.offset, at: 0, length: calm, node: Int(scenario.seed % 3), amount: 60_000)]
         case .restoredOver:
             scenario.hasDisk = true
             scenario.faults.append(ClusterFault(.stop, at: warm + 10_000, length: 400, node: 0))
@@ -156,6 +163,13 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             scenario.renewing = 12
             scenario.actions = 150
             scenario.faults = [ClusterFault(.silence, at: warm + 5_000, length: 25_000, amount: 1)]
+        case .basesLeftOut:
+            (scenario.nodes, scenario.checked, scenario.chaos) = (3, 12, 70_000)
+            (scenario.hasDisk, scenario.tombstones) = (true, 20)
+            scenario.faults = [
+                ClusterFault(.stop, at: warm + 2_000, length: 50_000),
+                ClusterFault(.isolate, at: warm + 51_000, length: 18_000),
+            ]
         case .amendmentAsPut:
             scenario.writers = ClusterResource.API.allCases.count
             scenario.checked = 1
@@ -198,13 +212,9 @@ package struct ClusterHooks: Sendable {
 struct BugInjector {
     let bug: ClusterBug?
     private var seen: [Int: Set<String>] = [:]
-    /// An offset subtracted from a registry's clock while it is restored.
-    let shift: VirtualClock
 
     init(_ bug: ClusterBug?) {
         self.bug = bug
-        shift = VirtualClock()
-        shift.advance(milliseconds: -shift.now)
     }
 
     // MARK: Processes
@@ -213,23 +223,22 @@ struct BugInjector {
         bug == .originReused ? UInt64(node.number) + 1 << 40 : max(fresh, 1)
     }
 
-    func clock(of node: ClusterNode) -> RegistryClock {
-        guard bug == .restoredOver else { return node.registryClock }
-        let (clock, shift) = (node.registryClock, shift)
-        return RegistryClock(
-            monotonicMilliseconds: { clock.monotonicMilliseconds() - shift.now },
-            unixMilliseconds: clock.unixMilliseconds)
-    }
-
-    func restore(_ content: DurableContent, _ registry: Registry, now: Int64) {
+    func restore(_ content: DurableContent, _ registry: Registry, formerName: String?, now: Int64) {
         var content = content
         if bug == .oldDiskWiped, now - (content.clock?.syncedAt ?? now) >= ClusterWorld.month {
             content = DurableContent()
         }
         if bug == .floorsForgotten { for origin in content.origins.keys { content.origins[origin]?.floor = 0 } }
-        shift.advance(milliseconds: 60_000)
-        _ = registry.restore(content, isRenamed: false)
-        shift.advance(milliseconds: -60_000)
+        _ = registry.restore(content, isRenamed: formerName != nil)
+    }
+
+    func becameReady(_ process: ClusterProcess) {
+        guard bug == .restoredOver else { return }
+        let registry = process.registry
+        for entry in registry.instances(namespace: .default)
+        where entry.lease.flatMap({ registry.lease($0) })?.ownerNode == registry.node {
+            _ = try? registry.apply([.expire(namespace: .default, key: entry.key, modRevision: entry.modRevision)])
+        }
     }
 
     /// Returns the preservation rules, as modified by the bug.
@@ -317,7 +326,7 @@ struct BugInjector {
     private static let rewriting: Set<ClusterBug> = [
         .oldBatches, .twoHomes, .digestsAgree, .operationLeftOut, .removalsLeftOut, .contextAhead,
         .duplicatesAsNew, .futureRefused, .rangesClaimed, .deltaInsteadOfReset, .sessionJoinedEarly,
-        .preservedUnremovable,
+        .preservedUnremovable, .basesLeftOut,
     ]
 
     func incoming(_ bytes: [UInt8], at node: ClusterNode, _ world: ClusterWorld) -> [[UInt8]] {
@@ -346,6 +355,7 @@ struct BugInjector {
     ) -> RemoteOperation? {
         var operation = operation
         switch bug {
+        case .basesLeftOut: operation.base = nil
         case .twoHomes: operation.lease?.ownerNode = node.name
         case .futureRefused: if isFuture(operation, at: node) { return nil }
         case .preservedUnremovable: if isOfPreserved(operation, registry) { return nil }
@@ -391,6 +401,7 @@ struct BugInjector {
     func page(_ page: SyncPage, from node: ClusterNode) -> SyncPage {
         var page = page
         switch bug {
+        case .basesLeftOut: for index in page.operations.indices { page.operations[index].base = nil }
         case .sessionJoinedEarly:
             guard page.number == 0, page.end == nil, let context = node.process?.registry.context() else { break }
             page.end = .complete(

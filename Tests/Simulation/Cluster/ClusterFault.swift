@@ -47,11 +47,15 @@ package struct ClusterFault: Hashable, Sendable {
         case outage
         /// If `node` starts while this is active, it has a new address. The old one is silent from then on.
         case readdress
+        /// If `node` starts while this is active, it has a new name.
+        case rename
+        /// `node` crashes, and restarts on an image of the disk that `other` had at that time.
+        case clone
 
         /// Whether the fault is harmless enough that the cluster still counts as healthy for the checks.
         var isQuiet: Bool {
             switch self {
-            case .duplicate, .drift, .flip, .babble, .readdress: true
+            case .duplicate, .drift, .flip, .babble, .readdress, .rename: true
             default: false
             }
         }

@@ -27,7 +27,7 @@ extension ClusterWorld {
         case .cut, .split, .ring, .isolate: cut(fault, 1)
         case .slow: network.slow(fault.node, fault.other, by: fault.amount)
         case .pause: if node.process != nil, !node.isPaused { pause(node, faultIndex) }
-        case .crash, .stop, .gone: if node.process != nil { crash(node, fault, faultIndex) }
+        case .crash, .stop, .gone, .clone: if node.process != nil { crash(node, fault, faultIndex) }
         case .oldDisk: if node.process != nil { stopWithOldDisk(node, fault, faultIndex) }
         case .outage: stopForMonth(fault, faultIndex)
         case .leave: if node.running != nil, !node.isLeaving { leave(node, faultIndex) }
@@ -36,7 +36,7 @@ extension ClusterWorld {
         case .babble:
             network.isRecording = true
             heap.insert(.babble(faultIndex), at: now)
-        case .offset, .drift, .silence, .readdress: break
+        case .offset, .drift, .silence, .readdress, .rename: break
         }
     }
 
@@ -53,7 +53,7 @@ extension ClusterWorld {
         case .slow: network.slow(fault.node, fault.other, by: -fault.amount)
         case .pause: if node.trouble == faultIndex, node.isPaused { resume(node) }
         case .outage: for node in nodes where node.trouble == faultIndex { boot(node, from: node.persisted) }
-        case .crash, .stop, .leave, .oldDisk:
+        case .crash, .stop, .leave, .oldDisk, .clone:
             guard node.trouble == faultIndex else { return }
             if node.process != nil { endProcess(node, gracefully: true) }
             if fault.kind == .leave {
@@ -65,7 +65,7 @@ extension ClusterWorld {
         case .late: node.late = 0
         case .jump: node.clock.shiftWallClock(milliseconds: -fault.amount)
         case .babble: network.isRecording = false
-        case .offset, .drift, .silence, .readdress: break
+        case .offset, .drift, .silence, .readdress, .rename: break
         }
     }
 
@@ -94,18 +94,6 @@ extension ClusterWorld {
 
     // MARK: Processes
 
-    /// Gives a starting node an address that no node has had, if a fault calls for that.
-    func readdressIfDue(_ node: ClusterNode) {
-        guard
-            active.contains(where: { scenario.faults[$0].kind == .readdress && scenario.faults[$0].node == node.number }
-            )
-        else { return }
-        numbers[node.address] = nil
-        node.address = GossipNetwork.address(node.number + nodes.count * node.boots)
-        numbers[node.address] = node.number
-        log("n\(node.number) is now at \(node.address)")
-    }
-
     private func pause(_ node: ClusterNode, _ faultIndex: Int) {
         node.isPaused = true
         node.hasMissedTick = false
@@ -131,7 +119,7 @@ extension ClusterWorld {
         node.trouble = faultIndex
         node.persisted = nil
         if fault.kind == .gone { stopClients(of: node) }
-        if fault.kind != .crash, fault.kind != .gone, scenario.hasDisk {
+        if ![.crash, .gone, .clone].contains(fault.kind), scenario.hasDisk {
             node.persisted = node.disk.read(losesPower: fault.amount == 1, now: now)
             if fault.amount == 1 { noteDataLoss(on: node, since: now - ClusterDisk.syncInterval - Self.flushInterval) }
         } else {
@@ -139,6 +127,7 @@ extension ClusterWorld {
             watch.lossAt = now
             noteDataLoss(on: node, since: .min)
         }
+        if fault.kind == .clone { copyDisk(of: nodes[fault.other], to: node) }
     }
 
     /// Longer than any tombstone is retained, in milliseconds.
@@ -177,6 +166,7 @@ extension ClusterWorld {
         guard let process = node.process else { return }
         stopBackend(probedBy: process)
         node.isLeaving = true
+        health.leftAt[node.name] = now
         node.trouble = faultIndex
         give(.leaving, to: node)
         give(.leave, to: node)

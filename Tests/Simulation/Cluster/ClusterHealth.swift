@@ -16,7 +16,8 @@ struct ClusterHealth {
     var writtenAt: Int64 = 0
     var causedAt: Int64 = 0
     var lossyAt: Int64 = 0
-    var leavingAt: Int64 = .min / 2
+    /// When each name was last that of a node that was shutting down.
+    var leftAt: [String: Int64] = [:]
 }
 
 /// Backends, their routes, drains and restores. Each node runs the server's `HealthMonitor` and `NodeMembership`.
@@ -131,7 +132,7 @@ extension ClusterWorld {
     /// An isolated node loses its backends together with its peers.
     func hasRoute(from node: ClusterNode, to backend: SimulatedBackend) -> Bool {
         !backend.blindNodes.contains(node.number) && !backend.isShadowed(on: node.number)
-            && !active.contains { scenario.faults[$0].kind == .isolate && scenario.faults[$0].node == node.number }
+            && !hasActiveFault(.isolate, on: node)
     }
 
     private func outcome(ofProbing key: CheckKey, from node: ClusterNode) -> (ProbeOutcome, duration: Int64) {
@@ -190,7 +191,8 @@ extension ClusterWorld {
                 continue
             }
             list.successors.append(name)
-            let peer = numbers[member.address].flatMap { nodes[$0].process }
+            let peer = numbers[member.address].flatMap { nodes[$0].name == name ? nodes[$0].process : nil }
+            if peer?.registry.isNewcomer == true { list.newcomers.insert(name) }
             if peer?.isFenced != true { list.witnesses.append(name) }
             list.origins[name] = peer?.origin
         }

@@ -43,6 +43,10 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case consul = "H6"
         /// A failure that a cut-off node inferred changes nothing on a node that still saw the instance.
         case inference = "H7"
+        /// Every node agrees with a shared source within the time limit.
+        case source = "S1"
+        /// A change of the source's writer undoes nothing.
+        case handover = "S2"
     }
 
     package let invariant: Invariant

@@ -10,7 +10,7 @@ import Synchronization
 /// A simulated machine with its clocks, disk and process.
 final class ClusterNode {
     let number: Int
-    let name: String
+    var name: String
     var address: GossipAddress
     let clock = VirtualClock()
     let registryClock: RegistryClock
@@ -70,6 +70,8 @@ final class ClusterProcess {
     var monitor: HealthMonitor?
     /// Nil unless the scenario has Consul checks.
     var agent: AgentStepper?
+    /// Nil unless the scenario has a shared source.
+    var source: SourceConnection?
     /// When its health monitor last saw each peer as failed or left, in microseconds.
     var missedAt: [String: Int64] = [:]
     /// When gossip last removed each peer. The peer can be back before the health monitor's next step.
@@ -105,7 +107,7 @@ final class ClusterProcess {
         self.boot = boot
         self.startedAt = startedAt
         origin = registry.origin
-        membership = .shared(registry.node)
+        membership = .shared(by: registry)
     }
 
     deinit { registry.removeObservers() }
@@ -157,6 +159,8 @@ struct ClusterDisk {
         var tombstone: DurableTombstone?
     }
 
+    /// The name of the node that last started on it.
+    var nodeName: String?
     private var rows: [EntryKey: Row] = [:]
     private var leases: [LeaseID: DurableLease] = [:]
     private var origins: [UInt64: DurableOrigin] = [:]

@@ -97,7 +97,7 @@ package struct ClusterShrinker {
     }
 
     private static var counts: [WritableKeyPath<ClusterScenario, Int>] {
-        [\.renewing, \.putting, \.permanent, \.granted, \.contested, \.writers, \.checked]
+        [\.renewing, \.putting, \.permanent, \.granted, \.contested, \.writers, \.checked, \.sourced]
     }
 
     /// Tries a smaller scenario, and adopts it if it violates the same invariant.

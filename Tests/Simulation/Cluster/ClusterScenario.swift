@@ -63,6 +63,8 @@ package struct ClusterScenario: Hashable, Sendable {
     package var hasVariedBackends = false
     /// Whether a run with checked instances also has a Consul TTL check and a node check.
     package var hasConsulChecks = false
+    /// The number of objects in a source that all nodes follow.
+    package var sourced = 0
     /// The lease duration in milliseconds.
     package var lease: Int64 = 9_000
     /// The number of client actions per minute, excluding heartbeats.
@@ -118,7 +120,10 @@ package struct ClusterScenario: Hashable, Sendable {
         if drawn.hasDisk, random.oneIn(3) { drawn.drawOldDisks(&random) }
         if !random.oneIn(3) { (drawn.checked, drawn.hasVariedBackends) = (SimulatedBackend.Kind.allCases.count, true) }
         if drawn.checked > 0, random.oneIn(4) { drawn.drawRollingRestart(&random) }
-        if random.oneIn(2) { drawn.drawNewAddresses(&random) }
+        if random.oneIn(2) { drawn.drawIdentityChanges(.readdress, &random) }
+        if drawn.hasDisk, random.oneIn(4) { drawn.drawClone(&random) }
+        if random.oneIn(3) { drawn.drawIdentityChanges(.rename, &random) }
+        if drawn.preservation == 0, !random.oneIn(3) { drawn.sourced = 4 }
         // Preservation would retain an expired heartbeat.
         drawn.hasConsulChecks = drawn.checked > 0 && drawn.preservation == 0
         return drawn
@@ -210,21 +215,15 @@ package struct ClusterScenario: Hashable, Sendable {
         sortFaults()
     }
 
-    /// Ends half of the restarts at a new address.
-    private mutating func drawNewAddresses(_ random: inout SeededRandom) {
-        for fault in faults where [.crash, .stop, .leave, .oldDisk].contains(fault.kind) && random.oneIn(2) {
-            faults.append(ClusterFault(.readdress, at: fault.end - 1, length: 2, node: fault.node))
-        }
-        sortFaults()
-    }
-
     mutating func sortFaults() { faults.sort { ($0.at, $0.text) < ($1.at, $1.text) } }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
         // One run in twelve has no faults, so the limits for a healthy cluster are checked from the start.
         guard !random.oneIn(12) else { return }
         // These are drawn separately.
-        let all = ClusterFault.Kind.allCases.filter { ![.silence, .oldDisk, .outage, .readdress].contains($0) }
+        let all = ClusterFault.Kind.allCases.filter {
+            ![.silence, .oldDisk, .outage, .readdress, .rename, .clone].contains($0)
+        }
         var kinds = all.filter { _ in random.oneIn(4) }
         if kinds.isEmpty { kinds = [all[random.below(all.count)]] }
         for kind in kinds {
@@ -311,7 +310,7 @@ extension ClusterScenario {
         guard (2...1_000).contains(nodes), seeds > 0, origins > 0, (0...CoreSettings.maxMetaBytes).contains(metadata),
             tick > 0,
             lease > 0, page > 0, latency > 0, chaos >= 0, warmUp >= 0,
-            writers >= 0, checked >= 0, preservation >= 0, preservedMax >= 0,
+            writers >= 0, checked >= 0, sourced >= 0, preservation >= 0, preservedMax >= 0,
             faults.allSatisfy({ $0.node < nodes && $0.other < nodes })
         else { return nil }
     }
@@ -349,7 +348,7 @@ extension ClusterScenario {
             ("contested", \.contested.wide), ("lease", \.lease), ("actions", \.actions.wide),
             ("writers", \.writers.wide), ("preservation", \.preservation), ("preservedmax", \.preservedMax),
             ("checked", \.checked.wide), ("seeds", \.seeds.wide), ("metadata", \.metadata.wide),
-            ("origins", \.origins.wide),
+            ("origins", \.origins.wide), ("sourced", \.sourced.wide),
         ]
     }
 }

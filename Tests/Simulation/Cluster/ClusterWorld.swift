@@ -34,6 +34,8 @@ enum SimulationEvent {
     case write(writer: Int, value: Int?)
     /// Backends fail or recover, and every node corrects the stored health.
     case health
+    /// The shared source changes, and every node follows it.
+    case source
     case babble(Int)
     case sample
     case flush
@@ -63,6 +65,7 @@ package final class ClusterWorld {
     var writers: [ClusterWriter] = []
     var health = ClusterHealth()
     var consul = ConsulClients()
+    var source = SharedSource()
     var watch = InvariantChecker()
     var timeline = ClusterTimeline()
     package var figures = ClusterStatistics()
@@ -77,6 +80,7 @@ package final class ClusterWorld {
     var clientRandom: SeededRandom
     var writerRandom: SeededRandom
     var healthRandom: SeededRandom
+    var sourceRandom: SeededRandom
     var planted: BugInjector
 
     package init(_ scenario: ClusterScenario, bug: ClusterBug? = nil, hooks: ClusterHooks = ClusterHooks()) throws {
@@ -90,6 +94,7 @@ package final class ClusterWorld {
         clientRandom = SeededRandom(seed: seeds.next())
         writerRandom = SeededRandom(seed: seeds.next())
         healthRandom = SeededRandom(seed: seeds.next())
+        sourceRandom = SeededRandom(seed: seeds.next())
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         var limits = RegistryLimits()
         if scenario.hasConsulChecks { limits.apis = [.consul] }
@@ -131,6 +136,7 @@ package final class ClusterWorld {
         if scenario.actions > 0 { heap.insert(.action, at: 6_000_000) }
         if !writers.isEmpty { heap.insert(.startWrites, at: 3_000_000) }
         if scenario.checked > 0 { heap.insert(.health, at: 3_000_000) }
+        if scenario.sourced > 0 { heap.insert(.source, at: 3_000_000) }
         heap.insert(.sample, at: 500_000)
         if scenario.hasDisk { heap.insert(.flush, at: Self.flushInterval) }
         while violation == nil, !watch.isOver, let (time, event) = heap.removeFirst() {
@@ -176,6 +182,7 @@ package final class ClusterWorld {
         case .startWrites: await startWrites()
         case .write(let writer, let value): await write(value, as: writer)
         case .health: await stepHealth()
+        case .source: await stepSource()
         case .babble(let index): babble(index)
         case .sample:
             sample()
@@ -190,7 +197,7 @@ package final class ClusterWorld {
 
     /// Starts a process on a machine, optionally from persisted state.
     func boot(_ node: ClusterNode, from content: DurableContent?) {
-        readdressIfDue(node)
+        changeIdentityIfDue(node)
         node.boots += 1
         node.isPaused = false
         node.isLeaving = false
@@ -198,10 +205,11 @@ package final class ClusterWorld {
         node.setClock(now)
         let origin = planted.origin(for: node, fresh: coreRandom.next())
         let registry = Registry(
-            layout: layout, node: node.name, origin: origin, limits: limits, clock: planted.clock(of: node))
+            layout: layout, node: node.name, origin: origin, limits: limits, clock: node.registryClock)
         hooks.made(registry, bug)
         let observer = ClusterObserver()
-        if let content { planted.restore(content, registry, now: node.moment.unix) }
+        if let content { restore(content, into: registry, on: node) }
+        node.disk.nodeName = node.name
         if scenario.hasDisk { registry.startJournal(maxCount: 100_000, isFullSnapshot: true) }
         var core = CoreSettings(
             name: NodeName(node.name), address: node.address, meta: metadata(origin: origin),
@@ -224,6 +232,7 @@ package final class ClusterWorld {
             (process.apis, process.agent) = (apis, scenario.hasConsulChecks ? AgentStepper(apis.consul) : nil)
         }
         startHealthMonitor(of: process, on: node)
+        if scenario.sourced > 0 { process.source = SourceConnection(registry, clock: node.registryClock, bug: bug) }
         node.process = process
         ledger.begin(node.number, boot: node.boots, registry, isEmpty: content == nil)
         registry.addObserver(observer)
@@ -372,6 +381,7 @@ package final class ClusterWorld {
         guard let process = node.running else { return }
         node.setClock(now)
         let effects = process.replicator.step(event, now: node.moment, random: &coreRandom)
+        if process.readyAt == nil, process.isReady { planted.becameReady(process) }
         drain(node)
         checkReadiness(of: node)
         for effect in effects where node.process === process {
@@ -407,6 +417,7 @@ package final class ClusterWorld {
                 log("n\(node.number) \(key) \(change.version.brief)\(change.healthText)")
                 checkHealth(after: change, at: node, process, newDrains: newDrains, isRequested: isRequested)
                 checkHealing(after: change, at: node, process)
+                checkSource(after: change, at: node)
                 if change.kind == .expiry {
                     noteExpiry(of: change.previous)
                     if change.version.origin == process.origin {

@@ -9,7 +9,6 @@ struct ConsulClients {
 
     /// The number of the program's node.
     static let agent = 1
-    static let programID = "n\(agent):program"
     static let hostedID = "host:hosted"
     static let ttl: Int64 = 5_000_000
     static let deregisterAfter: Int64 = 60_000_000
@@ -25,6 +24,8 @@ struct ConsulClients {
 }
 
 extension ClusterWorld {
+    var programID: String { "\(nodes[ConsulClients.agent].name):program" }
+
     func stepConsulClients() async {
         if now < (scenario.calmAt + 25_000) * 1_000 {
             if consul.program != .stopped, healthRandom.oneIn(120) { changeProgram() }

@@ -9,12 +9,13 @@ extension ClusterWorld {
         var wrongSince: [[String]: Int64] = [:]
         for (node, process) in live {
             let problems = [
-                (ConsulClients.programID, programProblem(in: process.registry)),
+                (programID, programProblem(in: process.registry)),
                 (ConsulClients.hostedID, await hostProblem(of: process)),
+                ("copy", copyProblem(in: process.registry)),
             ]
             for case (let id, let (what, extraTime)?) in problems {
                 let since = max(
-                    consul.wrongSince[[node.name, id]] ?? now, id == ConsulClients.programID ? consul.changedAt : 0)
+                    consul.wrongSince[[node.name, id]] ?? now, id == programID ? consul.changedAt : 0)
                 wrongSince[[node.name, id]] = since
                 guard now > since + recoveryTime + extraTime else { continue }
                 fail(.consul, "n\(node.number) \(what) since \(since / 1_000) ms")
@@ -28,7 +29,7 @@ extension ClusterWorld {
         let agent = nodes[ConsulClients.agent].process
         // A node whose clock is wrong refuses the program's requests.
         guard agent?.isFenced != true else { return nil }
-        let entry = registry.entry(namespace: .default, id: ConsulClients.programID)
+        let entry = registry.entry(namespace: .default, id: programID)
         let isServed = entry.map { $0.health?.isFailing != true } ?? false
         // A successor restarts a lease, and adds its grace period.
         let expiryTime = ConsulClients.ttl + 10 * Self.second
@@ -42,6 +43,14 @@ extension ClusterWorld {
             let time = expiryTime + (isServed ? 0 : ConsulClients.deregisterAfter * 3 / 2)
             return entry == nil ? nil : ("\(isServed ? "serves" : "retains") the stopped program", time)
         }
+    }
+
+    /// The program has registered only at its own machine, so no former name or clone may serve it too.
+    private func copyProblem(in registry: Registry) -> (what: String, extraTime: Int64)? {
+        let copy = registry.instances(namespace: .default).first {
+            $0.identity?.service == "program" && $0.identity?.id != programID && $0.isAnswered
+        }
+        return copy?.identity.map { ("serves the program as \($0.id)", 0) }
     }
 
     /// Compares the hosted service with the node check that the same node returns.
@@ -61,7 +70,7 @@ extension ClusterWorld {
         else { return }
         let isFailing = change.current.map { $0.health?.isFailing == true } ?? true
         guard isFailing != wasFailing else { return }
-        if id == ConsulClients.programID {
+        if id == programID {
             let agent = nodes[ConsulClients.agent]
             let missedAt = max(process.missedAt[agent.name] ?? 0, process.removedAt[agent.name] ?? 0)
             let since = max(consul.passingSince, process.startedAt, missedAt)

@@ -23,9 +23,10 @@ extension ClusterWorld {
             + 4 * healthInterval
     }
 
-    /// When the last grace period ends. One whose node is back is over.
+    /// When the last grace period ends. One whose node is back under the same name is over.
     private var graceEnd: Int64 {
-        nodes.contains { $0.process == nil } ? health.leavingAt + 60 * Self.second + bound : 0
+        let absent = health.leftAt.filter { name, _ in !nodes.contains { $0.name == name && $0.process != nil } }
+        return absent.values.max().map { $0 + 60 * Self.second + bound } ?? 0
     }
 
     /// Whether every node is right, and all writes have had time to spread.
@@ -37,7 +38,7 @@ extension ClusterWorld {
 
     func checkHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         if network.lossPercent > 0 { health.lossyAt = now }
-        if nodes.contains(where: \.isLeaving) { health.leavingAt = now }
+        for node in nodes where node.isLeaving { health.leftAt[node.name] = now }
         guard let calm = watch.calmSince else { return health.wrongSince = [:] }
         if health.writtenAt > max(calm, health.causedAt, scenario.calmAt * 1_000, graceEnd) + recoveryTime + 60
             * Self.second

@@ -64,7 +64,7 @@ extension ClusterWorld {
         checkEquality(live)
         let rest = staleBound + 2_000_000
         if let since = watch.calmSince, now >= max(since, scenario.calmAt * 1_000) + rest, haveExpiriesSettled,
-            hasHealthSettled
+            hasHealthSettled, source.wrongSince.isEmpty
         {
             checkEnd(live)
             watch.isOver = true
@@ -360,7 +360,8 @@ extension ClusterWorld {
                 let other = process.registry.entry(stored).flatMap { _ in
                     process.registry.operation(stored)
                 }
-                if other != shown {
+                // That planted bug must be found by what clients would see.
+                if other != shown, bug != .basesLeftOut {
                     fail(
                         .convergence,
                         "\(ledger.name(key)) is \(shown?.version.brief ?? "nothing") at n\(live[0].node.number) and "
