@@ -99,10 +99,11 @@ final class DirectoryChangeQueue: RegistryObserver {
     /// Converts a marker entry to a `put` item.
     func put(_ path: [UInt8], _ marker: Entry) -> Item {
         let now = clock.now
-        let end = DirectoryMarker(marker).end.map { unix in
+        let stored = DirectoryMarker(marker)
+        let end = stored.end.map { unix in
             DirectoryExpiry(
                 monotonic: now.monotonic &+ (unix &- now.unix), unix: unix,
-                length: max(0, unix &- marker.registeredAt))
+                length: max(0, stored.ttlMilliseconds ?? unix &- marker.registeredAt))
         }
         return .put(path, index: index(marker.createRevision), end: end)
     }

@@ -105,6 +105,13 @@ struct DirectoryTree: Sendable {
         for (path, end) in expiries { markExplicit(path, until: end.extended(now: now)) }
     }
 
+    /// Resets the TTLs that have less than half left, whose clients may have tried to refresh them in vain. O(n).
+    mutating func restartLateDirectories(now: Moment) {
+        for (path, end) in expiries where end.monotonic &- now.monotonic < end.length / 2 {
+            markExplicit(path, until: end.extended(now: now))
+        }
+    }
+
     /// Whether any directory is scheduled to expire.
     var hasExpiringDirectories: Bool { !expiries.isEmpty }
 

@@ -51,6 +51,7 @@ package final class EtcdTenants: Sendable {
     private let maxTenants: Int
     /// The lock is held while a handler is created, so that a tenant never gets two.
     private let state = Mutex(State())
+    private let hold = DirectoryHold()
 
     /// The interval between scans. Another node may create a directory with a TTL and stop before it expires.
     private static let scanIntervalMilliseconds: Int64 = 10_000
@@ -178,10 +179,19 @@ package final class EtcdTenants: Sendable {
         }
     }
 
+    private func allowsExpiry(acceptsRefreshes: Bool) -> Bool {
+        hold.allowsExpiry(acceptsRefreshes: acceptsRefreshes) {
+            state.withLock { $0.nextScan = .min }
+            for keyspace in keyspaces(now: clock.monotonicMilliseconds()) { keyspace.restartLateDirectories() }
+        }
+    }
+
     /// `Keyspace.expireDirectories` for all tenants.
     @discardableResult
     package func expireDirectories(at now: Int64? = nil) -> Bool {
         let now = now ?? clock.monotonicMilliseconds()
+        let isLoading = registry.completeness.has(.loading)
+        guard !registry.isMirror, allowsExpiry(acceptsRefreshes: !isLoading) else { return true }
         return keyspaces(now: now).map { $0.expireDirectories(at: now) }.allSatisfy { $0 }
     }
 
@@ -194,6 +204,7 @@ package final class EtcdTenants: Sendable {
 
     /// `Keyspace.expireDirectories(through:)` for all tenants.
     package func expireDirectories(through writer: any RegistryWriter) async -> Bool {
+        guard allowsExpiry(acceptsRefreshes: writer.acceptsDirectoryRefreshes) else { return true }
         for keyspace in keyspaces(now: clock.monotonicMilliseconds()) {
             guard await keyspace.expireDirectories(through: writer) else { return false }
         }

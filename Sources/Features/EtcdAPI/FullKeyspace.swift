@@ -200,8 +200,12 @@ private final class RunningMirror: Sendable {
 
     private static func expireDirectories(of source: FullKeyspace.Source) async {
         var pause: Duration = .milliseconds(50)
+        let hold = DirectoryHold()
         while (try? await Task.sleep(for: pause)) != nil {
-            guard source.hasContent() else { continue }
+            let mayExpire = hold.allowsExpiry(acceptsRefreshes: source.writer.acceptsDirectoryRefreshes) {
+                source.keyspace.restartLateDirectories()
+            }
+            guard mayExpire, source.hasContent() else { continue }
             let isDone = await source.keyspace.expireDirectories(through: source.writer)
             pause = isDone ? .milliseconds(50) : .seconds(1)
         }

@@ -63,7 +63,8 @@ extension Keyspace {
         intents.append(
             .put(
                 namespace: markers, key: DirectoryMarker.key(of: path),
-                value: .bytes(DirectoryMarker(end: end).value), lease: .permanent,
+                value: .bytes(DirectoryMarker(end: end, ttlMilliseconds: write.ttl.map { $0 &* 1000 }).value),
+                lease: .permanent,
                 preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
         return PlannedKeyspaceWrite(intents: intents + operationIntents(writeContext), writeContext: writeContext) {
             [self, writeContext] receipt throws(V2Error) in
@@ -176,12 +177,24 @@ extension Keyspace {
         withDirectoryTree { $0.extend(afterPause: milliseconds, now: clock.now) }
     }
 
+    /// Gives clients time to refresh their directories after a `DirectoryHold`.
+    func restartLateDirectories() { withDirectoryTree { $0.restartLateDirectories(now: clock.now) } }
+
     /// Removes expired directories from an external cluster. Call from a single task. Returns false if a removal
     /// failed, in which case the caller should back off.
     package func expireDirectories(through writer: any RegistryWriter) async -> Bool {
         for _ in 0..<withDirectoryTree({ $0.capacity }) {
             let now = clock.monotonicMilliseconds()
             guard let path = firstExpired(now: now) else { return true }
+            // Read first, because a delete would wait in a hung cluster and be applied after the outage.
+            let key = DirectoryMarker.key(of: path)
+            do throws(RegistryError) {
+                try await (writer as? any ExternalStore)?
+                    .catchUp(with: KeyRange(lower: key, upper: key + [0]), in: markers)
+            } catch {
+                restartLateDirectories()
+                return false
+            }
             do throws(V2Error) {
                 _ = try await plannedWrite(through: writer) { () throws(V2Error) in try planExpiry(path, now: now) }
             } catch {

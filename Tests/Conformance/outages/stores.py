@@ -1,10 +1,13 @@
 """Two nodes on a store that can hang or be cut off. Needs `enter_private_network`."""
 
 import http.server
+import json
 import os
 import signal
 import subprocess
 import threading
+import time
+import urllib.parse
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -13,6 +16,7 @@ from servers import ServerTest, wait_for
 GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/external-stores.md"
 # Each node reaches the store at its own address, so that one can be cut off alone.
 HOSTS = "10.77.0.11", "10.77.0.12"
+LEASE = 10
 
 
 def output(*command, **options):
@@ -36,6 +40,22 @@ def dropping(*hosts):
         yield
     finally:
         output("nft", "delete table ip cut", check=True)
+
+
+def relaunch(node, *flags):
+    """Starts a stopped node at its previous addresses, and waits until it responds, whether or not it is ready."""
+
+    def responds():
+        with suppress(OSError):
+            return node.request("GET", "/readyz")
+
+    node.launch("--node", node.name, "--dns", node.dns, "--http", node.http, *flags)
+    wait_for(responds, f"{node.name} has started")
+
+
+def put_v2(node, path, **fields):
+    form = {"Content-Type": "application/x-www-form-urlencoded"}
+    return node.call("PUT", f"/v2/keys{path}", urllib.parse.urlencode(fields), form)
 
 
 class Backend(http.server.ThreadingHTTPServer):
@@ -90,6 +110,33 @@ class StoreTest(ServerTest):
         finally:
             self.store.send_signal(signal.SIGCONT)
 
+    def register(self, name, address, node=0):
+        self.nodes[node].register(name, f"{address}:80", instance_id=name, ttl=LEASE)
+
+    def wait_for_leases(self):
+        """Waits until the store's deadlines have passed."""
+        self.wait_until_stale(self.nodes[0], LEASE)
+
+    @contextmanager
+    def always_resolving(self, *services, ends_writable=True):
+        """Fails if any node's answer lacks a service, from now until after both have synced again."""
+        gaps, done = [], threading.Event()
+
+        def watch():
+            while not done.wait(0.01):
+                gaps.extend((node.name, name) for node in self.nodes for name in services if not node.addresses(name))
+
+        thread = threading.Thread(target=watch)
+        thread.start()
+        try:
+            yield
+            for node in self.nodes if ends_writable else ():
+                self.wait_until_writable(node)
+        finally:
+            done.set()
+            thread.join()
+        self.assertEqual(set(gaps), set())
+
     def expect(self, service, *addresses, nodes=None):
         for node in nodes or self.nodes:
             wait_for(
@@ -97,6 +144,15 @@ class StoreTest(ServerTest):
                 f"{node.name} resolves {service} to {addresses}",
                 40,
             )
+
+    def report(self, name, node=0, output=""):
+        self.nodes[node].call("PUT", f"/api/v1/instances/{name}/checks/ttl", {"state": "passing", "output": output})
+
+    def register_reported(self, name):
+        check = {"type": "ttl", "ttl": f"{LEASE}s"}
+        self.nodes[0].register(name, "10.0.0.1:80", check, instance_id=name, lease="never")
+        self.report(name)
+        self.expect(name, "10.0.0.1")
 
     def wait_until_stale(self, node, seconds):
         wait_for(lambda: node.metric("regdns_store_stale_seconds") >= seconds, f"{node.name} has lost its store", 60)
@@ -124,6 +180,25 @@ class Etcd(StoreTest):
             ("--store", "etcd", "--store-address", f"http://{host}:2379", "--etcd", "127.0.0.1:0") for host in HOSTS
         ]
 
+    def wait_for_mark(self):
+        def has_mark():
+            leases = self.etcdctl("lease", "list").splitlines()[1:]
+            return any("TTL(86400s)" in self.etcdctl("lease", "timetolive", lease) for lease in leases)
+
+        # Without the mark, the test fails later and for a clearer reason.
+        with suppress(AssertionError):
+            wait_for(has_mark, "the nodes have a contact mark", 5)
+
+    def fill(self):
+        deadline = time.monotonic() + 60
+        while self.nodes[0].request("PUT", "/v1/kv/one", f"{time.time()}" + "x" * 60_000)[0] == 200:
+            self.assertLess(time.monotonic(), deadline)
+
+    def make_room(self):
+        revision = json.loads(self.etcdctl("get", "--write-out=json", "/"))["header"]["revision"]
+        for command in (f"compact --physical {revision}", "defrag", "alarm disarm"):
+            self.etcdctl(*command.split())
+
     def etcdctl(self, *arguments):
         return output("etcdctl", "--endpoints", "http://127.0.0.1:2379", *arguments)
 
@@ -137,6 +212,18 @@ class Redis(StoreTest):
         self.spawn("redis-server", directory / "conf")
         wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
         return [("--store", "redis", "--store-address", f"redis://regdns:s3cret@{host}") for host in HOSTS]
+
+    def wait_for_mark(self):
+        """A node writes it before it is ready."""
+
+    def fill(self):
+        self.redis("config", "set", "maxmemory", "1")
+
+    def make_room(self):
+        self.redis("config", "set", "maxmemory", "0")
+
+    def wait_until_expired(self, name):
+        wait_for(lambda: self.redis("exists", f"reg:ns:default:inst:{name}") == "0", "the key expires")
 
     def redis(self, *arguments):
         return output("redis-cli", "-h", "127.0.0.1", "--raw", *arguments)

@@ -1,16 +1,12 @@
 """Leases, checks and late writes while etcd or Redis hangs, is cut off or refuses writes."""
 
 import json
-import threading
-import time
 import urllib.request
-from contextlib import contextmanager, suppress
 
 import stores
 from servers import enter_private_network, wait_for
-from stores import HOSTS, dropping
+from stores import HOSTS, LEASE, dropping
 
-LEASE = 10
 CHECK = {"type": "http", "path": "/", "interval": "200ms", "timeout": "2s", "fall": 2}
 
 
@@ -19,33 +15,6 @@ def setUpModule():
 
 
 class OutageCases:
-    def register(self, name, address, node=0):
-        self.nodes[node].register(name, f"{address}:80", instance_id=name, ttl=LEASE)
-
-    def wait_for_leases(self):
-        """Waits until the store's deadlines have passed."""
-        self.wait_until_stale(self.nodes[0], LEASE)
-
-    @contextmanager
-    def always_resolving(self, *services, ends_writable=True):
-        """Fails if any node's answer lacks a service, from now until after both have synced again."""
-        gaps, done = [], threading.Event()
-
-        def watch():
-            while not done.wait(0.01):
-                gaps.extend((node.name, name) for node in self.nodes for name in services if not node.addresses(name))
-
-        thread = threading.Thread(target=watch)
-        thread.start()
-        try:
-            yield
-            for node in self.nodes if ends_writable else ():
-                self.wait_until_writable(node)
-        finally:
-            done.set()
-            thread.join()
-        self.assertEqual(set(gaps), set())
-
     def check_leases_outlast(self, outage):
         first, second = self.nodes
         self.register("leased", "10.0.0.1")
@@ -134,15 +103,6 @@ class OutageCases:
 
 
 class EtcdTest(OutageCases, stores.Etcd):
-    def wait_for_mark(self):
-        def has_mark():
-            leases = self.etcdctl("lease", "list").splitlines()[1:]
-            return any("TTL(86400s)" in self.etcdctl("lease", "timetolive", lease) for lease in leases)
-
-        # Without the mark, the test fails later and for a clearer reason.
-        with suppress(AssertionError):
-            wait_for(has_mark, "the nodes have a contact mark", 5)
-
     def test_a_consul_ttl_check_outlasts_an_outage_but_sessions_and_v3_leases_do_not(self):
         node = self.nodes[0]
         check = {"TTL": f"{LEASE}s", "Status": "passing"}
@@ -159,11 +119,6 @@ class EtcdTest(OutageCases, stores.Etcd):
             self.wait_for_leases()
         self.assertEqual(node.addresses("raw"), [])
         self.assertEqual(node.call("GET", f"/v1/session/info/{session}"), [])
-
-    def fill(self):
-        deadline = time.monotonic() + 60
-        while self.nodes[0].request("PUT", "/v1/kv/one", f"{time.time()}" + "x" * 60_000)[0] == 200:
-            self.assertLess(time.monotonic(), deadline)
 
     def test_ttl_checks_expire_on_every_node_while_the_cluster_is_full(self):
         node = self.nodes[0]
@@ -187,17 +142,12 @@ class EtcdTest(OutageCases, stores.Etcd):
         self.fill()
         for node in self.nodes:
             self.wait_for_problem(node, "etcdctl compact")
-        revision = json.loads(self.etcdctl("get", "--write-out=json", "/"))["header"]["revision"]
-        for command in (f"compact --physical {revision}", "defrag", "alarm disarm"):
-            self.etcdctl(*command.split())
+        self.make_room()
         for node in self.nodes:
             self.wait_for_problem(node, None)
 
 
 class RedisTest(OutageCases, stores.Redis):
-    def wait_for_mark(self):
-        """A node writes it before it is ready."""
-
     def test_changes_that_the_restoring_node_has_not_seen_are_not_undone(self):
         first, second = self.nodes
         for name in ("deleted", "moved", "kept"):

@@ -7,6 +7,8 @@ package import RegistryStore
 package struct DirectoryMarker: Sendable, Hashable {
     /// The expiry time in Unix milliseconds, or nil if the directory has no TTL.
     package var end: Int64?
+    /// The TTL, which a node restarts after an outage. Releases up to 0.3.0 neither write nor read it.
+    package var ttlMilliseconds: Int64?
 
     /// The prefix of marker keys. No key layout interprets such keys as services.
     private static let prefix = Array("dir".utf8)
@@ -58,15 +60,22 @@ package struct DirectoryMarker: Sendable, Hashable {
         path.indices.dropFirst().filter { path[$0] == UInt8(ascii: "/") }.map { Array(path[..<$0]) } + [path]
     }
 
-    package init(end: Int64?) { self.end = end }
+    package init(end: Int64?, ttlMilliseconds: Int64? = nil) {
+        self.end = end
+        self.ttlMilliseconds = ttlMilliseconds
+    }
 
     /// Decodes a stored marker. A malformed value is treated as a directory without a TTL.
     package init(_ entry: Entry) {
         let value = entry.storedValue.flatMap { try? JSONValue.parse($0) }
         end = value?.member("ends")?.int64Value
+        ttlMilliseconds = value?.member("ttl_ms")?.int64Value
     }
 
     package var value: [UInt8] {
-        JSONValue.object(end.map { [("ends", .number(String($0)))] } ?? []).serialized()
+        var fields: [(String, JSONValue)] = []
+        if let end { fields.append(("ends", .number(String(end)))) }
+        if let ttlMilliseconds { fields.append(("ttl_ms", .number(String(ttlMilliseconds)))) }
+        return JSONValue.object(fields).serialized()
     }
 }
