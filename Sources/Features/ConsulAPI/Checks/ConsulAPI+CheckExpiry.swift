@@ -72,12 +72,11 @@ extension ConsulAPI {
         let (registry, namespace) = (changes.registry, entry.namespace.with(.registrations))
         guard let heartbeat = CheckHeartbeat(entry), registry.entry(namespace: entry.namespace, key: entry.key) == nil
         else { return [] }
-        let instances: [Entry] =
-            switch heartbeat.holder {
-            case .service(let id): registry.entry(namespace: namespace, id: id).map { [$0] } ?? []
-            case .node(let name): registry.instances(namespace: namespace).filter { $0.health?.node == name }
-            }
-        return instances.map { ($0, heartbeat.check) }
+        switch heartbeat.holder {
+        case .service(let id): return registry.entry(namespace: namespace, id: id).map { [($0, heartbeat.check)] } ?? []
+        case .node(let name):
+            return ServiceRecord.entries(onNode: name, of: namespace, in: registry).map { ($0, heartbeat.check) }
+        }
     }
 
     /// Defers the expired entries that their agent should handle, and returns those that this node must handle now.
