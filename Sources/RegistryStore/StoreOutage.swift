@@ -1,3 +1,5 @@
+import Synchronization
+
 /// Decides what a node owes the clients of an external store in which leases kept running while no node could renew
 /// them.
 ///
@@ -38,5 +40,54 @@ extension Registry {
     package func awaitsHeartbeats(_ entry: Entry) -> Bool {
         entry.lease != nil
             && (entry.isVisibleInstance || entry.namespace.kind == .health || limits.apis.isHeartbeat(entry))
+    }
+}
+
+extension StoreOutage {
+    /// Makes a node that started during an outage leave the contact mark to the nodes that have a copy to restore from.
+    ///
+    /// An old mark alone may only mean that all nodes were stopped, so a node that reaches the store immediately does
+    /// not wait. Thread-safe.
+    package final class StartupHold: Sendable {
+        package static let reason: String = "waiting for another node to restore the leases after an outage"
+        /// Covers another node's connect timeout and reconnect delay, and the start of its recovery.
+        private static let waitMilliseconds: Int64 = 6_000
+        /// The limit while a recovery seems to be running.
+        private static let maxWaitMilliseconds: Int64 = 20_000
+
+        private struct State {
+            var hasSeenOutage = false
+            /// The monotonic times of the first response after the outage, and of the last sign of a recovery.
+            var wait: (since: Int64, progressAt: Int64)?
+        }
+
+        private let clock: RegistryClock
+        private let state = Mutex(State())
+
+        package init(clock: RegistryClock) { self.clock = clock }
+
+        package var hasSeenOutage: Bool { state.withLock { $0.hasSeenOutage } }
+
+        /// Records that the store was unreachable or refused writes. The wait starts again.
+        package func noteFailure() { state.withLock { $0 = State(hasSeenOutage: true) } }
+
+        /// Records the response to an attempt that began at a monotonic time. A slow one may have outlasted an outage.
+        package func noteResponse(toAttemptAt start: Int64) {
+            if clock.monotonicMilliseconds() - start >= pollMilliseconds { noteFailure() }
+        }
+
+        /// Returns whether the node must not use the store yet, given the age of the mark.
+        ///
+        /// - Parameter seesProgress: Whether keys have been added since the last call.
+        package func mustWait(idle: Int64?, seesProgress: Bool = false) -> Bool {
+            let now = clock.monotonicMilliseconds()
+            return state.withLock { state in
+                guard state.hasSeenOutage, let idle, idle >= minMilliseconds else { return false }
+                var wait = state.wait ?? (since: now, progressAt: now)
+                if seesProgress { wait.progressAt = now }
+                state.wait = wait
+                return now < min(wait.progressAt + Self.waitMilliseconds, wait.since + Self.maxWaitMilliseconds)
+            }
+        }
     }
 }

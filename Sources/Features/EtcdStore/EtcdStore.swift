@@ -27,7 +27,8 @@ package final class EtcdStore: Sendable {
 
     /// - Parameter registry: A registry created with `isMirror`. Only this store may modify it.
     package init(
-        _ configuration: EtcdStoreConfiguration, registry: Registry, clock: RegistryClock = .system, logger: Logger
+        _ configuration: EtcdStoreConfiguration, registry: Registry, clock: RegistryClock = .system,
+        hold: StoreOutage.StartupHold? = nil, logger: Logger
     ) {
         self.registry = registry
         self.clock = clock
@@ -39,7 +40,9 @@ package final class EtcdStore: Sendable {
         let recovery = LeaseRecovery(
             registry: registry, keys: keys, connection: connection, keepAlives: keepAlives, clock: clock,
             deadline: configuration.writeDeadline)
-        contact = ClusterContact(recovery: recovery, prefix: configuration.prefix, counters: counters, logger: logger)
+        contact = ClusterContact(
+            recovery: recovery, hold: hold ?? StoreOutage.StartupHold(clock: clock), prefix: configuration.prefix,
+            counters: counters, logger: logger)
         probe = WriteProbe(
             monitor: StoreWriteMonitor(clock: clock), connection: connection, deadline: configuration.writeDeadline)
         let follower = Follower(

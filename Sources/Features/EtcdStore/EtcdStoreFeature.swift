@@ -15,6 +15,8 @@ package struct EtcdStoreFeature: Feature {
 
     /// Nil with another store.
     package let cluster: EtcdCluster?
+    /// An outage may end while the shared settings are being read, before the store exists.
+    private let hold = StoreOutage.StartupHold(clock: .system)
 
     package init(_ values: SettingValues, plan: inout ServerPlan) throws(UserError) {
         cluster = plan.store == .etcd ? try EtcdCluster(values) : nil
@@ -23,8 +25,10 @@ package struct EtcdStoreFeature: Feature {
         plan.registryCopies.insert(.etcdList)
         let prefix: [UInt8] = plan.dns.layout.prefixBytes
         let key: [UInt8] = prefix + "config".utf8
-        plan.storedSettings = StoredSettingsReader(key: key) {
-            try await ClusterReader.value(of: key, in: cluster.configuration(prefix: prefix))
+        plan.storedSettings = StoredSettingsReader(key: key) { [hold] in
+            let start = RegistryClock.system.monotonicMilliseconds()
+            defer { hold.noteResponse(toAttemptAt: start) }
+            return try await ClusterReader.value(of: key, in: cluster.configuration(prefix: prefix))
         }
     }
 
@@ -48,7 +52,7 @@ package struct EtcdStoreFeature: Feature {
         }
         configuration.client.maxMessageBytes = Self.maxPageBytes(configuration, context.memory)
         let store = EtcdStore(
-            configuration, registry: registry, clock: server.clock, logger: context.logs.logger("store"))
+            configuration, registry: registry, clock: server.clock, hold: hold, logger: context.logs.logger("store"))
         server.use(store, tls: cluster.tls, dns: dns)
         // This node does not authenticate v2 clients against the cluster, so it must not lend them its own credentials
         // for keys outside the prefix.

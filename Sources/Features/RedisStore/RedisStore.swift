@@ -55,7 +55,8 @@ package final class RedisStore: Sendable {
         return ExternalStoreStatus(
             phase: status.phase, endpoint: client.server, hasContent: status.hasContent,
             staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
-            revision: registry.revision, lacksRoom: table.lacksRoom, writeProblem: contact.writes.problem)
+            revision: registry.revision, lacksRoom: table.lacksRoom, writeProblem: contact.writes.problem,
+            stillRenews: status.staleSince == nil && contact.isFull)
     }
 
     package var extraMetrics: [MetricFamily] {

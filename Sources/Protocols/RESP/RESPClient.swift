@@ -74,7 +74,7 @@ package final class RESPClient: Sendable {
                 candidates = try await locate()
                 let connection = try await open(candidates[attempt % candidates.count])
                 startedAt = .now
-                reason = await runSession(connection, use)
+                (reason, isUnreachable) = await runSession(connection, use)
             } catch {
                 reason = error.description
                 if case .unavailable = error { isUnreachable = true }
@@ -107,21 +107,24 @@ package final class RESPClient: Sendable {
         }
     }
 
-    /// Runs `use` while watching the connection, then closes it. Returns why it was closed.
+    /// Runs `use` while watching the connection, then closes it. Returns why it was closed, and whether the server
+    /// could not serve, as while it loads its data.
     private func runSession(
         _ connection: RESPConnection, _ use: @Sendable (RESPConnection) async throws(RESPError) -> Void
-    ) async -> String {
+    ) async -> (reason: String, isUnreachable: Bool) {
         state.withLock { $0.connection = connection }
         return await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.watchRole(of: connection) }
             group.addTask { await self.watchSentinels(for: connection) }
             // Pending commands fail immediately when the task is cancelled.
-            let reason = await withTaskCancellationHandler {
+            let (reason, isUnreachable) = await withTaskCancellationHandler { () -> (String, Bool) in
                 do throws(RESPError) {
                     try await use(connection)
-                    return "\(connection.server): connection no longer needed"
+                    return ("\(connection.server): connection no longer needed", false)
                 } catch {
-                    return "\(connection.server): \(error)"
+                    let reason = "\(connection.server): \(error)"
+                    guard case .refused(let reply) = error else { return (reason, true) }
+                    return (reason, reply.meansServerCannotServe)
                 }
             } onCancel: {
                 connection.abort("stopping")
@@ -132,7 +135,7 @@ package final class RESPClient: Sendable {
             }
             group.cancelAll()
             await connection.close(reason)
-            return reason
+            return (reason, isUnreachable)
         }
     }
 

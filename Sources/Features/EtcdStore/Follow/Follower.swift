@@ -182,6 +182,9 @@ actor Follower {
         do throws(GRPCStatus) {
             try await connection.connect(to: endpoint)
             counters.connects.count()
+            if !core.hasContent {
+                try await contact.awaitRecovery { status.withLock { $0.problem = StoreOutage.StartupHold.reason } }
+            }
             let needsList = try await contact.resume(mirror: core.hasContent ? (core.clusterID, core.position) : nil)
             if needsList { core.needsList = true }
             handle(.connected(epoch: epoch))
@@ -246,6 +249,7 @@ actor Follower {
             // Shutting down also closes the streams, which is not a loss.
             guard !Task.isCancelled else { return }
             counters.losses.count()
+            contact.hold.noteFailure()
             guard status.withLock({ exchange(&$0.problem, with: reason) }) != reason else { return }
             let meanwhile = core.hasContent ? "serving cached data" : "responding with SERVFAIL"
             logger.warning(

@@ -17,8 +17,13 @@ final class ClusterContact: Sendable {
         var awaitsList = false
         /// Whether the mirror has had a lease. Without one, the mark is not created.
         var hasLeases = false
+        /// Whether the mirror has been loaded. Until then the node accepts no heartbeat, and leaves the mark alone.
+        var hasListed = false
     }
 
+    private static let holdPollInterval: Duration = .milliseconds(200)
+
+    let hold: StoreOutage.StartupHold
     private let recovery: LeaseRecovery
     private let counters: StoreCounters
     private let logger: Logger
@@ -27,8 +32,11 @@ final class ClusterContact: Sendable {
     private var connection: ClusterConnection { recovery.connection }
     private var now: Int64 { recovery.clock.monotonicMilliseconds() }
 
-    init(recovery: LeaseRecovery, prefix: [UInt8], counters: StoreCounters, logger: Logger) {
+    init(
+        recovery: LeaseRecovery, hold: StoreOutage.StartupHold, prefix: [UInt8], counters: StoreCounters, logger: Logger
+    ) {
         self.recovery = recovery
+        self.hold = hold
         self.counters = counters
         self.logger = logger
         mark = LeaseID(Int64(FNV1a(Array("regdns contact ".utf8) + prefix).value >> 1) | 1)
@@ -46,7 +54,13 @@ final class ClusterContact: Sendable {
     }
 
     func noteLeases() { state.withLock { $0.hasLeases = true } }
-    func noteList() { state.withLock { $0.awaitsList = false } }
+
+    func noteList() {
+        state.withLock { state in
+            state.awaitsList = false
+            state.hasListed = true
+        }
+    }
 
     /// Renews the mark until the task is cancelled. Once contact is overdue, only `resume` makes it again.
     func run() async {
@@ -57,10 +71,33 @@ final class ClusterContact: Sendable {
                 guard !isOverdue else { continue }
                 // An error that means "no such lease" is a response too.
                 connection.contactTime.noteResponse()
-                try await renewMark(idle: idle)
+                if state.withLock({ $0.hasListed }) { try await renewMark(idle: idle) }
             } catch {
                 // The follower reconnects once contact is overdue.
             }
+        }
+    }
+
+    /// Waits while a node that has a copy may restore the leases, if this one started during an outage.
+    func awaitRecovery(onWait: @Sendable () -> Void) async throws(GRPCStatus) {
+        guard hold.hasSeenOutage else { return }
+        var request = EtcdRangeRequest()
+        request.key = Data(recovery.keys.range.requestKey)
+        request.rangeEnd = Data(recovery.keys.range.requestEnd)
+        request.countOnly = true
+        var keyCount = Int64.max
+        var seesProgress = false
+        do throws(GRPCStatus) {
+            while hold.mustWait(idle: try await idleMilliseconds(), seesProgress: seesProgress) {
+                onWait()
+                guard (try? await Task.sleep(for: Self.holdPollInterval)) != nil else { return }
+                let response: EtcdRangeResponse = try await connection.call(
+                    "/etcdserverpb.KV/Range", request, timeout: recovery.deadline)
+                seesProgress = response.count > keyCount
+                keyCount = response.count
+            }
+        } catch  where error.message.contains("no leader") {
+            // Nothing expires without a leader, and the next one restarts all leases.
         }
     }
 

@@ -98,7 +98,7 @@ final class ClusterWriter: Sendable {
             }
             for entry in plan.renewals { try await renew(entry) }
             if plan.operationCount == 0 { return Receipt(revision: applied.revision, changes: []) }
-            switch try await run(plan) {
+            switch try await runOrRenew(plan, for: intents) {
             case .done(let receipt): return receipt
             case .conflict(let revision):
                 // Let the mirror catch up with the conflicting write before planning again.
@@ -136,6 +136,26 @@ final class ClusterWriter: Sendable {
         case conflict(Int64)
         /// A lease that the plan reuses no longer exists.
         case leaseNotFound(LeaseID)
+    }
+
+    /// Runs a plan. If the cluster is out of space, a heartbeat that repeats a registration only renews its lease.
+    private func runOrRenew(_ plan: WritePlan, for intents: [Intent]) async throws(RegistryError) -> Attempt {
+        do throws(RegistryError) {
+            return try await run(plan)
+        } catch  where probe.isOutOfSpace {
+            guard !intents.contains(where: \.comparesKeyRevision), let entry = plan.repeatedEntry(in: registry),
+                let lease = entry.lease
+            else { throw error }
+            try await ReadBarrier(
+                registry: registry, connection: connection, applied: applied, keys: keys, clock: clock
+            ).catchUp(with: KeyRange(lower: entry.key, upper: entry.key + [0]), in: entry.namespace)
+            guard registry.entry(namespace: entry.namespace, key: entry.key)?.modRevision == entry.modRevision,
+                try await renewLease(lease) != nil
+            else { throw error }
+            let change = Change(
+                kind: .write, previous: entry, current: entry, contentChanged: false, version: entry.version)
+            return .done(Receipt(revision: entry.modRevision, changes: [change]))
+        }
     }
 
     private func run(_ plan: WritePlan) async throws(RegistryError) -> Attempt {
@@ -399,6 +419,12 @@ extension Version {
 }
 
 extension Intent {
+    /// Whether this is an etcd client's compare-and-swap, which excludes other clients only if it changes the revision.
+    fileprivate var comparesKeyRevision: Bool {
+        guard case .put(_, _, .bytes?, _, let conditions) = self else { return false }
+        return conditions.contains { if case .modRevision = $0 { true } else { false } }
+    }
+
     /// The intent's namespace, and its key or the start of its range.
     var target: (Namespace, [UInt8]) {
         switch self {

@@ -217,6 +217,21 @@ struct WritePlan {
         }
     }
 
+    /// Returns the instance, if the plan only writes one again with the same value and the same length of lease.
+    func repeatedEntry(in registry: Registry) -> Entry? {
+        guard ranges.isEmpty, rangeGuards.isEmpty, let entry = changes.first?.previous, let lease = entry.lease,
+            registry.awaitsHeartbeats(entry), case .put(let value, let life)? = writes[keys.remote(entry)],
+            value == registry.value(of: entry),
+            changes.allSatisfy({ ($0.current ?? $0.previous).map(keys.remote) == keys.remote(entry) })
+        else { return nil }
+        return switch life {
+        case .present: entry
+        // The plan does not reuse the lease at a hidden key, or before its length has been fetched.
+        case .own(let seconds, _): lease.encodedSeconds == seconds ? entry : nil
+        case .permanent, .keep, .shared: nil
+        }
+    }
+
     /// Returns the lease of an instance that the previous step deleted. To callers, an instance at its hidden key looks
     /// like one of another service, so they update it with a delete and a put.
     private func leaseOfReplaced(_ planned: Entry) -> LeaseID? {

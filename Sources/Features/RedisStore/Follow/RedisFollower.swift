@@ -57,9 +57,11 @@ final class RedisFollower: Sendable {
     /// Mirrors Redis until the task is cancelled.
     func run() async {
         table.begin()
+        let start = clock.monotonicMilliseconds()
         await client.run { reason, pause in
             lose(reason, pause)
         } use: { (connection) throws(RESPError) in
+            contact.hold.noteResponse(toAttemptAt: start)
             try await follow(connection)
         }
     }
@@ -67,6 +69,7 @@ final class RedisFollower: Sendable {
     /// Marks the mirror as out of sync and limits DNS TTLs. `pause` is the delay before the retry, in milliseconds.
     private func lose(_ reason: String, _ pause: Int64) {
         counters.losses.count()
+        contact.hold.noteFailure()
         registry.deadlines.maxAnswerSeconds = configuration.staleAnswerSeconds
         let now = clock.monotonicMilliseconds()
         let hasChanged = status.withLock { status in
@@ -134,12 +137,13 @@ final class RedisFollower: Sendable {
     private func awaitContact(over connection: RESPConnection) async throws(RESPError) {
         while true {
             do throws(RESPError) {
-                return try await contact.confirm(over: connection, maxAge: StoreOutage.pollMilliseconds)
+                if try await contact.confirm(over: connection, maxAge: StoreOutage.pollMilliseconds) { return }
+                status.withLock { $0.problem = StoreOutage.StartupHold.reason }
             } catch .refused(let reply) where !reply.meansServerCannotServe {
                 guard currentStatus.hasContent else { return }
-                guard (try? await Task.sleep(for: .milliseconds(configuration.timings.tick))) != nil else {
-                    throw .lost("stopping")
-                }
+            }
+            guard (try? await Task.sleep(for: .milliseconds(configuration.timings.tick))) != nil else {
+                throw .lost("stopping")
             }
         }
     }

@@ -17,10 +17,12 @@ final class StoreContact: Sendable {
         var lastContact: Moment?
         /// The reply with which Redis refuses all writes, and its monotonic time.
         var refusal: (reply: RESPErrorReply, at: Int64)?
+        var isFull = false
     }
 
     let writes: StoreWriteMonitor
     let marks: ChangeMarks
+    let hold: StoreOutage.StartupHold
     private let recovery: LeaseRecovery
     private let counters: RedisCounters
     private let clock: RegistryClock
@@ -35,7 +37,11 @@ final class StoreContact: Sendable {
         self.logger = logger
         writes = StoreWriteMonitor(clock: clock)
         marks = ChangeMarks(counters: counters, clock: clock)
+        hold = StoreOutage.StartupHold(clock: clock)
     }
+
+    /// Whether Redis is out of memory, but lets this node extend leases.
+    var isFull: Bool { state.withLock { $0.isFull } }
 
     /// Returns the age of the mark, or nil if there is none.
     static func idleMilliseconds(over connection: RESPConnection) async throws(RESPError) -> Int64? {
@@ -45,18 +51,24 @@ final class StoreContact: Sendable {
 
     /// Makes contact, unless the last one was less than `maxAge` milliseconds ago.
     ///
-    /// - Throws: `refused` while Redis accepts neither heartbeats nor deletes, which counts as an outage.
-    func confirm(over connection: RESPConnection, maxAge: Int64) async throws(RESPError) {
-        guard try isDue(maxAge: maxAge) else { return }
-        try await turn.take { () async throws(RESPError) in
-            guard try isDue(maxAge: maxAge) else { return }
+    /// - Returns: False while this node leaves the recovery to one that has a copy.
+    /// - Throws: `refused` while Redis accepts no heartbeats, which counts as an outage.
+    func confirm(over connection: RESPConnection, maxAge: Int64) async throws(RESPError) -> Bool {
+        guard try isDue(maxAge: maxAge) else { return true }
+        return try await turn.take { () async throws(RESPError) -> Bool in
+            guard try isDue(maxAge: maxAge) else { return true }
+            var isFull = false
             do throws(RESPError) {
-                try await renew(over: connection)
+                guard try await renew(over: connection) else { return false }
                 writes.setRefusal(nil)
             } catch .refused(let reply) where !reply.meansServerCannotServe {
-                try record(reply)
+                try await record(reply, over: connection)
+                isFull = reply.code == "OOM"
             }
-            state.withLock { $0 = State(lastContact: clock.now) }
+            state.withLock { $0 = State(lastContact: clock.now, isFull: isFull) }
+            // A mark that cannot be removed expires.
+            if let removal = marks.takeRemoval() { _ = try await connection.send([removal]) }
+            return true
         }
     }
 
@@ -69,11 +81,14 @@ final class StoreContact: Sendable {
         return known.refusal != nil || known.lastContact.map { now - $0.monotonic >= maxAge } ?? true
     }
 
-    private func renew(over connection: RESPConnection) async throws(RESPError) {
-        if writes.isRefusing { _ = try await connection.call(Self.probe) }
+    private func renew(over connection: RESPConnection) async throws(RESPError) -> Bool {
+        // Other nodes keep the mark young even in a full server, so its renewal would not reveal every refusal.
+        _ = try await connection.call(Self.probe)
         // Reading first also keeps a renewal from waiting in a hung server, where it would later hide the outage.
         let idle = try await Self.idleMilliseconds(over: connection)
-        if let idle, idle >= StoreOutage.minMilliseconds, let lastContact = state.withLock({ $0.lastContact }),
+        let lastContact = state.withLock { $0.lastContact }
+        if lastContact == nil, hold.mustWait(idle: idle) { return false }
+        if let idle, idle >= StoreOutage.minMilliseconds, let lastContact,
             let count = try await recovery.run(beside: connection, lastContact: lastContact)
         {
             counters.restoredLeases.count(count)
@@ -83,23 +98,26 @@ final class StoreContact: Sendable {
         } else if idle ?? .max >= StoreOutage.pollMilliseconds {
             _ = try await connection.call(Self.renewal)
         }
-        // A mark that cannot be removed expires.
-        if let removal = marks.takeRemoval() { _ = try await connection.send([removal]) }
+        return true
     }
 
     /// Reports a refused write, and throws it if it counts as an outage.
-    private func record(_ reply: RESPErrorReply) throws(RESPError) {
+    private func record(_ reply: RESPErrorReply, over connection: RESPConnection) async throws(RESPError) {
         switch reply.code {
-        // Deletes still work, and restored keys would take the room that expiry has made.
-        case "OOM": writes.setRefusal("Redis is out of memory; raise maxmemory or delete keys (\(reply))")
+        case "OOM":
+            writes.setRefusal("Redis is out of memory; raise maxmemory or delete keys (\(reply))")
+            // If the mark can be extended, so can the leases.
+            let command = RESPCommand(extending: Self.key, toMilliseconds: StoreOutage.markMilliseconds)
+            guard case .refusal? = try await connection.send([command]).values.first else { return }
         case "MISCONF", "NOREPLICAS":
             let remedy = reply.code == "MISCONF" ? "free or repair its disk" : "start or reconnect its replicas"
             writes.setRefusal("Redis refuses all writes; \(remedy) (\(reply))")
-            state.withLock { $0.refusal = (reply, clock.monotonicMilliseconds()) }
-            throw .refused(reply)
         // A user that was set up for an earlier version has no access to the mark, and gets no recovery.
-        case "NOPERM": writes.setRefusal(nil)
-        default: writes.setRefusal("Redis refuses writes: \(reply)")
+        case "NOPERM": return writes.setRefusal(nil)
+        default: return writes.setRefusal("Redis refuses writes: \(reply)")
         }
+        hold.noteFailure()
+        state.withLock { $0 = State(lastContact: $0.lastContact, refusal: (reply, clock.monotonicMilliseconds())) }
+        throw .refused(reply)
     }
 }

@@ -17,13 +17,16 @@ struct RedisWriter: Sendable {
     /// The maximum number of attempts to write a key that other clients keep changing.
     private static let maxAttempts = 8
 
-    private func connection() async throws(RegistryError) -> RESPConnection {
+    /// - Parameter maxAge: How many milliseconds ago Redis must have been known to accept heartbeats.
+    func connection(maxAge: Int64 = StoreOutage.minMilliseconds) async throws(RegistryError) -> RESPConnection {
         guard hasContent() else {
             throw .unavailable(reason: "the initial sync with Redis has not finished", retryAfterSeconds: 1)
         }
         do throws(RESPError) {
             let connection = try client.connection()
-            try await contact.confirm(over: connection, maxAge: StoreOutage.minMilliseconds)
+            guard try await contact.confirm(over: connection, maxAge: maxAge) else {
+                throw .unavailable(StoreOutage.StartupHold.reason)
+            }
             return connection
         } catch {
             throw RegistryError(error)
@@ -31,7 +34,7 @@ struct RedisWriter: Sendable {
     }
 
     /// Sends commands together. Throws the first error reply.
-    private func send(
+    func send(
         _ commands: [RESPCommand], over connection: RESPConnection
     ) async throws(RegistryError) -> RESPReplies {
         do throws(RESPError) {
@@ -74,6 +77,8 @@ struct RedisWriter: Sendable {
             if intents.contains(where: \.putsInstance) { contact.writes.setDenial(nil) }
             return receipt
         } catch {
+            // If this fails too, the first error is the one that names the cause.
+            if error.isOutOfMemory, let receipt = try? await extendLeases(repeatedBy: intents) { return receipt }
             counters.failedWrites.count()
             if let denial = error.storeDenial, intents.contains(where: \.putsInstance) {
                 contact.writes.setDenial("\(denial); check the permissions of the Redis user")
@@ -82,20 +87,26 @@ struct RedisWriter: Sendable {
         }
     }
 
-    /// Ignores refusals, because a user without access to the marks gets no recovery either.
+    /// Ignores denials, because a user without access to the marks gets no recovery either.
     private func markChanges(of batch: WriteBatch, over connection: RESPConnection) async throws(RegistryError) {
         let marks = batch.writes.filter(\.changesLeasedInstance).map {
             contact.marks.mark($0.key, at: $0.value == nil ? batch.now + 1 : batch.now)
         }
         guard !marks.isEmpty else { return }
+        let replies: [RESPValue]
         do throws(RESPError) {
-            _ = try await connection.send(marks)
+            replies = try await connection.send(marks).values
         } catch {
             throw RegistryError(error)
         }
+        // A full server accepts a delete. If a recovery follows, that could undo one without a mark.
+        for case .refusal(let refusal) in replies where refusal.code == "OOM" {
+            _ = try await connectionToFullServer()
+            guard contact.isFull else { throw RegistryError(.refused(refusal)) }
+        }
     }
 
-    private func translate(
+    func translate(
         _ intents: [Intent], current: [RedisKey: InstanceTable.Reading] = [:]
     ) throws(RegistryError) -> WriteBatch {
         try WriteBatch(intents, in: registry, current: current, now: clock.unixMilliseconds(), address: address)
@@ -170,7 +181,7 @@ struct RedisWriter: Sendable {
     }
 
     /// Reads keys from Redis into the mirror.
-    private func refresh(
+    func refresh(
         _ keys: [RedisKey], over connection: RESPConnection
     ) async throws(RegistryError) -> [RedisKey: InstanceTable.Reading] {
         var readings: [RedisKey: InstanceTable.Reading] = [:]
@@ -201,12 +212,19 @@ struct RedisWriter: Sendable {
 
     /// Handles a heartbeat. It reads Redis directly, because the mirror may not yet have an instance registered on
     /// another node.
-    ///
+    func renew(_ key: RedisKey) async throws(RegistryError) {
+        counters.renewals.count()
+        do throws(RegistryError) {
+            try await rewrite(key)
+        } catch  where error.isOutOfMemory {
+            try await extendLease(ofInstance: key)
+        }
+    }
+
     /// The value contains the renewal time, so it is rewritten. The write succeeds only if the key exists, and also
     /// returns the previous value. If another client changed it since the read, that change is immediately written
     /// back.
-    func renew(_ key: RedisKey) async throws(RegistryError) {
-        counters.renewals.count()
+    private func rewrite(_ key: RedisKey) async throws(RegistryError) {
         let connection = try await connection()
         let (found, serial) = try await fetch(at: key, over: connection)
         guard var wanted = found.value else { throw notFound(key, serial) }

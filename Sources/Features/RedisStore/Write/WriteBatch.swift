@@ -228,6 +228,11 @@ extension RegistryError {
             expected: "a name without \":inst:\", the separator in Redis keys")
     }
 
+    /// Whether Redis refused a command, or aborted a transaction, because it has reached `maxmemory`.
+    var isOutOfMemory: Bool {
+        if case .unavailable(let reason, _) = self { reason.contains("OOM command not allowed") } else { false }
+    }
+
     /// Converts a Redis error to a registry error. This is the only place that does so.
     init(_ error: RESPError) {
         switch error {

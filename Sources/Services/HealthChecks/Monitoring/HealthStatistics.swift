@@ -115,6 +115,9 @@ final class HealthStatistics: Sendable {
         }
     }
 
+    /// Forgets the last failure, because the write that failed may no longer be needed.
+    func recordStoreRecovery() { state.withLock { $0.lastFailure = nil } }
+
     func recordFailure(_ error: RegistryError) {
         let now = clock.monotonicMilliseconds()
         let reason =

@@ -40,6 +40,7 @@ struct OutageProber {
     mutating func step() async {
         let now = service.clock.now
         let isDown: Bool = service.isStoreCurrent?() == false || service.store?.status.writeProblem != nil
+        if downSince != nil, !isDown { service.statistics.recordStoreRecovery() }
         downSince = isDown ? downSince ?? now.monotonic : nil
         if let downSince, now.monotonic - downSince >= Self.delayMilliseconds {
             probesUntil = now.monotonic + Self.catchUpMilliseconds
