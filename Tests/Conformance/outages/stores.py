@@ -172,9 +172,11 @@ class StoreTest(ServerTest):
 
 
 class Etcd(StoreTest):
+    store_flags = ("--quota-backend-bytes=2000000",)
+
     def start_store(self):
         url = "http://0.0.0.0:2379"
-        self.spawn("etcd", "--listen-client-urls", url, "--advertise-client-urls", url, "--quota-backend-bytes=2000000")
+        self.spawn("etcd", "--listen-client-urls", url, "--advertise-client-urls", url, *self.store_flags)
         wait_for(lambda: self.etcdctl("get", "--write-out=json", "/"), "etcd responds")
         return [
             ("--store", "etcd", "--store-address", f"http://{host}:2379", "--etcd", "127.0.0.1:0") for host in HOSTS

@@ -129,10 +129,10 @@ final class ClusterContact: Sendable {
         guard fence?.modRevision ?? 0 <= mirror.revision else { return true }
         let kind = StoreOutage.recovery(idle: idle, away: awayMilliseconds)
         guard kind != .none else { return false }
-        let ended = try await recovery.extend(afterIdle: idle)
+        let leases = try await recovery.extend(afterIdle: idle)
         var count: Int?
-        if kind == .restore, !ended.isEmpty, let fence {
-            count = try await recovery.restore(ended, unless: fence)
+        if kind == .restore, !leases.ended.isEmpty, let fence {
+            count = try await recovery.restore(leases, unless: fence)
             var put = EtcdPutRequest()
             put.key = Data(fence.key)
             put.lease = mark.rawValue

@@ -18,7 +18,12 @@ struct LeaseRecovery: Sendable {
         let modRevision: Int64
     }
 
-    private enum Outcome: Sendable { case restored, exists, fenced }
+    /// The mirrored leases, by whether they have outlasted the outage.
+    struct Leases {
+        var ended: [LeaseID] = []
+        /// The monotonic time of each one's last renewal.
+        var running: [LeaseID: Int64] = [:]
+    }
 
     let registry: Registry
     let keys: ClusterKeyMapping
@@ -28,37 +33,64 @@ struct LeaseRecovery: Sendable {
     let deadline: Duration
 
     private static let concurrency: Int = 64
+    /// etcd subtracts this from the 128 operations of each nested transaction, which leaves room for all aliases.
+    private static let leasesPerTransaction: Int = 32
+    private static let keepAliveMilliseconds: Int64 = 500
 
-    /// Renews the mirrored leases, and returns those that have ended. Returns none if a lease has outlasted the outage,
-    /// because a node that does not renew the contact mark has then been serving.
-    func extend(afterIdle idle: Int64) async throws(GRPCStatus) -> [LeaseID] {
-        var ended: [LeaseID] = []
-        for leases in batches(of: heartbeatLeases()) {
-            let results = try await concurrently(leases) { (lease) async throws(GRPCStatus) in
-                try await keepAlives.renew(lease, until: clock.monotonicMilliseconds() + deadline.milliseconds)
-            }
-            for (lease, seconds) in results {
+    /// Renews the mirrored leases. Returns none if a lease has outlasted its own length, because a node that does not
+    /// renew the contact mark has then been serving.
+    func extend(afterIdle idle: Int64) async throws(GRPCStatus) -> Leases {
+        var leases = Leases()
+        for batch in batches(of: heartbeatLeases()) {
+            for (lease, seconds) in try await renew(batch) {
                 if seconds <= 0 {
-                    ended.append(lease)
+                    leases.ended.append(lease)
                 } else if seconds < (idle - StoreOutage.slackMilliseconds) / 1_000 {
-                    return []
+                    return Leases()
+                } else {
+                    leases.running[lease] = clock.monotonicMilliseconds()
                 }
             }
         }
-        return ended
+        return leases
     }
 
-    /// Writes the mirrored keys of each lease again, with a new lease. Returns the number of leases.
-    func restore(_ ended: [LeaseID], unless fence: Fence) async throws(GRPCStatus) -> Int {
+    /// Writes the mirrored keys of each ended lease again, with a new lease. Returns the number of leases.
+    func restore(_ leases: Leases, unless fence: Fence) async throws(GRPCStatus) -> Int {
+        var running = leases.running
+        var checkedAt = clock.monotonicMilliseconds()
         var count = 0
-        for leases in batches(of: ended) {
-            let outcomes = try await concurrently(leases) { (lease) async throws(GRPCStatus) in
-                try await restore(lease, unless: fence)
-            }.map(\.value)
-            count += outcomes.count { $0 == .restored }
-            if outcomes.contains(.fenced) { break }
+        for batch in batches(of: leases.ended, size: Self.leasesPerTransaction) {
+            let grantedAt = clock.monotonicMilliseconds()
+            // A new lease that gets no keys expires.
+            let grants = try await concurrently(try await missing(among: batch)) { (lease) async throws(GRPCStatus) in
+                try await grant(replacing: lease)
+            }
+            guard let restored = try await write(grants, unless: fence) else { break }
+            count += restored.count
+            for lease in restored { running[lease] = grantedAt }
+            // Each pass visits every lease.
+            guard grantedAt - checkedAt >= Self.keepAliveMilliseconds else { continue }
+            checkedAt = grantedAt
+            try await keepAlive(&running)
         }
         return count
+    }
+
+    /// Renews the leases that have used a third of their length, because clients cannot do so until the recovery ends.
+    private func keepAlive(_ running: inout [LeaseID: Int64]) async throws(GRPCStatus) {
+        let now = clock.monotonicMilliseconds()
+        let due = running.filter { lease, renewedAt in (now - renewedAt) * 3 >= (lease.encodedSeconds ?? 0) * 1_000 }
+        for batch in batches(of: Array(due.keys)) {
+            for (lease, _) in try await renew(batch) { running[lease] = clock.monotonicMilliseconds() }
+        }
+    }
+
+    /// Returns each lease's length in seconds, or 0 if it has ended.
+    private func renew(_ leases: [LeaseID]) async throws(GRPCStatus) -> [(lease: LeaseID, value: Int64)] {
+        try await concurrently(leases) { (lease) async throws(GRPCStatus) in
+            try await keepAlives.renew(lease, until: clock.monotonicMilliseconds() + deadline.milliseconds)
+        }
     }
 
     private func heartbeatLeases() -> [LeaseID] {
@@ -77,36 +109,78 @@ struct LeaseRecovery: Sendable {
         return Array(leases)
     }
 
-    private func restore(_ ended: LeaseID, unless fence: Fence) async throws(GRPCStatus) -> Outcome {
-        guard let seconds = ended.encodedSeconds else { return .exists }
-        var grant = EtcdLeaseGrantRequest()
-        grant.id = LeaseID.random(encoding: seconds).rawValue
-        grant.ttl = seconds
-        let granted: EtcdLeaseGrantResponse = try await connection.call(
-            "/etcdserverpb.Lease/LeaseGrant", grant, timeout: deadline)
+    /// Omits the leases whose keys another node has already restored, which saves a grant for each.
+    private func missing(among leases: [LeaseID]) async throws(GRPCStatus) -> [LeaseID] {
+        let probes = leases.compactMap { lease in registry.keys(of: lease).first.map { (lease, keys.remote($0)) } }
+        var request = EtcdTxnRequest()
+        request.success = probes.map { WritePlan.rangeOperation($1) }
+        guard let response = try await transact(request) else { return leases }
+        return zip(probes, response.responses).compactMap { probe, found in
+            found.responseRange.kvs.contains { $0.lease != probe.0.rawValue } ? nil : probe.0
+        }
+    }
+
+    private func grant(replacing ended: LeaseID) async throws(GRPCStatus) -> LeaseID {
+        var request = EtcdLeaseGrantRequest()
+        request.ttl = ended.encodedSeconds ?? 1
+        request.id = LeaseID.random(encoding: request.ttl).rawValue
+        let response: EtcdLeaseGrantResponse = try await connection.call(
+            "/etcdserverpb.Lease/LeaseGrant", request, timeout: deadline)
+        return LeaseID(response.id)
+    }
+
+    /// Returns the new leases that got their keys, or nil if another node has finished the recovery.
+    ///
+    /// - Parameter grants: Each ended lease with its replacement.
+    private func write(
+        _ grants: [(lease: LeaseID, value: LeaseID)], unless fence: Fence
+    ) async throws(GRPCStatus) -> [LeaseID]? {
         var request = EtcdTxnRequest()
         request.compare = [WritePlan.compare(fence.key, fence.modRevision)]
-        request.failure = [WritePlan.rangeOperation(fence.key)]
+        request.success = grants.map { operation(restoring: $0.lease, as: $0.value) }
+        if let response = try await transact(request) {
+            guard response.succeeded else { return nil }
+            return zip(grants, response.responses).compactMap { $1.responseTxn.succeeded ? $0.value : nil }
+        }
+        // The values may be too large for one request.
+        var restored: [LeaseID] = []
+        for grant in grants where grants.count > 1 {
+            guard let leases = try await write([grant], unless: fence) else { return nil }
+            restored += leases
+        }
+        return restored
+    }
+
+    /// Returns a nested transaction that writes the mirrored keys of a lease, unless one of them exists.
+    private func operation(restoring ended: LeaseID, as granted: LeaseID) -> EtcdRequestOp {
+        var request = EtcdTxnRequest()
         for entry in registry.keys(of: ended) {
             var operation = EtcdRequestOp()
             operation.requestPut.key = Data(keys.remote(entry))
             operation.requestPut.value = Data(registry.value(of: entry))
-            operation.requestPut.lease = granted.id
+            operation.requestPut.lease = granted.rawValue
             request.success.append(operation)
             let other: [UInt8]? = InstanceKeys(of: entry, registry.layout)?.other(than: entry.key)
             request.compare += [keys.remote(entry), other].compactMap { $0.map { WritePlan.compare($0, 0) } }
         }
-        // If the transaction fails, the new lease expires without keys.
-        let response: EtcdTxnResponse = try await connection.call("/etcdserverpb.KV/Txn", request, timeout: deadline)
-        if response.succeeded { return .restored }
-        let revision: Int64 = response.responses.first?.responseRange.kvs.first?.modRevision ?? 0
-        return revision == fence.modRevision ? .exists : .fenced
+        var operation = EtcdRequestOp()
+        operation.requestTxn = request
+        return operation
     }
 
-    private func batches(of leases: [LeaseID]) -> [[LeaseID]] {
-        stride(from: 0, to: leases.count, by: Self.concurrency).map {
-            Array(leases.dropFirst($0).prefix(Self.concurrency))
+    /// Returns nil if the cluster rejects the transaction.
+    private func transact(_ request: EtcdTxnRequest) async throws(GRPCStatus) -> EtcdTxnResponse? {
+        do throws(GRPCStatus) {
+            let response: EtcdTxnResponse = try await connection.call(
+                "/etcdserverpb.KV/Txn", request, timeout: deadline)
+            return response
+        } catch  where !error.meansNoResponse {
+            return nil
         }
+    }
+
+    private func batches(of leases: [LeaseID], size: Int = concurrency) -> [[LeaseID]] {
+        stride(from: 0, to: leases.count, by: size).map { Array(leases.dropFirst($0).prefix(size)) }
     }
 
     /// Omits the leases for which the cluster rejects the call, and throws if it does not respond.
