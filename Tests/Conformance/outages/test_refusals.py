@@ -82,9 +82,12 @@ class RedisTest(FullStoreCases, stores.Redis):
             repair()
         self.nodes[1].call("PUT", "/api/v1/instances/leased/heartbeat")
 
-    def test_leases_outlast_a_full_server_without_the_permission_to_extend_them(self):
+    def test_a_user_that_may_not_extend_leases_still_deletes(self):
         self.redis("acl", "setuser", "regdns", "-pexpire")
-        self.check_counts_as_outage(self.fill, self.make_room)
+        self.register("leased", "10.0.0.1")
+        self.test_a_full_server_accepts_deletes()
+        self.assertEqual(self.nodes[0].request("PUT", "/api/v1/instances/leased/heartbeat")[0], 503)
+        wait_for(lambda: "+pexpire" in str(self.nodes[0].call("GET", "/api/v1/status")), "the status has the remedy")
 
     def test_leases_outlast_a_failed_save(self):
         def fail_to_save():

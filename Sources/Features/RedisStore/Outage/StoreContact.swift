@@ -62,8 +62,11 @@ final class StoreContact: Sendable {
                 guard try await renew(over: connection) else { return false }
                 writes.setRefusal(nil)
             } catch .refused(let reply) where !reply.meansServerCannotServe {
-                try await record(reply, over: connection)
-                isFull = reply.code == "OOM"
+                if reply.code == "OOM" {
+                    isFull = try await extendMark(after: reply, over: connection)
+                } else {
+                    try record(reply)
+                }
             }
             state.withLock { $0 = State(lastContact: clock.now, isFull: isFull) }
             // A mark that cannot be removed expires.
@@ -101,14 +104,25 @@ final class StoreContact: Sendable {
         return true
     }
 
+    /// Reports a lack of memory, and returns whether this node may extend keys.
+    ///
+    /// That is never an outage: deletes still work, and restored keys would take the room that expiry has made.
+    private func extendMark(after reply: RESPErrorReply, over connection: RESPConnection) async throws(RESPError)
+        -> Bool
+    {
+        let problem: String = "Redis is out of memory; raise maxmemory or delete keys (\(reply))"
+        let command = RESPCommand("PEXPIRE", [Self.key], "\(StoreOutage.markMilliseconds)")
+        guard case .refusal? = try await connection.send([command]).values.first else {
+            writes.setRefusal(problem)
+            return true
+        }
+        writes.setRefusal("\(problem); heartbeats fail until then, unless the Redis user has +pexpire")
+        return false
+    }
+
     /// Reports a refused write, and throws it if it counts as an outage.
-    private func record(_ reply: RESPErrorReply, over connection: RESPConnection) async throws(RESPError) {
+    private func record(_ reply: RESPErrorReply) throws(RESPError) {
         switch reply.code {
-        case "OOM":
-            writes.setRefusal("Redis is out of memory; raise maxmemory or delete keys (\(reply))")
-            // If the mark can be extended, so can the leases.
-            let command = RESPCommand(extending: Self.key, toMilliseconds: StoreOutage.markMilliseconds)
-            guard case .refusal? = try await connection.send([command]).values.first else { return }
         case "MISCONF", "NOREPLICAS":
             let remedy = reply.code == "MISCONF" ? "free or repair its disk" : "start or reconnect its replicas"
             writes.setRefusal("Redis refuses all writes; \(remedy) (\(reply))")

@@ -3,24 +3,22 @@ import RegistryStore
 
 /// Heartbeats while Redis is out of memory. It then refuses `SET` and transactions, but still changes a key's expiry.
 extension RedisWriter {
-    /// Throws if this node cannot extend leases, so that the lack of memory counts as an outage.
-    func connectionToFullServer() async throws(RegistryError) -> RESPConnection {
-        try await connection(maxAge: contact.isFull ? StoreOutage.minMilliseconds : 0)
-    }
-
     /// Restarts an instance's lease. The renewal time in its value stays unchanged.
-    func extendLease(ofInstance key: RedisKey) async throws(RegistryError) {
-        let connection = try await connectionToFullServer()
+    ///
+    /// - Returns: False if Redis refuses that too.
+    func extendLease(ofInstance key: RedisKey) async throws(RegistryError) -> Bool {
+        let connection = try await connection()
         guard let value = try await refresh([key], over: connection)[key]?.value,
             let instance = try? StoredInstance(value, id: key.id, address: address)
         else { throw .notFound(key: key.bytes) }
-        guard instance.leaseMilliseconds > 0 else { return }
-        try await extend(key, toMilliseconds: instance.leaseMilliseconds, over: connection)
+        guard instance.leaseMilliseconds > 0 else { return true }
+        return try await extend(key, toMilliseconds: instance.leaseMilliseconds, over: connection)
     }
 
     /// Applies a batch that only renews entries or writes them again unchanged. Returns nil for any other.
     func extendLeases(repeatedBy intents: [Intent]) async throws(RegistryError) -> Receipt? {
-        let connection = try await connectionToFullServer()
+        // This updates the status, from which a caller learns that it can fall back to a renewal.
+        let connection = try await connection(maxAge: contact.isFull ? StoreOutage.minMilliseconds : 0)
         let current = try await refresh(try translate(intents).writes.map(\.key), over: connection)
         var changes: [Change] = []
         for step in try registry.plan(intents) {
@@ -33,24 +31,27 @@ extension RedisWriter {
                 Change(kind: .write, previous: entry, current: entry, contentChanged: false, version: entry.version))
         }
         for write in try translate(intents, current: current).writes {
-            guard let expiry = write.expiry else { return nil }
-            try await extend(write.key, toMilliseconds: expiry, over: connection)
+            guard let expiry = write.expiry, try await extend(write.key, toMilliseconds: expiry, over: connection)
+            else { return nil }
         }
         return Receipt(revision: registry.revision, changes: changes)
     }
 
     private func extend(
         _ key: RedisKey, toMilliseconds milliseconds: Int64, over connection: RESPConnection
-    ) async throws(RegistryError) {
-        _ = try await send([RESPCommand(extending: key.bytes, toMilliseconds: milliseconds)], over: connection)
-        guard try await refresh([key], over: connection)[key]?.value != nil else { throw .notFound(key: key.bytes) }
-    }
-}
-
-extension RESPCommand {
-    /// Postpones a key's expiry. `GT`, which needs Redis 7, protects a key that another client has just made permanent
-    /// or given a longer lease.
-    init(extending key: [UInt8], toMilliseconds milliseconds: Int64) {
-        self.init("PEXPIRE", [key], "\(milliseconds) GT")
+    ) async throws(RegistryError) -> Bool {
+        // `GT` protects a key that another client has just made permanent or given a longer lease. Redis 6 lacks it.
+        for arguments in ["\(milliseconds) GT", "\(milliseconds)"] {
+            do throws(RESPError) {
+                _ = try await connection.call(RESPCommand("PEXPIRE", [key.bytes], arguments))
+            } catch .refused {
+                continue
+            } catch {
+                throw RegistryError(error)
+            }
+            guard try await refresh([key], over: connection)[key]?.value != nil else { throw .notFound(key: key.bytes) }
+            return true
+        }
+        return false
     }
 }

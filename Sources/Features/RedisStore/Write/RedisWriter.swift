@@ -34,7 +34,7 @@ struct RedisWriter: Sendable {
     }
 
     /// Sends commands together. Throws the first error reply.
-    func send(
+    private func send(
         _ commands: [RESPCommand], over connection: RESPConnection
     ) async throws(RegistryError) -> RESPReplies {
         do throws(RESPError) {
@@ -87,22 +87,16 @@ struct RedisWriter: Sendable {
         }
     }
 
-    /// Ignores denials, because a user without access to the marks gets no recovery either.
+    /// Ignores refusals, because a user without access to the marks gets no recovery either.
     private func markChanges(of batch: WriteBatch, over connection: RESPConnection) async throws(RegistryError) {
         let marks = batch.writes.filter(\.changesLeasedInstance).map {
             contact.marks.mark($0.key, at: $0.value == nil ? batch.now + 1 : batch.now)
         }
         guard !marks.isEmpty else { return }
-        let replies: [RESPValue]
         do throws(RESPError) {
-            replies = try await connection.send(marks).values
+            _ = try await connection.send(marks)
         } catch {
             throw RegistryError(error)
-        }
-        // A full server accepts a delete. If a recovery follows, that could undo one without a mark.
-        for case .refusal(let refusal) in replies where refusal.code == "OOM" {
-            _ = try await connectionToFullServer()
-            guard contact.isFull else { throw RegistryError(.refused(refusal)) }
         }
     }
 
@@ -217,7 +211,7 @@ struct RedisWriter: Sendable {
         do throws(RegistryError) {
             try await rewrite(key)
         } catch  where error.isOutOfMemory {
-            try await extendLease(ofInstance: key)
+            guard try await extendLease(ofInstance: key) else { throw error }
         }
     }
 
