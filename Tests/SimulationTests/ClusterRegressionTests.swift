@@ -166,6 +166,11 @@ struct ClusterRegressionTests {
         seed=1 tick=50 latency=150 jitter=10 warmup=6000 chaos=70000 tombstones=20 page=16 renewing=5 putting=4 \
         permanent=0 granted=2 contested=2 lease=6000 checked=12 faults=stop@8000+50000:0,0,0;isolate@57000+18000:0,0,0
         """,
+        "a node is rebuilt from a disk that has its own leases": """
+        seed=226 latency=150 jitter=100 warmup=6000 chaos=54000 page=1 renewing=6 putting=2 contested=2 actions=10 \
+        writers=7 preservation=4000 timing=local serf=true faults=flip@0+60000:0,0,4;loss@0+60000:0,0,20;\
+        silence@27635+21692:1,0,0;clone@27950+9626:1,0,0;late@29108+1406:0,2,1745;isolate@37575+15000:1,0,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

@@ -116,8 +116,11 @@ extension StoreCore {
             // A granted lease's first key also determines its tenant.
             if leases.isShared(slot), leases.attached(slot).isEmpty { leases.reassign(slot, to: entry.namespace) }
             _ = leases.claimOwnership(slot, of: version)
-            // The file may be an old copy, so this must lose to everything that clients have written since.
-            if isRenamed, leases.isOwnedLocally(slot) { version = clock.successor(.write, over: version.hlc) }
+            // The file may be an old copy, so this must lose to everything that clients have written since. With
+            // `restoredOwnerNode`, a local lease already had this node's name, as on a copy of a peer's disk.
+            if isRenamed, restoredOwnerNode == nil, leases.isOwnedLocally(slot) {
+                version = clock.successor(.write, over: version.hlc)
+            }
         }
         if let reason = persisted.skipReason {
             batch.skipped[batch.skipped.count] = SkippedValue(
