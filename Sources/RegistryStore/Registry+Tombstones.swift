@@ -12,14 +12,16 @@ extension Registry {
         }
     }
 
-    /// Returns whether a client has written or deleted an entry's key since the entry was current.
-    package func isSuperseded(_ entry: Entry, orDeletedBy selectors: [DeleteSelector] = []) -> Bool {
+    /// Returns whether a client has written or deleted a key since it had this version.
+    package func isSuperseded(_ version: Version, at key: EntryKey, orDeletedBy selectors: [DeleteSelector] = [])
+        -> Bool
+    {
         locked { state in
             let latest: Version? =
-                state.core.entry(entry.namespace, key: entry.key)?.version
-                ?? state.core.tombstones.find(entry.namespace, entry.key)?.version
-            if let latest, latest.kind == .delete || !latest.isSameClientWrite(as: entry.version) { return true }
-            return state.core.hasDelete(by: selectors, in: entry.namespace, after: entry.version)
+                state.core.entry(key.namespace, key: key.key)?.version
+                ?? state.core.tombstones.find(key.namespace, key.key)?.version
+            if let latest, latest.kind == .delete || !latest.isSameClientWrite(as: version) { return true }
+            return state.core.hasDelete(by: selectors, in: key.namespace, after: version)
         }
     }
 }

@@ -183,7 +183,7 @@ struct AgentFailureTests {
     func copy() async throws {
         try await register(Self.checked)
         peer.registry.setFormerNode("n1")
-        let membership = NodeMembership.shared("n2", formerNode: "n1")
+        let membership = NodeMembership.shared("n2", adoptions: .init(formerNode: .init(name: "n1", origin: nil)))
         let copy = try ConsulFixture(node: "n2", membership: membership, clock: clock, registry: peer.registry)
         for state in [MemberList.State.alive, .failed] {
             clock.advance(milliseconds: AgentRecovery.renameMilliseconds + 1)

@@ -166,7 +166,8 @@ struct HealthMonitorTests {
 
     @Test("A renamed node adopts its loopback checks, but not before it has settled")
     func renamedNode() async throws {
-        let node = try MonitorFixture(membership: .shared("n1", formerNode: "old"))
+        let node = try MonitorFixture(
+            membership: .shared("n1", adoptions: .init(formerNode: .init(name: "old", origin: nil))))
         try node.register("a", host: "127.0.0.1", [tcp], node: "old")
         await node.settle(after: 60_000)
         #expect(try node.health().node == "old")

@@ -33,7 +33,7 @@ struct NodeMembershipTests {
 
     @Test("A former name that stays alive belongs to another node", arguments: [true, false])
     func formerName(staysAlive: Bool) {
-        let membership = NodeMembership.shared("n1", formerNode: "old")
+        let membership = NodeMembership.shared("n1", adoptions: .init(formerNode: .init(name: "old", origin: nil)))
         let end = MembershipTracker.renameMilliseconds + (staysAlive ? 1 : 0)
         for time in [0, end] { membership.update(MemberList(nodes: ["old": .alive]), now: moment(time)) }
         membership.update(MemberList(nodes: ["old": .left]), now: moment(end + 1))

@@ -56,6 +56,7 @@ package final class GossipService: Service {
     package let files: GossipFiles?
     /// Nil without a data directory.
     let completenessFile: CompletenessFile?
+    private let adoptionFile: AdoptionFile?
     /// Discovers peers and joins them.
     let joiner: GossipJoiner
     let localTags: LocalTags
@@ -121,7 +122,8 @@ package final class GossipService: Service {
         logger = dependencies.logger
         lookup = dependencies.lookup
         clock = dependencies.clock
-        nodeMembership = .shared(by: dependencies.registry)
+        adoptionFile = dependencies.dataDirectory.map { AdoptionFile($0, logger: dependencies.logger) }
+        nodeMembership = .shared(by: dependencies.registry, resuming: adoptionFile?.load())
         let isolation = IsolationMonitor(
             hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil,
             knewPeers: files?.knowsPeers ?? false)
@@ -171,6 +173,7 @@ package final class GossipService: Service {
                 group.addTask { await self.followEpochs() }
                 group.addTask { await self.openDNS() }
                 group.addTask { await self.followCompleteness() }
+                group.addTask { await self.adoptionFile?.follow(self.nodeMembership.adoptions) }
             }
         }
     }

@@ -80,7 +80,7 @@ extension ConsulAPI: BackupSection {
         else { return entry.instance?.extra }
         // The importing cluster may not have this agent, and must not mistake that for its failure.
         // Nor may it have the definition files, without which it would remove what they defined.
-        (record.isOfAgent, record.isFromFile, record.agentDefinition) = (false, false, nil)
+        (record.isOfAgent, record.isFromFile, record.isAdopted, record.agentDefinition) = (false, false, false, nil)
         record.checks = exported(record.checks, of: record.checkSubject, in: entry.namespace)
         return record.extra.serialized()
     }
@@ -88,7 +88,7 @@ extension ConsulAPI: BackupSection {
     private func exported(_ checks: [Check], of subject: CheckSubject, in namespace: Namespace) -> [Check] {
         checks.map { stored in
             var check = stored
-            check.isFromFile = false
+            (check.isFromFile, check.isAdopted) = (false, false)
             check.registrant = changes.registrants.exportedMark(of: stored, subject, in: namespace)
             return check
         }

@@ -69,6 +69,41 @@ class CloneTest(HealthTest):
         self.original.start("--node", "n2")
         self.wait_for_runner("n2")
 
+    def test_restarted_clone_gives_everything_back(self):
+        clone = self.replace_original()
+        register(clone, "moved")
+        clone.stop()
+        self.wait_for_agents(self.peer, web=[], moved=[])
+        clone.start()
+        self.wait_for_agents(self.peer, web=["copy"], moved=["copy"])
+        self.original.start("--node", "n2")
+        self.wait_for_agents(self.peer, web=["n2"], retired=["n2"], moved=["copy", "n2"])
+        self.wait_for_runner("n2")
+        wait_for(lambda: "disk" not in clone.call("GET", "/v1/agent/checks"), "the clone drops the node check")
+
+    def test_clone_retains_only_its_own_node_checks(self):
+        clone = self.replace_original()
+        clone.call("PUT", "/v1/agent/check/register", {"Name": "own", "TTL": "1h", "Status": "passing"})
+        self.original.start("--node", "n2")
+        wait_for(lambda: list(clone.call("GET", "/v1/agent/checks")) == ["own"], "the adopted check is gone")
+
+    def test_clone_retains_a_service_whose_client_reports_to_it(self):
+        service = {"Name": "reported", "Address": "10.1.0.1", "Check": {"TTL": "1h", "Status": "passing"}}
+        self.original.call("PUT", "/v1/agent/service/register", service)
+        clone = self.replace_original()
+        self.wait_for_agents(clone, reported=["copy"])
+        clone.call("PUT", "/v1/agent/check/pass/service:reported")
+        self.original.start("--node", "n2")
+        self.wait_for_agents(clone, web=["n2"], retired=["n2"], moved=["n2"], reported=["copy", "n2"])
+
+    def test_damaged_record_of_adoptions_loses_no_service(self):
+        clone = self.replace_original()
+        clone.stop()
+        file = clone.directory / "data/adoptions.json"
+        file.write_bytes(file.read_bytes()[:-9])
+        clone.start()
+        self.wait_for_agents(clone, web=["copy"], retired=["copy"], moved=["copy"])
+
     def test_new_machine_with_the_former_name_takes_nothing(self):
         clone = self.replace_original()
         shutil.rmtree(self.original.directory / "data")

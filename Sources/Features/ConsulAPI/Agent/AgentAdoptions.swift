@@ -3,23 +3,13 @@ import HealthChecks
 import RegistryStore
 import Synchronization
 
-/// The records that a gossip node has copied from its former name, at most one row for each.
+/// Withdraws the records that a gossip node has copied from its former name.
 ///
 /// The node may not have been renamed, but run on a copy of the data directory of a node that was stopped or out of
-/// reach. It withdraws its copies when it finds that out, except those that a client has written since.
+/// reach. The `AdoptionLedger` lists the sources. A copy is marked `isAdopted` until a client writes it, and only
+/// marked copies are withdrawn.
 final class AgentAdoptions: Sendable {
-    struct Adoption: Sendable {
-        /// The record of the former name.
-        let source: Entry
-        /// The record that this node wrote.
-        let copy: Entry
-        /// For a node record, the checks that came from `source`.
-        var checkIDs: [String] = []
-    }
-
     private struct State {
-        /// By the key of the source.
-        var adoptions: [RecordKey: Adoption] = [:]
         var generation: UInt64?
         /// When the membership last changed, in monotonic milliseconds.
         var changedAt: Int64 = 0
@@ -37,65 +27,62 @@ final class AgentAdoptions: Sendable {
         self.membership = membership
     }
 
-    func contains(_ key: RecordKey) -> Bool { state.withLock { $0.adoptions[key] != nil } }
-
-    func insert(_ adoption: Adoption, for key: RecordKey) {
-        if changes.registry.isReplicating { state.withLock { $0.adoptions[key] = adoption } }
-    }
+    private var ledger: AdoptionLedger { membership.adoptions }
 
     /// Reviews all adoptions, unless the membership has been unchanged for long.
     func reviewAll() async throws(APIError) {
-        guard let former = changes.registry.formerNode else { return }
-        let (view, generation, now) = (membership.view, membership.generation, changes.clock.monotonicMilliseconds())
-        let keys: [RecordKey] = state.withLock { state in
-            if state.generation != generation { (state.generation, state.changedAt) = (generation, now) }
-            // Another machine has taken the name, so its records say nothing about these.
-            if view.state(of: former) == .alive, view.original == nil { state.adoptions = [:] }
-            return view.isSettled && now - state.changedAt < Self.reviewMilliseconds ? Array(state.adoptions.keys) : []
+        guard ledger.formerNode != nil else { return }
+        let (generation, now) = (membership.generation, changes.clock.monotonicMilliseconds())
+        let changedAt: Int64 = state.withLock { state in
+            if state.generation != generation { state = State(generation: generation, changedAt: now) }
+            return state.changedAt
         }
-        for key in keys { try await review(key) }
+        guard membership.view.isSettled, now - changedAt < Self.reviewMilliseconds else { return }
+        for source in ledger.rows.keys { try await review(source) }
     }
 
     /// Withdraws a copy if a client has changed or deregistered its source, or if the original has the source again.
-    func review(_ key: RecordKey) async throws(APIError) {
-        guard let adoption = state.withLock({ $0.adoptions[key] }) else { return }
+    func review(_ source: EntryKey) async throws(APIError) {
+        guard let row = ledger.row(.copy, at: source) else { return }
         let registry: Registry = changes.registry
-        let selectors: [DeleteSelector] = adoption.source.instance.map { [.id($0.id, origin: $0.origin)] } ?? []
-        // An operator may deregister the former node to tidy up, which deletes even a node record that is gone.
-        let isSuperseded: Bool = !key.isNode && registry.isSuperseded(adoption.source, orDeletedBy: selectors)
-        guard isSuperseded || membership.view.original != nil && key.entry(in: registry) != nil,
-            unchangedCopy(of: adoption) != nil
-        else { return }
-        if key.isNode {
-            try await changes.change(node: changes.agent.node, in: key.namespace, cause: .request) { current in
-                var node: NodeRecord? = current
-                node?.checks.removeAll { adoption.checkIDs.contains($0.id) && !$0.isFromFile }
-                return node
-            }
+        let isBack: Bool =
+            membership.view.original != nil && registry.entry(namespace: source.namespace, key: source.key) != nil
+        let isWithdrawn: Bool
+        if let id = row.instanceID {
+            let selector: DeleteSelector = .id(id, origin: ServiceRecord.origin)
+            guard isBack || registry.isSuperseded(row.version, at: source, orDeletedBy: [selector]) else { return }
+            isWithdrawn = try await withdrawService(NodeServiceID(id).id, in: source.namespace)
         } else {
-            try await changes.applyWithRetry { unchangedCopy(of: adoption).map(withdrawal) ?? [] }
+            // A deleted node record means nothing, because an operator may deregister the former node to tidy up.
+            guard isBack else { return }
+            isWithdrawn = try await withdrawNodeChecks(in: source.namespace.with(.registrations))
         }
-        state.withLock { $0.adoptions[key] = nil }
+        // A missing copy may be about to be restored, as after a restart.
+        if isWithdrawn { ledger.remove(source) }
     }
 
-    /// Returns the copy's current entry, unless a client has written or deleted it.
-    private func unchangedCopy(of adoption: Adoption) -> Entry? {
-        let (namespace, key) = (adoption.copy.namespace, adoption.copy.key)
-        guard let entry = changes.registry.entry(namespace: namespace, key: key),
-            let latest = changes.registry.operation(namespace: namespace, key: key)
-        else { return nil }
-        return latest.base ?? latest.version.dot == adoption.copy.version.dot ? entry : nil
+    private func withdrawNodeChecks(in namespace: Namespace) async throws(APIError) -> Bool {
+        try await changes.change(node: changes.agent.node, in: namespace, cause: .request) { current in
+            guard var node = current, node.checks.contains(where: \.isAdopted) else { return nil }
+            node.checks.removeAll(where: \.isAdopted)
+            return node
+        }
     }
 
-    private func withdrawal(ofService entry: Entry) -> [Intent] {
-        // This machine's own definition files decide about the services that come from files.
-        guard let record = ServiceRecord(consul: entry), !record.isFromFile else { return [] }
-        let namespace: Namespace = entry.namespace
-        return [
-            .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)]),
-            .delete(namespace: namespace.with(.health), key: DrainRecord.Target.instance(id: record.storeID).key),
-        ]
-            + changes.heartbeatIntents(
-                [], node: record.node, service: record.storeID, from: record.checks, to: [], in: namespace)
+    private func withdrawService(_ id: String, in namespace: Namespace) async throws(APIError) -> Bool {
+        let storeID: String = ServiceRecord.storeID(node: changes.agent.node, id: id)
+        let receipt: Receipt? = try await changes.applyWithRetry {
+            guard let entry = changes.registry.entry(namespace: namespace, id: storeID),
+                let record = ServiceRecord(consul: entry), record.isAdopted
+            else { return [] }
+            let deletes: [Intent] = [
+                .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)]),
+                .delete(namespace: namespace.with(.health), key: DrainRecord.Target.instance(id: storeID).key),
+            ]
+            return deletes
+                + changes.heartbeatIntents(
+                    [], node: record.node, service: storeID, from: record.checks, to: [], in: namespace)
+        }
+        return receipt != nil
     }
 }

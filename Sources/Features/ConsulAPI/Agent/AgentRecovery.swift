@@ -14,7 +14,7 @@ struct AgentRecovery: Sendable {
     private let changes: ConsulChanges
     private let inventory: AgentInventory
     private let membership: NodeMembership
-    private let adoptions: AgentAdoptions
+    let adoptions: AgentAdoptions
     /// Monotonic milliseconds.
     private let startedAt: Int64
 
@@ -30,7 +30,6 @@ struct AgentRecovery: Sendable {
     ///
     /// - Parameter isUrgent: Whether to skip the delay, because a client is about to use the agent's services.
     func step(isUrgent: Bool = false) async throws(APIError) {
-        if !isUrgent { try await adoptions.reviewAll() }
         let (removals, former) = (inventory.removals, inventory.formerRecords)
         guard !removals.isEmpty || !former.isEmpty else { return }
         let view = membership.view
@@ -62,11 +61,12 @@ struct AgentRecovery: Sendable {
         let current = key.entry(in: changes.registry)
         guard current == nil ? wasRemovedForAbsence(last) : isRenamed else { return }
         if isRenamed {
+            let source = EntryKey(last.namespace, last.key)
             // The former name went on running after the data directory was copied.
-            if current == nil, changes.registry.isSuperseded(last) { return }
-            try await adoptions.review(key)
+            if current == nil, changes.registry.isSuperseded(last.version, at: source) { return }
+            try await adoptions.review(source)
             // A peer's amendment has brought the record back. A client may have deregistered its copy meanwhile.
-            guard !adoptions.contains(key) else {
+            guard membership.adoptions.row(.copy, at: source) == nil else {
                 try await changes.applyWithRetry { removal(of: key) }
                 return
             }
@@ -95,7 +95,11 @@ struct AgentRecovery: Sendable {
         let (namespace, registry) = (entry.namespace, changes.registry)
         var record = saved
         (record.node, record.nodeAddress, record.isOfAgent) = (changes.agent.node, changes.agent.address, true)
-        if isRenamed { try await moveDrain(from: saved.storeID, to: record.storeID, in: namespace) }
+        if isRenamed {
+            // This machine's own definition files decide about what comes from files.
+            record.isAdopted = registry.isReplicating && !record.isFromFile
+            try await moveDrain(from: saved.storeID, to: record.storeID, in: namespace)
+        }
         let receipt: Receipt? = try await changes.applyWithRetry {
             var intents = isRenamed ? removal(of: key) : []
             // A client may have registered the service again already.
@@ -105,13 +109,16 @@ struct AgentRecovery: Sendable {
             }
             return intents
         }
-        if isRenamed, let copy = receipt?.changes.compactMap(\.current).first(where: { $0.instance != nil }) {
-            adoptions.insert(.init(source: entry, copy: copy), for: key)
+        if isRenamed, receipt?.changes.contains(where: { $0.current?.instance != nil }) == true {
+            membership.adoptions.record(.copy, of: entry)
         }
     }
 
     private func recoverNode(_ key: RecordKey, _ entry: Entry, isRenamed: Bool) async throws(APIError) {
-        guard let saved = NodeRecord(entry) else { return }
+        guard var saved = NodeRecord(entry) else { return }
+        for index in saved.checks.indices where isRenamed {
+            saved.checks[index].isAdopted = changes.registry.isReplicating && !saved.checks[index].isFromFile
+        }
         let (agent, namespace) = (changes.agent, key.namespace)
         let present = changes.node(agent.node, in: namespace)?.checks.byID ?? [:]
         let started = saved.checks.filter { present[$0.id] == nil }.map(\.id)
@@ -122,9 +129,7 @@ struct AgentRecovery: Sendable {
             return node
         }
         guard isRenamed else { return }
-        if !started.isEmpty, let copy = changes.node(agent.node, in: namespace)?.entry {
-            adoptions.insert(.init(source: entry, copy: copy, checkIDs: started), for: key)
-        }
+        if !started.isEmpty { membership.adoptions.record(.copy, of: entry) }
         try await changes.applyWithRetry { removal(of: key) }
     }
 

@@ -30,6 +30,8 @@ struct Check: Sendable {
     var registrant: String?
     /// Whether a service definition file defines the check.
     var isFromFile = false
+    /// Whether its agent copied it from its former name, and no client has written it since.
+    var isAdopted: Bool = false
 
     /// The most checks that one request, service or node may have. Far fewer fit into a service's 64 KiB.
     static let countLimit = 1_024
@@ -112,7 +114,7 @@ struct Check: Sendable {
         notes = fields.text("Notes")
         type = fields.text("Type")
         declaredType = fields.text("DeclaredType")
-        isFromFile = fields.isTrue("File")
+        (isFromFile, isAdopted) = (fields.isTrue("File"), fields.isTrue("Adopted"))
         ttl = fields.member("TTL")?.int64Value
         deregisterAfter = fields.member("DeregisterAfter")?.int64Value
         registrant = fields.member("Registrant")?.stringValue
@@ -130,6 +132,7 @@ struct Check: Sendable {
         if let registrant { members.append(("Registrant", .string(registrant))) }
         if !declaredType.isEmpty { members.append(("DeclaredType", .string(declaredType))) }
         if isFromFile { members.append(("File", .bool(true))) }
+        if isAdopted { members.append(("Adopted", .bool(true))) }
         return .object(members)
     }
 

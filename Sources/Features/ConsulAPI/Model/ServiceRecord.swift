@@ -35,6 +35,8 @@ struct ServiceRecord: Sendable {
     var isOfAgent = false
     /// Whether a service definition file defines it.
     var isFromFile = false
+    /// Whether its agent copied it from its former name, and no client has written it since.
+    var isAdopted: Bool = false
     /// The `definitionText` that its agent registered, while a catalog write has overwritten it.
     var agentDefinition: String?
     /// When its agent was found to have failed, in Unix milliseconds. Nil while the agent is alive.
@@ -141,6 +143,7 @@ struct ServiceRecord: Sendable {
         case isNodeCritical = "IsNodeCritical"
         case agentDefinition = "AgentDefinition"
         case isFromFile = "File"
+        case isAdopted = "Adopted"
         case isOfAgent = "Agent"
         case mirroredNode = "NodeRecord"
     }
@@ -176,6 +179,7 @@ struct ServiceRecord: Sendable {
         // As a string, its fields do not match the text searches in `extra`.
         if let agentDefinition { members.append((.agentDefinition, .string(agentDefinition))) }
         if isFromFile { members.append((.isFromFile, .bool(true))) }
+        if isAdopted { members.append((.isAdopted, .bool(true))) }
         if isOfAgent { members.append((.isOfAgent, .bool(true))) }
         return .object(members.map { ($0.0.rawValue, $0.1) })
     }
@@ -244,6 +248,7 @@ struct ServiceRecord: Sendable {
         readDefinition(extra)
         agentDefinition = text(.agentDefinition)
         (isNodeCritical, isFromFile, isOfAgent) = (flag(.isNodeCritical), flag(.isFromFile), flag(.isOfAgent))
+        isAdopted = flag(.isAdopted)
         checks = Check.list(in: extra)
     }
 

@@ -76,6 +76,7 @@ extension ConsulChanges {
         else { return nil }
         var record = known
         try body(&record, entry)
+        if cause != .health { record.isAdopted = false }
         let registration = registration(record, over: entry, known, updatesTTL: updatesTTL || cause == .request)
         var (value, lease) = (registration, Self.lease(from: known.checks, to: record.checks))
         // A merge on an earlier version can discard a failure and retain its lease.

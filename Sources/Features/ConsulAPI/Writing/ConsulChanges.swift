@@ -107,6 +107,7 @@ struct ConsulChanges: Sendable {
             (checks) throws(APIError) in
             guard let index = checks.firstIndex(where: { $0.id == id }) else { throw Self.unknown(check: id) }
             try body(&checks[index])
+            if cause != .health { checks[index].isAdopted = false }
         }
         if !exists { throw Self.unknown(check: id) }
     }

@@ -52,13 +52,16 @@ struct MembershipTracker {
     private var returnedAt: [String: Int64] = [:]
     private var formerNode: String?
     private let formerOrigin: UInt64?
+    /// Whether this node stands in for its former name while that is not alive.
+    private let adopts: Bool
     /// The monotonic time since which the former name has been listed as alive.
     private var formerNodeAliveSince: Int64?
 
-    init(_ view: MembershipView, formerNode: String? = nil, formerOrigin: UInt64? = nil) {
+    init(_ view: MembershipView, formerNode: String? = nil, formerOrigin: UInt64? = nil, adopts: Bool = true) {
         self.view = view
         self.formerNode = formerNode
         self.formerOrigin = formerOrigin
+        self.adopts = adopts
     }
 
     /// Starts to wait for a node that is not listed, so that it becomes `absent` if it does not appear.
@@ -130,8 +133,8 @@ struct MembershipTracker {
     private mutating func trackFormerNode(in list: MemberList, now: Int64) {
         guard let name = formerNode else { return }
         guard view.nodes[name] == .alive else {
-            (view.nodes[name], formerNodeAliveSince) = (.formerSelf, nil)
-            view.original = nil
+            if adopts { view.nodes[name] = .formerSelf }
+            (view.original, formerNodeAliveSince) = (nil, nil)
             return
         }
         // Only the process that wrote the data directory can be this node's own previous run.

@@ -16,6 +16,7 @@ package final class NodeMembership: Sendable {
     }
 
     package let localNode: String
+    package let adoptions: AdoptionLedger
     /// False for a standalone node.
     let isShared: Bool
     private let state: Mutex<State>
@@ -24,14 +25,14 @@ package final class NodeMembership: Sendable {
     private let demandContinuation: AsyncStream<Void>.Continuation
 
     /// Creates a membership that starts with `view`.
-    ///
-    /// - Parameters:
-    ///   - formerNode: The name that this node had before it restarted, if it differs.
-    ///   - formerOrigin: The origin of the process that had that name.
-    package init(_ view: MembershipView, formerNode: String? = nil, formerOrigin: UInt64? = nil) {
+    package init(_ view: MembershipView, adoptions: AdoptionLedger = AdoptionLedger()) {
+        self.adoptions = adoptions
         localNode = view.localNode
         isShared = view.unlisted != .formerSelf
-        state = Mutex(State(tracker: MembershipTracker(view, formerNode: formerNode, formerOrigin: formerOrigin)))
+        let tracker = MembershipTracker(
+            view, formerNode: adoptions.formerNode?.name, formerOrigin: adoptions.formerNode?.origin,
+            adopts: !adoptions.isResumed)
+        state = Mutex(State(tracker: tracker))
         (demandChanges, demandContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -41,16 +42,20 @@ package final class NodeMembership: Sendable {
     }
 
     /// Returns the membership of a node that shares its data. Other nodes are `unknown` until the first `update`.
-    package static func shared(_ node: String, formerNode: String? = nil, formerOrigin: UInt64? = nil) -> NodeMembership
-    {
+    package static func shared(_ node: String, adoptions: AdoptionLedger = AdoptionLedger()) -> NodeMembership {
         var view = MembershipView(localNode: node, unlisted: .unknown)
         view.isSettled = false
-        return NodeMembership(view, formerNode: formerNode, formerOrigin: formerOrigin)
+        return NodeMembership(view, adoptions: adoptions)
     }
 
     /// Returns the membership of a gossip node, whose registry has been restored.
-    package static func shared(by registry: Registry) -> NodeMembership {
-        shared(registry.node, formerNode: registry.formerNode, formerOrigin: registry.previousOrigin)
+    ///
+    /// - Parameter saved: The ledger in the data directory. It belongs to another node if the name has changed.
+    package static func shared(by registry: Registry, resuming saved: AdoptionLedger? = nil) -> NodeMembership {
+        let begun: AdoptionLedger? = registry.formerNode.map {
+            AdoptionLedger(formerNode: .init(name: $0, origin: registry.previousOrigin))
+        }
+        return shared(registry.node, adoptions: begun ?? saved ?? AdoptionLedger())
     }
 
     /// Returns a node's status. A name that was never seen is `unknown` for a few seconds from the first call, and then
@@ -98,7 +103,12 @@ package final class NodeMembership: Sendable {
         let observers = state.withLock { state -> [@Sendable () -> Void] in
             let previous = state.tracker.view
             state.tracker.update(list, isSettled: isSettled, now: now)
-            guard state.tracker.view != previous else { return [] }
+            let view: MembershipView = state.tracker.view
+            guard view != previous else { return [] }
+            // Another machine has taken the former name, so nothing can be given back.
+            if let former = adoptions.formerNode, view.state(of: former.name) == .alive, view.original == nil {
+                adoptions.removeAll()
+            }
             state.generation += 1
             return state.observers
         }

@@ -35,7 +35,6 @@ package struct HealthMonitor {
     private var urgent: Set<EntryKey> = []
     /// The monotonic time since which an instance's drain has differed from the records.
     private var staleDrains: [EntryKey: Int64] = [:]
-    private var adopted = AdoptedChecks()
     private var backoff = RetryBackoff(longest: 2_000)
     /// Set while the store is unavailable. No write is attempted before this monotonic time.
     private var retryAt: Int64?
@@ -188,7 +187,9 @@ package struct HealthMonitor {
         } else {
             checked.remove(key)
         }
-        if let intent = adopted.examine(entry, at: key, view: planner.view) { return Write(key: key, intent: intent) }
+        if let intent = service.membership.adoptions.reviewChecks(of: entry, at: key, view: planner.view) {
+            return Write(key: key, intent: intent)
+        }
         guard let entry, health != nil || drain != nil else {
             placement.remove(key)
             schedule.remove(key)
