@@ -123,6 +123,19 @@ struct AgentFailureTests {
         }
     }
 
+    @Test("An agent restores a removed service whose client had repeated the registration")
+    mutating func repeatedRegistration() async throws {
+        for _ in 0..<2 {
+            clock.advance(milliseconds: 1_000)
+            try await register(#"{"Name":"plain"}"#)
+        }
+        try await peerSees(.left)
+        try await peerSees(.left, after: 60_000)
+        #expect(peer.entry("n1:plain") == nil)
+        try await heal()
+        #expect(peer.entry("n1:plain")?.isAnswered == true)
+    }
+
     @Test("An agent that this node has never seen counts as failed")
     mutating func absent() async throws {
         try await register(Self.checked)

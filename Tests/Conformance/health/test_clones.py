@@ -132,6 +132,19 @@ class CloneTest(HealthTest):
         register(clone, "own")
         self.assertEqual(sorted(clone.call("GET", "/v1/agent/services")), ["own", "web"])
 
+    def test_node_on_an_old_copy_of_its_own_disk_undoes_nothing(self):
+        register(self.original, "web")
+        snapshot = self.copy().directory / "data"
+        self.change_services()
+        self.original.stop()
+        self.wait_for_agents(self.peer, web=[], moved=[])
+        shutil.rmtree(self.original.directory / "data")
+        snapshot.rename(self.original.directory / "data")
+        self.original.start("--node", "n2")
+        self.wait_for_agents(self.peer, web=["n2"])
+        register(self.original, "own")
+        self.assertEqual(sorted(self.original.call("GET", "/v1/agent/services")), ["own", "web"])
+
     def test_clone_that_starts_alone_undoes_nothing(self):
         clone = self.copy()
         self.change_services()

@@ -15,15 +15,14 @@ struct AgentRecovery: Sendable {
     private let inventory: AgentInventory
     private let membership: NodeMembership
     let adoptions: AgentAdoptions
-    /// Monotonic milliseconds.
-    private let startedAt: Int64
+    private let startedAt: Moment
 
     init(changes: ConsulChanges, inventory: AgentInventory, membership: NodeMembership) {
         self.changes = changes
         self.inventory = inventory
         self.membership = membership
         adoptions = AgentAdoptions(changes: changes, membership: membership)
-        startedAt = changes.clock.monotonicMilliseconds()
+        startedAt = changes.clock.now
     }
 
     /// Restores and adopts the records that are due. One that fails is tried again by the next call.
@@ -41,7 +40,7 @@ struct AgentRecovery: Sendable {
         }
         switch inventory.formerNode.map(view.state) {
         case .formerSelf: due += former.map { ($0.key, $0.value) }
-        case .alive where now - startedAt > Self.renameMilliseconds: inventory.forgetFormerNode()
+        case .alive where now - startedAt.monotonic > Self.renameMilliseconds: inventory.forgetFormerNode()
         default: break
         }
         var failure: APIError?
@@ -59,7 +58,7 @@ struct AgentRecovery: Sendable {
 
     private func recover(_ key: RecordKey, _ last: Entry, isRenamed: Bool) async throws(APIError) {
         let current = key.entry(in: changes.registry)
-        guard current == nil ? wasRemovedForAbsence(last) : isRenamed else { return }
+        guard current == nil ? wasRemovedForAbsence(last) && !isOutdated(last) : isRenamed else { return }
         if isRenamed {
             let source = EntryKey(last.namespace, last.key)
             // The former name went on running after the data directory was copied.
@@ -76,6 +75,16 @@ struct AgentRecovery: Sendable {
         } else {
             try await recoverService(key, current ?? last, isRenamed: isRenamed)
         }
+    }
+
+    /// Returns whether the peers removed a later write than the data directory had, because it is an old copy.
+    ///
+    /// A later version from after startup only means that a client has repeated its registration, which the inventory
+    /// does not see.
+    private func isOutdated(_ entry: Entry) -> Bool {
+        guard let removal = changes.registry.operation(namespace: entry.namespace, key: entry.key) else { return false }
+        let writtenAt: Int64 = removal.version.milliseconds
+        return entry.version.milliseconds < writtenAt && writtenAt < startedAt.unix
     }
 
     /// Returns false if a client deregistered the record, or its `DeregisterCriticalServiceAfter` has passed.
