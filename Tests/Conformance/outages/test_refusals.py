@@ -6,7 +6,7 @@ import time
 
 import stores
 from servers import enter_private_network, wait_for
-from stores import LEASE, put_v2
+from stores import LEASE, put_v2, relaunch
 
 
 def setUpModule():
@@ -51,6 +51,20 @@ class EtcdTest(FullStoreCases, stores.Etcd):
         put_v2(self.nodes[0], "/skydns/local/skydns/raw/a", value='{"host":"10.0.0.1"}', ttl=LEASE)
         service = {"Name": "agent", "Address": "10.0.0.1", "Check": {"TTL": f"{LEASE}s", "Status": "passing"}}
         self.nodes[0].call("PUT", "/v1/agent/service/register", service)
+
+    def test_a_restarted_node_sees_the_expiries_that_were_not_stored(self):
+        for node in self.nodes:
+            service = {"Name": node.name, "Address": "10.0.0.1", "Check": {"TTL": f"{LEASE}s", "Status": "passing"}}
+            node.call("PUT", "/v1/agent/service/register", service)
+            self.expect(node.name, "10.0.0.1")
+        self.fill()
+        self.expect("n1")
+        self.expect("n2")
+        node.kill()
+        relaunch(node)
+        node.wait_until_ready()
+        self.expect("n1")
+        self.expect("n2")
 
     def test_the_ttl_check_of_a_node_expires_for_its_services_only(self):
         for node in reversed(self.nodes):

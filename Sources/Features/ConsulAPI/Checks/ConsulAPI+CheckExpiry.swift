@@ -29,20 +29,25 @@ extension ConsulAPI {
         /// No deferred entry is due before this time.
         var dueAt: Int64?
         var needsFullScan: Bool = true
+        /// The checks that the last full scan found without a heartbeat entry, while they still lack one.
+        var missing: [MissingHeartbeat] = []
     }
 
     private func followChecks(report: @Sendable (APIError) -> Void) async {
         var backlog = ExpiryBacklog()
+        var isFailing = false
+        // The first scan must see what an external store has.
+        while !changes.writer.hasContent, (try? await Task.sleep(for: .milliseconds(20))) != nil {}
         while !Task.isCancelled {
-            let hadPending = !backlog.pending.isEmpty
             let (position, failure) = await expireChecks(&backlog)
             if let failure {
-                if !hadPending { report(failure) }
+                if !isFailing { report(failure) }
                 try? await Task.sleep(for: Self.retryDelay)
             } else {
                 await waitForChange(after: position, until: backlog.dueAt)
                 try? await Task.sleep(for: Self.batchInterval)
             }
+            isFailing = failure != nil
         }
     }
 
@@ -54,24 +59,20 @@ extension ConsulAPI {
         let due: [Entry] = takeDue(adding: ended.entries, &backlog)
         index.noteDeferredExpiries(backlog.deferred.count)
         (backlog.pending, failure) = await handleEnded(backlog.pending + due)
-        checks.running.setUnstoredExpiries(backlog.pending.flatMap(affectedChecks))
-        backlog.needsFullScan = backlog.needsFullScan || ended.needsFullScan
-        if backlog.needsFullScan {
-            do throws(APIError) {
-                try await restoreMissingHeartbeats()
-                backlog.needsFullScan = false
-            } catch {
-                failure = error
-            }
+        if backlog.needsFullScan || ended.needsFullScan {
+            (backlog.missing, backlog.needsFullScan) = (changes.missingHeartbeats(), false)
         }
+        do throws(APIError) { try await changes.restore(backlog.missing) } catch { failure = error }
+        backlog.missing.removeAll { changes.check(awaiting: $0) == nil }
+        let expired: [MissingHeartbeat] = backlog.pending.compactMap(MissingHeartbeat.init) + backlog.missing
+        checks.running.setUnstoredExpiries(expired.flatMap(affectedChecks))
         return (ended.position, failure)
     }
 
     /// Returns the instances that an expired heartbeat entry makes critical, each with the ID of the check.
-    private func affectedChecks(of entry: Entry) -> [(instance: Entry, check: String)] {
-        let (registry, namespace) = (changes.registry, entry.namespace.with(.registrations))
-        guard let heartbeat = CheckHeartbeat(entry), registry.entry(namespace: entry.namespace, key: entry.key) == nil
-        else { return [] }
+    private func affectedChecks(of missing: MissingHeartbeat) -> [(instance: Entry, check: String)] {
+        let (registry, heartbeat, namespace) = (changes.registry, missing.heartbeat, missing.namespace)
+        guard !missing.isBack(in: registry) else { return [] }
         switch heartbeat.holder {
         case .service(let id): return registry.entry(namespace: namespace, id: id).map { [($0, heartbeat.check)] } ?? []
         case .node(let name):
@@ -150,22 +151,6 @@ extension ConsulAPI {
             }
         } catch  where error.status == .notFound {
             // The check was deleted along with its heartbeat entry.
-        }
-    }
-
-    /// Recreates heartbeat entries that are missing after a crash or after history was compacted. They expire normally
-    /// if no heartbeat arrives.
-    private func restoreMissingHeartbeats() async throws(APIError) {
-        for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
-            let entries = changes.registry.instances(namespace: namespace).filter { $0.storedValue == nil }
-            for record in localServices(among: entries) {
-                for check in record.checks where check.awaitsHeartbeats {
-                    let heartbeat = CheckHeartbeat(node: record.node, check: check.id, service: record.storeID)
-                    let key = CheckHeartbeat.key(node: record.node, check: check.id)
-                    guard changes.registry.entry(namespace: namespace.with(.consul), key: key) == nil else { continue }
-                    try await changes.apply([heartbeat.intent(for: check, in: namespace)])
-                }
-            }
         }
     }
 }
