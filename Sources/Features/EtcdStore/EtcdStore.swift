@@ -139,7 +139,17 @@ extension EtcdStore: ExternalStore {
     package func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt { try await writer.apply(intents) }
 
     package func renew(namespace: Namespace, id: String) async throws(RegistryError) {
+        try await fetchMissing(namespace: namespace, id: id)
         try await writer.renew(namespace: namespace, id: id)
+    }
+
+    /// The watch delivers every instance, so this fetches nothing. It throws if the instance may have been registered
+    /// since this node lost the cluster, because a client takes "not found" as a completed delete.
+    package func fetchMissing(namespace: Namespace, id: String) async throws(RegistryError) {
+        let status: FollowerStatus = follower.currentStatus
+        guard status.staleSince != nil, status.problem != nil, registry.entry(namespace: namespace, id: id) == nil
+        else { return }
+        throw .unavailable(reason: "this node has lost contact with the etcd cluster", retryAfterSeconds: 1)
     }
 
     package func grantLease(

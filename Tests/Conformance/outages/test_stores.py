@@ -53,6 +53,14 @@ class OutageCases:
         self.expect("probe", "10.0.9.1")
         self.assertEqual([node.addresses(name) for node in self.nodes for name in ("deleted", "dead")], [[]] * 4)
 
+    def test_a_node_that_is_cut_off_does_not_deny_a_new_instance(self):
+        first, second = self.nodes
+        with dropping(HOSTS[0]):
+            self.wait_until_stale(first, 1)
+            second.register("new", "10.0.0.1:80", instance_id="new", lease="never")
+            for method, path in (("PUT", "/heartbeat"), ("DELETE", ""), ("GET", "")):
+                self.assertEqual(first.request(method, f"/api/v1/instances/new{path}")[0], 503, method)
+
     def test_a_write_that_timed_out_never_arrives(self):
         first, second = self.nodes
         first.register("db", "10.0.0.1:80", instance_id="db", lease="never")
