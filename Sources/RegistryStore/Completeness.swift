@@ -17,6 +17,9 @@ package final class Completeness: Sendable {
         /// No node has read a discovery source yet. This concerns only the services of the default namespace, so `gap`
         /// omits it. The node serves those that have instances, and denies no other.
         case unreadSource = 8
+        /// The node loaded an external store that accepts no heartbeats, and may have expired live instances. It is
+        /// restricted as with `refusedEntries`.
+        case expiredEntries = 16
 
         /// The name in the status, in HTTP headers and in the data directory.
         package var name: String {
@@ -25,6 +28,7 @@ package final class Completeness: Sendable {
             case .loading: "loading"
             case .neverSynced: "never-synced"
             case .unreadSource: "unread-source"
+            case .expiredEntries: "expired-entries"
             }
         }
 
@@ -38,6 +42,9 @@ package final class Completeness: Sendable {
                 "this node has never synced with a peer since it started empty or with a damaged database; if no peer "
                     + "has the data, as in a new cluster, run 'regdns members --declare-complete'"
             case .unreadSource: "a discovery source has not been read yet; 'regdns status' shows why"
+            case .expiredEntries:
+                "this node started while its store refused heartbeats, and may lack instances that expired there; use "
+                    + "another node, or repair the store"
             }
         }
     }
@@ -52,6 +59,11 @@ package final class Completeness: Sendable {
     package var gap: Gap? {
         let bits = gaps.load(ordering: .acquiring) & ~Gap.unreadSource.rawValue
         return bits == 0 ? nil : Gap(rawValue: 1 << bits.trailingZeroBitCount)
+    }
+
+    /// The gap because of which the node serves what it has, but lists nothing and denies nothing.
+    package var missingEntries: Gap? {
+        has(.refusedEntries) ? .refusedEntries : has(.expiredEntries) ? .expiredEntries : nil
     }
 
     package func has(_ gap: Gap) -> Bool { gaps.load(ordering: .acquiring) & gap.rawValue != 0 }

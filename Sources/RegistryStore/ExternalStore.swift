@@ -60,10 +60,13 @@ package struct ExternalStoreStatus: Sendable {
     package var writeProblem: String?
     /// Whether heartbeats still work despite `writeProblem`, so that an expiry means that the client is silent.
     package var stillRenews: Bool
+    /// See `Completeness.Gap.expiredEntries`.
+    package var lacksExpiredEntries: Bool
 
     package init(
         phase: String, endpoint: String, hasContent: Bool, staleSeconds: Double? = nil, problem: String? = nil,
-        revision: Int64 = 0, lacksRoom: Bool = false, writeProblem: String? = nil, stillRenews: Bool = false
+        revision: Int64 = 0, lacksRoom: Bool = false, writeProblem: String? = nil, stillRenews: Bool = false,
+        lacksExpiredEntries: Bool = false
     ) {
         self.phase = phase
         self.endpoint = endpoint
@@ -74,6 +77,7 @@ package struct ExternalStoreStatus: Sendable {
         self.lacksRoom = lacksRoom
         self.writeProblem = writeProblem
         self.stillRenews = stillRenews
+        self.lacksExpiredEntries = lacksExpiredEntries
     }
 }
 

@@ -39,7 +39,7 @@ struct BatchHeartbeatHandler: Sendable {
         } catch {
             throw APIError(error, failing: Self.failed.message)
         }
-        if !unknown.isEmpty, registrar.registry.completeness.has(.refusedEntries) { throw APIError(.refusedEntries) }
+        if !unknown.isEmpty, let gap = registrar.registry.completeness.missingEntries { throw APIError(gap) }
         return .json(.ok) { json in
             json.member("renewed", Int64(ids.count - unknown.count))
             json.member("gone", unknown)

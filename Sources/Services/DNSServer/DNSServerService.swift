@@ -65,7 +65,7 @@ package final class DNSServerService: Service {
         if let stubs { registry.addObserver(stubs) }
         registry.addObserver(view)
         registry.completeness.observe { [view] completeness in
-            view.setLacksEntries(completeness.has(.refusedEntries))
+            view.setLacksEntries(completeness.missingEntries != nil)
             view.setAwaitsSource(completeness.has(.unreadSource))
         }
         registry.localHealth.observe { [view, weak registry] results in

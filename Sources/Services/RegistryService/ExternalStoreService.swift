@@ -43,17 +43,30 @@ package struct ExternalStoreService: Service, ServerPart {
                 group.addTask { await store.run() }
                 group.addTask {
                     repeat {
-                        completeness.set(.refusedEntries, to: store.status.lacksRoom)
+                        updateGaps(store.status)
                     } while (try? await Task.sleep(for: .milliseconds(50))) != nil
                 }
-                await waitUntilReady()
+                await waitUntilLoaded()
                 let status = store.status
-                completeness.set(.refusedEntries, to: status.lacksRoom)
+                updateGaps(status)
                 completeness.set(.loading, to: !status.hasContent)
                 setHasContent(status.hasContent)
                 warnAboutUnreadSettings()
             }
         }
+    }
+
+    /// A node that lacks only expired entries is not ready, but serves the others.
+    private func waitUntilLoaded() async {
+        repeat {
+            let status: ExternalStoreStatus = store.status
+            if status.hasContent, !status.lacksRoom { return }
+        } while (try? await Task.sleep(for: .milliseconds(5))) != nil
+    }
+
+    private func updateGaps(_ status: ExternalStoreStatus) {
+        completeness.set(.refusedEntries, to: status.lacksRoom)
+        completeness.set(.expiredEntries, to: status.lacksExpiredEntries)
     }
 
     private func warnAboutUnreadSettings() {
@@ -74,11 +87,12 @@ package struct ExternalStoreService: Service, ServerPart {
         }
     }
 
-    /// The node is not ready until it has loaded the store, and while the store's data does not fit. It stays ready
-    /// during outages, and serves cached data.
+    /// The node is not ready until it has loaded the store, and while it lacks entries. It stays ready during
+    /// outages, and serves cached data.
     package var notReady: String? {
         let status = store.status
         if status.lacksRoom { return "store: " + MemoryCeilings.lacksRoomText(for: noun) }
+        if status.lacksExpiredEntries { return "store: " + Completeness.Gap.expiredEntries.explanation }
         if status.hasContent { return nil }
         return "store: not loaded yet from \(status.endpoint)" + (status.problem.map { ": \($0)" } ?? "")
     }

@@ -67,6 +67,41 @@ class EtcdTest(RestartCases, stores.Etcd):
 
 
 class RedisTest(RestartCases, stores.Redis):
+    def test_a_node_that_starts_while_writes_are_refused_denies_nothing(self):
+        node = self.nodes[1]
+        node.register("permanent", "10.0.0.2:80", lease="never")
+        node.call("PUT", "/api/v1/instances/leased/heartbeat")
+        self.redis("config", "set", "min-replicas-to-write", "1")
+        node.kill()
+        self.wait_until_expired("leased")
+        relaunch(node)
+        wait_for(lambda: node.addresses("permanent") == ["10.0.0.2"], "the node serves what Redis has")
+        self.assertEqual(node.query(f"leased.{DOMAIN}")["rcode"], 2)
+        for path in ("/readyz", "/api/v1/instances", "/api/v1/instances/leased"):
+            status, body = node.request("GET", path)
+            self.assertEqual(status, 503, path)
+            self.assertRegex(str(body), "refused heartbeats|NOREPLICAS")
+        self.redis("config", "set", "min-replicas-to-write", "0")
+        wait_for(lambda: node.query(f"unknown.{DOMAIN}")["rcode"] == 3, "the node denies names again")
+        self.assertEqual(node.addresses("leased"), ["10.0.0.1"])
+        self.assertEqual(node.request("GET", "/readyz")[0], 200)
+
+    def test_a_node_that_boots_with_redis_leaves_the_recovery_to_another(self):
+        first, second = self.nodes
+        self.redis("save")
+        directory = self.redis("config", "get", "dir").split()[1]
+        self.store.kill()
+        second.kill()
+        self.wait_for_leases()
+        first.process.send_signal(signal.SIGSTOP)
+        self.spawn(*self.store.args, "--dir", directory)
+        wait_for(lambda: self.redis("ping") == "PONG", "Redis responds")
+        relaunch(second)
+        wait_for(lambda: "waiting for another node" in str(second.request("GET", "/readyz")), "the node waits")
+        first.process.send_signal(signal.SIGCONT)
+        second.wait_until_ready()
+        self.expect("leased", "10.0.0.1")
+
     def check_reconnect_delay(self):
         """By the eighth attempt, the backoff alone would make most delays longer than 2 s."""
         for node in self.nodes:

@@ -20,7 +20,7 @@ struct CompletenessGate: Sendable {
     }
 
     var isLoading: Bool { completeness.has(.loading) }
-    var lacksEntries: Bool { completeness.has(.refusedEntries) }
+    var lacksEntries: Bool { completeness.missingEntries != nil }
 
     // MARK: v2
 
@@ -35,14 +35,14 @@ struct CompletenessGate: Sendable {
         if let gap = completeness.gap(blockingList: false, isDelete: method == .delete) {
             return .now(Self.v2Response(gap))
         }
-        guard lacksEntries else { return respond() }
+        guard let gap = completeness.missingEntries else { return respond() }
         let isRead = method == .get || method == .head
         return respond().map { response in
             // JSON escapes the quotes in keys and values, so this matches only the field.
             let isList = isRead && response.body.firstRange(of: Array(#""dir":true"#.utf8)) != nil
             guard response.status == 404 || response.events != nil || isList else { return response }
             response.events?.cancel()
-            return Self.v2Response(.refusedEntries)
+            return Self.v2Response(gap)
         }
     }
 
@@ -127,8 +127,8 @@ struct CompletenessGate: Sendable {
         _ path: String, _ request: ByteBuffer, _ begin: () throws(GRPCStatus) -> GRPCResponse
     ) throws(GRPCStatus) -> GRPCResponse {
         if let status = refusal(of: path) { throw status }
-        guard lacksEntries, !isProxy else { return try begin() }
-        let refusal = Self.status(.refusedEntries)
+        guard let gap = completeness.missingEntries, !isProxy else { return try begin() }
+        let refusal = Self.status(gap)
         if path == Self.range, !(try Messages.read(request) as EtcdRangeRequest).rangeEnd.isEmpty { throw refusal }
         let result = Result(catching: begin)
         return .later { () throws(GRPCStatus) in
@@ -162,11 +162,11 @@ struct CompletenessGate: Sendable {
 
         func send(_ message: ByteBuffer) {
             guard !isCut else { return }
-            guard gate.lacksEntries, !isRenewal(message) else { return inner.send(message) }
+            guard let gap = gate.completeness.missingEntries, !isRenewal(message) else { return inner.send(message) }
             isCut = true
             // Finish later, because the handler is still on the call stack.
             let stream = NIOLoopBound(inner, eventLoop: eventLoop)
-            eventLoop.execute { stream.value.finish(CompletenessGate.status(.refusedEntries)) }
+            eventLoop.execute { stream.value.finish(CompletenessGate.status(gap)) }
         }
 
         func send(_ messages: [ByteBuffer]) {

@@ -14,6 +14,8 @@ final class RedisFollower: Sendable {
         /// When the mirror went out of sync, in monotonic milliseconds, or nil while it is in sync.
         var staleSince: Int64?
         var problem: String?
+        /// Whether the first scan ran during an outage of writes, and none has since.
+        var lacksExpiredEntries: Bool = false
     }
 
     private let client: RESPClient
@@ -113,10 +115,11 @@ final class RedisFollower: Sendable {
     private func keepReading(_ connection: RESPConnection, _ subscriber: RESPConnection) async throws(RESPError) {
         var nextScan = clock.monotonicMilliseconds()
         while !Task.isCancelled {
-            try await awaitContact(over: connection)
-            if clock.monotonicMilliseconds() >= nextScan {
+            let hasContact: Bool = try await awaitContact(over: connection)
+            if clock.monotonicMilliseconds() >= nextScan || currentStatus.lacksExpiredEntries {
+                let idle: Int64? = hasContact ? nil : try await StoreContact.idleMilliseconds(over: connection)
                 let isComplete = try await readAll(over: connection)
-                noteLive(connection)
+                noteLive(connection, lacksExpiredEntries: idle ?? 0 >= StoreOutage.minMilliseconds)
                 let timings = configuration.timings
                 let pause = !isComplete ? 0 : hints.takeHasWriteEvents() ? timings.scanWithEvents : timings.scan
                 // Jitter keeps nodes that started together from scanning together.
@@ -134,13 +137,16 @@ final class RedisFollower: Sendable {
     }
 
     /// Waits until a missing key means that its client is gone, and not that its heartbeats were refused.
-    private func awaitContact(over connection: RESPConnection) async throws(RESPError) {
+    ///
+    /// - Returns: False if Redis refuses writes and this node has nothing to serve yet, so that it does not wait.
+    @discardableResult
+    private func awaitContact(over connection: RESPConnection) async throws(RESPError) -> Bool {
         while true {
             do throws(RESPError) {
-                if try await contact.confirm(over: connection, maxAge: StoreOutage.pollMilliseconds) { return }
+                if try await contact.confirm(over: connection, maxAge: StoreOutage.pollMilliseconds) { return true }
                 status.withLock { $0.problem = StoreOutage.StartupHold.reason }
             } catch .refused(let reply) where !reply.meansServerCannotServe {
-                guard currentStatus.hasContent else { return }
+                guard currentStatus.hasContent else { return false }
             }
             guard (try? await Task.sleep(for: .milliseconds(configuration.timings.tick))) != nil else {
                 throw .lost("stopping")
@@ -148,13 +154,14 @@ final class RedisFollower: Sendable {
         }
     }
 
-    private func noteLive(_ connection: RESPConnection) {
+    private func noteLive(_ connection: RESPConnection, lacksExpiredEntries: Bool) {
         // Lift the TTL limit before publishing the status, because readers start serving as soon as they see it.
         registry.deadlines.maxAnswerSeconds = .max
         let wasStale = status.withLock { status in
             defer {
                 status.phase = "following"
                 status.hasContent = true
+                status.lacksExpiredEntries = lacksExpiredEntries
                 status.staleSince = nil
                 status.problem = nil
             }

@@ -90,7 +90,7 @@ final class StoreContact: Sendable {
         // Reading first also keeps a renewal from waiting in a hung server, where it would later hide the outage.
         let idle = try await Self.idleMilliseconds(over: connection)
         let lastContact = state.withLock { $0.lastContact }
-        if lastContact == nil, hold.mustWait(idle: idle) { return false }
+        if lastContact == nil, try await mustWait(idle: idle, over: connection) { return false }
         if let idle, idle >= StoreOutage.minMilliseconds, let lastContact,
             let count = try await recovery.run(beside: connection, lastContact: lastContact)
         {
@@ -102,6 +102,21 @@ final class StoreContact: Sendable {
             _ = try await connection.call(Self.renewal)
         }
         return true
+    }
+
+    /// Returns whether a node that has just started must leave the mark to the others.
+    ///
+    /// One that boots together with Redis sees no outage, and connects before the nodes that did.
+    private func mustWait(idle: Int64?, over connection: RESPConnection) async throws(RESPError) -> Bool {
+        if let idle, idle >= StoreOutage.minMilliseconds, !hold.hasSeenOutage {
+            let info: String? = try await connection.send([RESPCommand("INFO", [], "server")]).values.first?.string
+            let field: String = "uptime_in_seconds:"
+            let line: Substring? = info?.split(whereSeparator: \.isNewline).first { $0.hasPrefix(field) }
+            // A user without `+info` must assume a restart.
+            let uptime: Int64 = line.flatMap { Int64($0.dropFirst(field.count)) } ?? 0
+            if uptime < idle / 1_000 { hold.noteFailure() }
+        }
+        return hold.mustWait(idle: idle)
     }
 
     /// Reports a lack of memory, and returns whether this node may extend keys.

@@ -26,23 +26,24 @@ extension Operation {
         return completeness.gap(blockingList: returnsList(call), isDelete: call.method == .delete)
     }
 
-    /// Replaces an outcome that may be wrong because entries did not fit, which can also begin during a blocking query
+    /// Replaces an outcome that may be wrong because entries are missing, which can also begin during a blocking query
     /// or a stream.
     func withholding(_ outcome: Outcome, of call: HTTPCall, in completeness: Completeness) -> Outcome {
-        let lacksEntries = completeness.has(.refusedEntries)
-        guard lacksEntries || call.method == .get, needsState else { return outcome }
+        let gap: Completeness.Gap? = completeness.missingEntries
+        guard gap != nil || call.method == .get, needsState else { return outcome }
         if case .snapshot = reads { return outcome }
         switch outcome {
         case .failure(let error):
-            return lacksEntries && error.status.isDenial ? .failure(APIError(.refusedEntries)) : outcome
+            guard let gap, error.status.isDenial else { return outcome }
+            return .failure(APIError(gap))
         case .success(var response):
-            if lacksEntries, response.status.isDenial || response.status.code == 200 && returnsList(call) {
-                return .failure(APIError(.refusedEntries))
+            if let gap, response.status.isDenial || response.status.code == 200 && returnsList(call) {
+                return .failure(APIError(gap))
             }
             guard case .stream(let produce) = response.body else { return outcome }
             response.body = .stream { send in
                 try await produce { chunk in
-                    guard !completeness.has(.refusedEntries) else { throw APIError(.refusedEntries) }
+                    if let gap = completeness.missingEntries { throw APIError(gap) }
                     try await send(chunk)
                 }
             }
@@ -78,6 +79,7 @@ extension Completeness {
         switch gap {
         case nil, .neverSynced, .unreadSource: nil
         case .loading: .loading
+        case .expiredEntries: isList ? .expiredEntries : nil
         // Deletes make room, which a node may need in order to finish loading.
         case .refusedEntries: isList || has(.loading) && !isDelete ? .refusedEntries : nil
         }
