@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # chaos.sh [COUNTS]: runs the chaos test (Tests/Conformance/chaos) with $CHAOS_SEEDS seeds (default 30) from
 # $REGDNS_SEED (default 1), $CHAOS_JOBS (default 3) at a time. It tests $REGDNS, or a fresh release build, next to
-# $REGDNS_OLD, or a build of $CHAOS_RELEASE (05b2778, the default, 411651c or 239c959) from the git history. Writes
+# $REGDNS_OLD, or a build of $CHAOS_RELEASE (default 05b2778) from the git history. Writes
 # "passed failed skipped" to the file COUNTS.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
