@@ -16,6 +16,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.error
 
 import dns.message
 import dns.query
@@ -75,6 +76,15 @@ def instances(server):
 
 def ids(server):
     return sorted(one["id"] for one in server.instances())
+
+
+def is_unread(server):
+    """Whether the server refuses to list instances, as it does until it has read Kubernetes once."""
+    try:
+        server.instances()
+    except urllib.error.HTTPError as error:
+        return error.code == 503
+    return False
 
 
 def service(name, *hosts, namespace="default", port=80):
@@ -158,6 +168,7 @@ def play_pages():
     api.pieces = 777
     api.start()
     server = serve(api.url)
+    until(lambda: is_unread(server), False, 30)
     got = until(lambda: len(ids(server)), 1_106, 30)
     check("a list of several pages is there, though it was forgotten in the middle", got == 1_106, got)
     end(server, api)
@@ -329,7 +340,7 @@ def play_tls():
     end(server)
     server = serve(api.url)
     problem = server_source(server)["problem"]
-    check("one that nobody vouches for is not", "certificate" in problem and not ids(server), problem)
+    check("one that nobody vouches for is not", "certificate" in problem and is_unread(server), problem)
     end(server)
     with open(f"{work}/ca.pem", "rb") as authority:
         data = base64.b64encode(authority.read()).decode()
