@@ -278,7 +278,7 @@ let features: [Target] = [
         "Features/RedisStore",
         [
             "Basics", "DNSServer", "DNSWire", "FeatureAPI", "JSON", "Metrics", "RESP", "RegistryService",
-            "RegistryStore", "ServerRuntime", "Settings", "TLS", "DequeModule", "Logging",
+            "RegistryStore", "ServerRuntime", "Settings", "TLS", "DequeModule", "Logging", "NIOCore",
         ]),
     module(
         "Features/SSDPSource",

@@ -9,6 +9,9 @@ package protocol ExternalStore: RegistryWriter {
     /// Updates the mirror and serves writes until the task is cancelled.
     func run() async
 
+    /// Leaves the *parting copy* of `StoreOutage` in the store. Call it after the last write, before cancelling `run`.
+    func prepareToStop() async
+
     /// The connection state, for readiness, status and metrics. Thread-safe and non-blocking.
     var status: ExternalStoreStatus { get }
 
@@ -36,6 +39,7 @@ extension ExternalStore {
     package var extraMetrics: [MetricFamily] { [] }
     package var isOverLimit: Bool { false }
     package var pollMilliseconds: Int64 { 0 }
+    package func prepareToStop() async {}
     package func expectWrites(to keys: [EntryKey]) {}
     package func catchUp(with range: KeyRange, in namespace: Namespace) async throws(RegistryError) {}
 }

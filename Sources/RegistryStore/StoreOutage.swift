@@ -5,6 +5,9 @@ import Synchronization
 ///
 /// The nodes renew one shared *contact mark* in the store. Its age is how long none of them has reached the store, so
 /// that none can have accepted a heartbeat or a delete. All times are in milliseconds.
+///
+/// A node that stops attaches a *parting copy* of its leases to the mark, and any node that keeps running discards it.
+/// After all nodes were stopped, the first to start restores from that copy.
 package enum StoreOutage {
     package enum Recovery: Hashable, Sendable {
         /// There was no outage, or another node has dealt with it.
@@ -27,9 +30,10 @@ package enum StoreOutage {
 
     /// - Parameters:
     ///   - idle: The age of the mark, or nil if the store has none, as after it has lost its data.
-    ///   - away: The time since this node's last contact, or nil if it has just started.
+    ///   - away: The time since this node's last contact, or nil if it has no copy.
     package static func recovery(idle: Int64?, away: Int64?) -> Recovery {
-        guard let idle, let away, idle >= minMilliseconds else { return .none }
+        guard let idle, idle >= minMilliseconds else { return .none }
+        guard let away else { return .extend }
         return away - idle <= slackMilliseconds ? .restore : .extend
     }
 }

@@ -90,6 +90,10 @@ package final class EtcdStore: Sendable {
         }
     }
 
+    package func prepareToStop() async {
+        if follower.currentStatus.staleSince == nil { await contact.leaveCopy() }
+    }
+
     // MARK: Status
 
     /// Whether a list has ever exceeded the size limits, or keys were skipped and the registry is still full.

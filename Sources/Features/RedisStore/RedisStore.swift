@@ -19,6 +19,7 @@ package final class RedisStore: Sendable {
     private let counters = RedisCounters()
     private let registry: Registry
     private let clock: RegistryClock
+    private let logger: Logger
 
     /// - Parameter registry: A registry created with `isMirror`. Only this store may modify it.
     package init(
@@ -26,6 +27,7 @@ package final class RedisStore: Sendable {
     ) {
         self.registry = registry
         self.clock = clock
+        self.logger = logger
         pollMilliseconds = configuration.timings.scan
         client = RESPClient(configuration.server)
         table = InstanceTable(registry: registry, clock: clock, address: configuration.address)
@@ -45,6 +47,16 @@ package final class RedisStore: Sendable {
     package func run() async {
         await follower.run()
         await writer.watcher.close()
+    }
+
+    package func prepareToStop() async {
+        let status: ExternalStoreStatus = status
+        guard status.staleSeconds == nil, status.writeProblem == nil else { return }
+        do throws(RESPError) {
+            try await contact.leaveCopy(over: client.connection())
+        } catch {
+            logger.notice("cannot save the leases for the next start", metadata: ["reason": "\(error)"])
+        }
     }
 
     // MARK: Status

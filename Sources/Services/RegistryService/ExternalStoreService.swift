@@ -38,21 +38,30 @@ package struct ExternalStoreService: Service, ServerPart {
     private var completeness: Completeness { registry.completeness }
 
     package func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                group.addTask { await store.run() }
-                group.addTask {
-                    repeat {
-                        updateGaps(store.status)
-                    } while (try? await Task.sleep(for: .milliseconds(50))) != nil
-                }
-                await waitUntilLoaded()
-                let status = store.status
-                updateGaps(status)
-                completeness.set(.loading, to: !status.hasContent)
-                setHasContent(status.hasContent)
-                warnAboutUnreadSettings()
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await store.run() }
+            await cancelWhenGracefulShutdown { await followStatus() }
+            _ = group.addTaskUnlessCancelled { await store.prepareToStop() }
+            // A hung store must not hold up the shutdown.
+            group.addTask { try? await Task.sleep(for: .seconds(2)) }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
+    private func followStatus() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                repeat {
+                    updateGaps(store.status)
+                } while (try? await Task.sleep(for: .milliseconds(50))) != nil
             }
+            await waitUntilLoaded()
+            let status = store.status
+            updateGaps(status)
+            completeness.set(.loading, to: !status.hasContent)
+            setHasContent(status.hasContent)
+            warnAboutUnreadSettings()
         }
     }
 

@@ -201,6 +201,9 @@ class Etcd(StoreTest):
         for command in (f"compact --physical {revision}", "defrag", "alarm disarm"):
             self.etcdctl(*command.split())
 
+    def wait_until_expired(self, name):
+        wait_for(lambda: name not in self.etcdctl("get", "--prefix", "--keys-only", "/"), "the key expires", 60)
+
     def etcdctl(self, *arguments):
         return output("etcdctl", "--endpoints", "http://127.0.0.1:2379", *arguments)
 

@@ -62,8 +62,7 @@ class RestartCases:
 
 
 class EtcdTest(RestartCases, stores.Etcd):
-    def wait_until_expired(self, name):
-        wait_for(lambda: name not in self.etcdctl("get", "--prefix", "--keys-only", "/"), "the key expires")
+    pass
 
 
 class RedisTest(RestartCases, stores.Redis):

@@ -27,7 +27,7 @@ actor Follower {
     private let status: Mutex<FollowerStatus>
 
     /// The timeout for one page. Because of `hasleader`, a member with no leader fails immediately.
-    private static let pageTimeout: Duration = .seconds(10)
+    static let pageTimeout: Duration = .seconds(10)
     private static let tickTime: Duration = .milliseconds(250)
 
     private enum Job: Sendable {

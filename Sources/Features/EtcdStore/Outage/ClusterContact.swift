@@ -19,6 +19,7 @@ final class ClusterContact: Sendable {
         var hasLeases = false
         /// Whether the mirror has been loaded. Until then the node accepts no heartbeat, and leaves the mark alone.
         var hasListed = false
+        var isStopping: Bool = false
     }
 
     private static let holdPollInterval: Duration = .milliseconds(200)
@@ -30,6 +31,7 @@ final class ClusterContact: Sendable {
     private let mark: LeaseID
     private let state = Mutex(State())
     private var connection: ClusterConnection { recovery.connection }
+    private var partingCopy: PartingCopy { PartingCopy(recovery: recovery, mark: mark) }
     private var now: Int64 { recovery.clock.monotonicMilliseconds() }
 
     init(
@@ -71,10 +73,25 @@ final class ClusterContact: Sendable {
                 guard !isOverdue else { continue }
                 // An error that means "no such lease" is a response too.
                 connection.contactTime.noteResponse()
-                if state.withLock({ $0.hasListed }) { try await renewMark(idle: idle) }
+                let copyRevision: Int64? = partingCopy.mirroredRevision
+                guard state.withLock({ $0.hasListed && !$0.isStopping }) else { continue }
+                try await renewMark(idle: idle)
+                if let copyRevision { try await partingCopy.discard(revision: copyRevision) }
             } catch {
                 // The follower reconnects once contact is overdue.
             }
+        }
+    }
+
+    /// Stores the parting copy, unless leases may have ended in an outage that this node has not recovered from.
+    func leaveCopy() async {
+        state.withLock { $0.isStopping = true }
+        guard !isOverdue, state.withLock({ $0.hasLeases && !$0.awaitsList }) else { return }
+        do throws(GRPCStatus) {
+            try await renewMark(idle: try await idleMilliseconds())
+            try await partingCopy.leave()
+        } catch {
+            logger.notice("cannot save the leases for the next start", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -107,12 +124,16 @@ final class ClusterContact: Sendable {
     /// - Parameter mirror: The cluster and the revision that the mirror shows, or nil if it is empty.
     func resume(mirror: (clusterID: UInt64, revision: Int64)?) async throws(GRPCStatus) -> Bool {
         var needsList = false
-        if let mirror, isOverdue {
-            do throws(GRPCStatus) {
-                needsList = try await recover(mirror)
-            } catch  where !error.meansNoResponse {
-                logger.warning("cannot restore the leases after an outage", metadata: ["reason": "\(error)"])
+        do throws(GRPCStatus) {
+            if let mirror {
+                if isOverdue { needsList = try await recover(mirror, with: recovery) { _ in awayMilliseconds } }
+            } else {
+                try await recoverAfterStart()
             }
+        } catch  where mirror == nil && error.message.contains("no leader") {
+            // The next leader restarts all leases, and the node serves one member's state until then.
+        } catch  where !error.meansNoResponse {
+            logger.warning("cannot restore the leases after an outage", metadata: ["reason": "\(error)"])
         }
         defer { connection.contactTime.resume() }
         return state.withLock { state in
@@ -121,13 +142,28 @@ final class ClusterContact: Sendable {
         }
     }
 
-    private func recover(_ mirror: (clusterID: UInt64, revision: Int64)) async throws(GRPCStatus) -> Bool {
+    /// Recovers from the parting copy if all nodes were stopped, or else extends the leases that are left.
+    private func recoverAfterStart() async throws(GRPCStatus) {
+        guard let idle = try await idleMilliseconds(), idle >= StoreOutage.minMilliseconds else { return }
+        let header: EtcdResponseHeader = try await readFence().1
+        if let copy = try await partingCopy.claim(afterIdle: idle) {
+            _ = try await recover((header.clusterID, copy.revision), with: copy.recovery) { idle in idle }
+        } else {
+            let current: LeaseRecovery = try await partingCopy.load(revision: header.revision)
+            _ = try await recover((header.clusterID, header.revision), with: current) { _ in nil }
+        }
+    }
+
+    /// - Parameter away: Returns the age of the keys in `recovery`, given that of the mark.
+    private func recover(
+        _ mirror: (clusterID: UInt64, revision: Int64), with recovery: LeaseRecovery, away: (Int64) -> Int64?
+    ) async throws(GRPCStatus) -> Bool {
         // The node that finishes a recovery writes the fence and then renews the mark, so read them the other way.
         guard let idle = try await idleMilliseconds() else { return false }
         let (fence, header) = try await readFence()
         guard header.clusterID == mirror.clusterID, header.revision >= mirror.revision else { return false }
         guard fence?.modRevision ?? 0 <= mirror.revision else { return true }
-        let kind = StoreOutage.recovery(idle: idle, away: awayMilliseconds)
+        let kind = StoreOutage.recovery(idle: idle, away: away(idle))
         guard kind != .none else { return false }
         let leases = try await recovery.extend(afterIdle: idle)
         var count: Int?
@@ -159,11 +195,8 @@ final class ClusterContact: Sendable {
 
     /// Returns the age of the mark to within half a second, or nil if there is none.
     private func idleMilliseconds() async throws(GRPCStatus) -> Int64? {
-        var request = EtcdLeaseTimeToLiveRequest()
-        request.id = mark.rawValue
         do throws(GRPCStatus) {
-            let response: EtcdLeaseTimeToLiveResponse = try await connection.call(
-                "/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: recovery.deadline)
+            let response: EtcdLeaseTimeToLiveResponse = try await recovery.timeToLive(of: mark)
             let seconds: Int64 = StoreOutage.markMilliseconds / 1_000
             return (0...seconds).contains(response.ttl) ? (seconds - response.ttl) * 1_000 - 500 : nil
         } catch  where !error.meansNoResponse {

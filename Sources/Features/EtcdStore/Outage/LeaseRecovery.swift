@@ -25,12 +25,14 @@ struct LeaseRecovery: Sendable {
         var running: [LeaseID: Int64] = [:]
     }
 
-    let registry: Registry
+    var registry: Registry
     let keys: ClusterKeyMapping
     let connection: ClusterConnection
     let keepAlives: KeepAlivePool
     let clock: RegistryClock
     let deadline: Duration
+    /// Ended leases that are longer than this stay ended.
+    var maxRestoredSeconds: Int64 = .max
 
     private static let concurrency: Int = 64
     /// etcd subtracts this from the 128 operations of each nested transaction, which leaves room for all aliases.
@@ -44,7 +46,7 @@ struct LeaseRecovery: Sendable {
         for batch in batches(of: heartbeatLeases()) {
             for (lease, seconds) in try await renew(batch) {
                 if seconds <= 0 {
-                    leases.ended.append(lease)
+                    if lease.encodedSeconds ?? 0 <= maxRestoredSeconds { leases.ended.append(lease) }
                 } else if seconds < (idle - StoreOutage.slackMilliseconds) / 1_000 {
                     return Leases()
                 } else {
@@ -93,12 +95,18 @@ struct LeaseRecovery: Sendable {
         }
     }
 
-    private func heartbeatLeases() -> [LeaseID] {
+    func timeToLive(of lease: LeaseID) async throws(GRPCStatus) -> EtcdLeaseTimeToLiveResponse {
+        var request = EtcdLeaseTimeToLiveRequest()
+        request.id = lease.rawValue
+        return try await connection.call("/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: deadline)
+    }
+
+    func heartbeatLeases() -> [LeaseID] {
         var leases: Set<LeaseID> = []
         for namespace in registry.namespaces() {
             for entry in registry.range(namespace: namespace, lower: [], upper: nil).entries {
                 guard let lease = entry.lease, registry.awaitsHeartbeats(entry), let seconds = lease.encodedSeconds,
-                    entry.namespace != Fence.namespace || entry.key != Fence.name
+                    entry.namespace != Fence.namespace || ![Fence.name, PartingCopy.name].contains(entry.key)
                 else { continue }
                 // A value that an etcd client wrote has a lease of regdns only if it came through the v2 API.
                 let isRaw = entry.isVisibleInstance && entry.storedValue != nil
@@ -169,7 +177,7 @@ struct LeaseRecovery: Sendable {
     }
 
     /// Returns nil if the cluster rejects the transaction.
-    private func transact(_ request: EtcdTxnRequest) async throws(GRPCStatus) -> EtcdTxnResponse? {
+    func transact(_ request: EtcdTxnRequest) async throws(GRPCStatus) -> EtcdTxnResponse? {
         do throws(GRPCStatus) {
             let response: EtcdTxnResponse = try await connection.call(
                 "/etcdserverpb.KV/Txn", request, timeout: deadline)
@@ -184,7 +192,7 @@ struct LeaseRecovery: Sendable {
     }
 
     /// Omits the leases for which the cluster rejects the call, and throws if it does not respond.
-    private func concurrently<Value: Sendable>(
+    func concurrently<Value: Sendable>(
         _ leases: [LeaseID], _ body: @escaping @Sendable (LeaseID) async throws(GRPCStatus) -> Value
     ) async throws(GRPCStatus) -> [(lease: LeaseID, value: Value)] {
         let results = await withTaskGroup(of: (LeaseID, Result<Value, GRPCStatus>).self) { group in

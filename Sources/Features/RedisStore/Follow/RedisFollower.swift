@@ -180,16 +180,10 @@ final class RedisFollower: Sendable {
         var isComplete = true
         // An empty request yields a serial that separates earlier replies from those of this scan.
         let start = try await connection.send([]).serial
-        var cursor = Array("0".utf8)
-        repeat {
-            let page = try await connection.call(
-                RESPCommand("SCAN", [cursor, Array("MATCH".utf8), RedisKey.pattern], "COUNT \(Self.pageKeys)"))
-            guard let parts = page.elements, parts.count == 2, let next = parts[0].bytes, let keys = parts[1].elements
-            else { throw .lost("the SCAN response does not contain a cursor and keys") }
-            cursor = next
-            try await read(keys.compactMap(\.bytes), over: connection)
+        try await connection.scanKeys(pageSize: Self.pageKeys) { (keys) throws(RESPError) in
+            try await read(keys, over: connection)
             if try await !readChangedKeys(over: connection) { isComplete = false }
-        } while cursor != Array("0".utf8)
+        }
         try await read(table.keys(olderThan: start), over: connection)
         table.finishScan(startedAt: start)
         return isComplete

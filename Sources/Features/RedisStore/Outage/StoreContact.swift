@@ -18,6 +18,8 @@ final class StoreContact: Sendable {
         /// The reply with which Redis refuses all writes, and its monotonic time.
         var refusal: (reply: RESPErrorReply, at: Int64)?
         var isFull = false
+        /// Whether the mark holds this node's parting copy, which a renewal would discard.
+        var hasParted: Bool = false
     }
 
     let writes: StoreWriteMonitor
@@ -75,8 +77,28 @@ final class StoreContact: Sendable {
         }
     }
 
+    /// Stores the parting copy, unless Redis would have to evict keys or refuse writes for it.
+    func leaveCopy(over connection: RESPConnection) async throws(RESPError) {
+        let keys: [InstanceTable.LeasedKey] = recovery.table.leasedKeys()
+        guard !keys.isEmpty, try await confirm(over: connection, maxAge: StoreOutage.pollMilliseconds) else { return }
+        let memory: [String: Int64] = try await connection.info("memory")
+        guard let used = memory["used_memory"], let limit = memory["maxmemory"], used >= 0, limit >= 0 else {
+            throw .unavailable("the Redis user lacks +info")
+        }
+        // Redis also holds the copy in its buffers for the client, the log and the replicas.
+        let room: Int = min(limit == 0 ? .max : max(0, Int(limit - used) / 4), PartingCopy.maxBytes)
+        guard let copy = recovery.partingCopy(of: keys, maxBytes: room) else {
+            throw .unavailable("\(keys.count) leases do not fit in \(room) bytes")
+        }
+        try await turn.take { () async throws(RESPError) in
+            state.withLock { $0.hasParted = true }
+            _ = try await connection.call(RESPCommand("SET", [Self.key, copy], "PX \(StoreOutage.markMilliseconds)"))
+        }
+    }
+
     private func isDue(maxAge: Int64) throws(RESPError) -> Bool {
         let known = state.withLock { $0 }
+        guard !known.hasParted else { return false }
         let now = clock.monotonicMilliseconds()
         if let refusal = known.refusal, now - refusal.at < StoreOutage.pollMilliseconds {
             throw .refused(refusal.reply)
@@ -91,7 +113,7 @@ final class StoreContact: Sendable {
         let idle = try await Self.idleMilliseconds(over: connection)
         let lastContact = state.withLock { $0.lastContact }
         if lastContact == nil, try await mustWait(idle: idle, over: connection) { return false }
-        if let idle, idle >= StoreOutage.minMilliseconds, let lastContact,
+        if let idle, idle >= StoreOutage.minMilliseconds,
             let count = try await recovery.run(beside: connection, lastContact: lastContact)
         {
             counters.restoredLeases.count(count)
@@ -109,11 +131,8 @@ final class StoreContact: Sendable {
     /// One that boots together with Redis sees no outage, and connects before the nodes that did.
     private func mustWait(idle: Int64?, over connection: RESPConnection) async throws(RESPError) -> Bool {
         if let idle, idle >= StoreOutage.minMilliseconds, !hold.hasSeenOutage {
-            let info: String? = try await connection.send([RESPCommand("INFO", [], "server")]).values.first?.string
-            let field: String = "uptime_in_seconds:"
-            let line: Substring? = info?.split(whereSeparator: \.isNewline).first { $0.hasPrefix(field) }
             // A user without `+info` must assume a restart.
-            let uptime: Int64 = line.flatMap { Int64($0.dropFirst(field.count)) } ?? 0
+            let uptime: Int64 = try await connection.info("server")["uptime_in_seconds"] ?? 0
             if uptime < idle / 1_000 { hold.noteFailure() }
         }
         return hold.mustWait(idle: idle)

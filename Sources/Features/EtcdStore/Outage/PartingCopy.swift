@@ -1,0 +1,124 @@
+import EtcdMessages
+import FoundationEssentials
+import GRPC
+import RegistryStore
+
+/// The parting copy of `StoreOutage`. etcd's history has the keys, so the copy is a health record that names a revision.
+///
+/// An empty value stands for the record's own revision. A node *claims* the copy before it restores from it, by writing
+/// that revision as the value.
+struct PartingCopy: Sendable {
+    static let name: [UInt8] = Array("stopped".utf8)
+    /// The longest lease of an etcd v2 key that is recognized by its ID alone. One in a million of etcd's own IDs fits.
+    private static let maxRecognizedSeconds: Int64 = 3_600
+    private static let sampleSize: Int = 256
+
+    /// The recovery for the node's own mirror.
+    let recovery: LeaseRecovery
+    let mark: LeaseID
+
+    private var key: [UInt8]? { recovery.keys.remote(LeaseRecovery.Fence.namespace, Self.name) }
+
+    func leave() async throws(GRPCStatus) { try await write(Data(), ifRevision: nil) }
+
+    /// The revision of the record in the mirror, if there is one.
+    var mirroredRevision: Int64? {
+        recovery.registry.entry(namespace: LeaseRecovery.Fence.namespace, key: Self.name)?.modRevision
+    }
+
+    func discard(revision: Int64) async throws(GRPCStatus) { try await write(nil, ifRevision: revision) }
+
+    /// Returns a recovery whose registry has the leased keys as of the last stop, and their revision. Returns nil if
+    /// there is no copy, it has been compacted, or a node that does not renew the contact mark has served since.
+    func claim(afterIdle idle: Int64) async throws(GRPCStatus) -> (recovery: LeaseRecovery, revision: Int64)? {
+        guard let record = try await read() else { return nil }
+        let revision: Int64 = Int64(String(decoding: record.value, as: UTF8.self)) ?? record.modRevision
+        var copy: LeaseRecovery
+        do throws(GRPCStatus) {
+            copy = try await load(revision: revision)
+        } catch  where error.code == .outOfRange {
+            return nil
+        }
+        // Another node renews the leases too, but only after its claim.
+        if try await wereRenewed(copy.heartbeatLeases(), within: idle), try await read()?.value.isEmpty != false {
+            return nil
+        }
+        if record.value.isEmpty { try await write(Data(String(revision).utf8), ifRevision: record.modRevision) }
+        // A longer lease had time left if its client was alive, and may have ended through a node without the mark.
+        copy.maxRestoredSeconds = idle * 3 / 1_000
+        return (copy, revision)
+    }
+
+    /// Returns a recovery with a registry of its own, which has only the leased keys of a revision.
+    func load(revision: Int64) async throws(GRPCStatus) -> LeaseRecovery {
+        let own: Registry = recovery.registry
+        var copy: LeaseRecovery = recovery
+        copy.registry = Registry(
+            layout: own.layout, node: own.node, origin: 1, limits: own.limits, clock: recovery.clock, isMirror: true)
+        let mirror = ClusterMirror(registry: copy.registry, keys: recovery.keys)
+        for lease in mirror.replace(try await leasedValues(revision), revision: revision, restarts: true).newLeases {
+            guard let seconds = lease.encodedSeconds, seconds <= Self.maxRecognizedSeconds else { continue }
+            copy.registry.setMirroredLease(lease, seconds: seconds, of: seconds)
+        }
+        return copy
+    }
+
+    private func leasedValues(_ revision: Int64) async throws(GRPCStatus) -> [MirroredValue] {
+        var request = EtcdRangeRequest()
+        request.key = Data(recovery.keys.range.requestKey)
+        request.rangeEnd = Data(recovery.keys.range.requestEnd)
+        request.revision = revision
+        request.limit = 1_000
+        var values: [MirroredValue] = []
+        var room: Int = recovery.registry.limits.maxMemoryBytes
+        while values.count < recovery.registry.limits.maxEntries, room > 0 {
+            do throws(GRPCStatus) {
+                let page: EtcdRangeResponse = try await recovery.connection.call(
+                    "/etcdserverpb.KV/Range", request, timeout: Follower.pageTimeout)
+                for pair in page.kvs where pair.lease != 0 {
+                    values.append(MirroredValue(pair))
+                    room -= pair.key.count + pair.value.count
+                }
+                guard page.more, let last = page.kvs.last else { break }
+                request.key = last.key + [0]
+            } catch  where error.code == .resourceExhausted && request.limit > 1 {
+                request.limit /= 2
+            }
+        }
+        return values
+    }
+
+    private func wereRenewed(_ leases: [LeaseID], within idle: Int64) async throws(GRPCStatus) -> Bool {
+        let sample = Array(leases.prefix(Self.sampleSize))
+        let results = try await recovery.concurrently(sample) { (lease) async throws(GRPCStatus) -> Bool in
+            let left: EtcdLeaseTimeToLiveResponse = try await recovery.timeToLive(of: lease)
+            return left.ttl > 0 && left.grantedTtl &- left.ttl < (idle - StoreOutage.pollMilliseconds) / 1_000
+        }
+        return results.contains(where: \.value)
+    }
+
+    private func read() async throws(GRPCStatus) -> EtcdKeyValue? {
+        guard let key else { return nil }
+        var request = EtcdTxnRequest()
+        request.success = [WritePlan.rangeOperation(key)]
+        return try await recovery.transact(request)?.responses.first?.responseRange.kvs.first
+    }
+
+    /// Writes the record, or deletes it if `value` is nil.
+    private func write(_ value: Data?, ifRevision revision: Int64?) async throws(GRPCStatus) {
+        guard let key else { return }
+        var operation = EtcdRequestOp()
+        if let value {
+            operation.requestPut.key = Data(key)
+            operation.requestPut.value = value
+            operation.requestPut.lease = mark.rawValue
+        } else {
+            operation.requestDeleteRange.key = Data(key)
+        }
+        var request = EtcdTxnRequest()
+        request.compare = revision.map { [WritePlan.compare(key, $0)] } ?? []
+        request.success = [operation]
+        let _: EtcdTxnResponse = try await recovery.connection.call(
+            "/etcdserverpb.KV/Txn", request, timeout: recovery.deadline)
+    }
+}
