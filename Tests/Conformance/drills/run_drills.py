@@ -106,6 +106,13 @@ def spawn_drill(options, name):
     return name, "ok" if has_passed else "FAIL", *counts
 
 
+def compare_dns(options):
+    """Runs the DNS comparison with the old binary (../upgrade/README.md), and returns its row of the table."""
+    command = [sys.executable, "-B", SUITES / "run_unittests.py", "upgrade", "test_dns_comparison"]
+    child = subprocess.run(command, env={**os.environ, "REGDNS": options.regdns, "REGDNS_PREVIOUS": options.old})
+    return "upgrade: DNS comparison", "FAIL" if child.returncode else "ok", *["-"] * len(COLUMNS[2:])
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("drills", nargs="*", default=list(DRILLS), help=f"default: {', '.join(DRILLS)}")
@@ -127,6 +134,8 @@ def main():
         return 3
     with ThreadPoolExecutor(options.jobs) as pool:
         rows = list(pool.map(lambda name: spawn_drill(options, name), options.drills))
+    if "upgrade" in options.drills:
+        rows.append(compare_dns(options))
     print("", *(ROW.format(*row) for row in [COLUMNS, *rows]), sep="\n")
     passed = sum(row[1] == "ok" for row in rows)
     print(f"{passed} passed, {len(rows) - passed} failed")
