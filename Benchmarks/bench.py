@@ -19,11 +19,12 @@ from harness.cachemiss import cachemiss  # noqa: E402
 from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
-from harness.discovery import WORKLOADS, discovery  # noqa: E402
+from harness.discovery import WORKLOADS as DISCOVERY_WORKLOADS, discovery  # noqa: E402
 from harness.dnssec import dnssec  # noqa: E402
 from harness.encrypted import encrypted  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
 from harness.eureka import eureka  # noqa: E402
+from harness.fleet import WORKLOADS as FLEET_WORKLOADS, fleet  # noqa: E402
 from harness.forward import forward  # noqa: E402
 from harness.fresh import fresh  # noqa: E402
 from harness.gossip import gossip  # noqa: E402
@@ -50,8 +51,9 @@ from harness.zones import zones  # noqa: E402
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
     alternatives, names, service, policy, missing, tcp, forward, cachemiss, outage, encrypted, hosts, dnssec, transfer,
-    churn, heartbeats, etcd, writes, eureka, discovery, memory, restart, fresh, zones, checks, growth, gossip, xdp,
-    kubernetes)}
+    churn, heartbeats, etcd, writes, eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
+    xdp, kubernetes)}
+WORKLOADS = {"discovery": DISCOVERY_WORKLOADS, "fleet": FLEET_WORKLOADS}
 # Without them a run takes about half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp", "kubernetes"}
 
@@ -63,9 +65,9 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--quick", action="store_true", help="one small round, to see that the harness works")
     parser.add_argument("--rounds", type=int, default=5, help="interleaved rounds (default 5)")
     parser.add_argument("--size", type=int, choices=SIZES, help="section names: only with so many (default all)")
-    parser.add_argument("--workload", action="append", choices=WORKLOADS,
-                        help="section discovery: only this workload; repeat for more (default all)")
-    parser.add_argument("--no-peers", action="store_true", help="section discovery: skip Consul and nginx")
+    parser.add_argument("--workload", action="append", default=[], choices=DISCOVERY_WORKLOADS | FLEET_WORKLOADS,
+                        help="sections discovery and fleet: only this workload; repeat for more (default all)")
+    parser.add_argument("--no-peers", action="store_true", help="sections discovery and fleet: skip Consul and nginx")
     parser.add_argument("--baseline", metavar="BINARY",
                         help="section discovery: an older regdns to compare Eureka's list and memory with")
     parser.add_argument("--seconds", type=float, default=0.8, help="measured part of a burst (default 0.8)")
@@ -79,6 +81,9 @@ def arguments() -> argparse.Namespace:
     unknown = set(options.section) - SECTIONS.keys()
     if unknown:
         parser.error(f"no section {', '.join(sorted(unknown))}; there are {', '.join(SECTIONS)}")
+    for section, workloads in WORKLOADS.items():
+        if section in options.section and options.workload and workloads.keys().isdisjoint(options.workload):
+            parser.error(f"--workload: the workloads of section {section} are {', '.join(workloads)}")
     if options.rounds < 1 or options.seconds < 0.2:
         parser.error("at least one round of 0.2 seconds")
     if not options.regdns or not os.access(options.regdns, os.X_OK):
@@ -143,7 +148,7 @@ def run(options: argparse.Namespace, report: Report, directory: Path, cpus) -> N
         starter=Starter(directory, options.regdns, options.regdns_option, cpus[0]), tools=Tools(binaries, cpus[1]),
         report=report, directory=directory, rounds=1 if options.quick else options.rounds,
         seconds=min(options.seconds, 0.3) if options.quick else options.seconds, quick=options.quick, size=options.size,
-        workloads=options.workload or list(WORKLOADS), with_peers=not options.no_peers, baseline=options.baseline)
+        workloads=options.workload, with_peers=not options.no_peers, baseline=options.baseline)
     chosen = options.section or [name for name in SECTIONS if name not in ON_DEMAND]
     # The section kubernetes moves this process into a private network namespace, so it runs last.
     for name in sorted(chosen, key=lambda name: name == "kubernetes"):

@@ -363,7 +363,7 @@ def discovery(context: Context) -> None:
             stack.callback(os.sched_setaffinity, 0, os.sched_getaffinity(0))
             os.sched_setaffinity(0, {context.tools.cpu})
         servers = Servers(context, stack)
-        for name in context.workloads:
+        for name in context.selected(WORKLOADS):
             began = time.monotonic()
             for row in WORKLOADS[name](servers):
                 table += run(context, row)

@@ -75,7 +75,7 @@ static uint64_t now(void) {
     return (uint64_t)time.tv_sec * 1000000000u + (uint64_t)time.tv_nsec;
 }
 
-// Lines: METHOD PATH EXPECTED-STATUS [BODY]
+// Lines: METHOD PATH EXPECTED-STATUS [BODY]. A body is JSON unless -H sets a Content-Type.
 static void readRequests(void) {
     FILE *file = fopen(option.requests, "r");
     if (!file) fail(option.requests);
@@ -85,9 +85,10 @@ static void readRequests(void) {
         line[strcspn(line, "\n")] = 0;
         if (sscanf(line, "%15s %511s %d %n", method, path, &status, &bodyStart) != 3) continue;
         const char *body = line + bodyStart;
+        bool isJSON = *body && !strcasestr(header, "Content-Type:");
         int length = snprintf(
             request, sizeof request, "%s %s HTTP/1.1\r\nHost: %s:%d\r\n%s%sContent-Length: %zu\r\n\r\n%s", method, path,
-            option.host, option.port, header, *body ? "Content-Type: application/json\r\n" : "", strlen(body), body);
+            option.host, option.port, header, isJSON ? "Content-Type: application/json\r\n" : "", strlen(body), body);
         if (length > requestMax) { fprintf(stderr, "httpload: request too long: %s\n", path); exit(2); }
         if (requestCount == requestCapacity) {
             requestCapacity = requestCapacity ? requestCapacity * 2 : 4096;

@@ -1,0 +1,143 @@
+"""Section `fleet`: the memory and the renewals of instances as Nomad, Spring Cloud and Registrator register them."""
+
+import contextlib
+import importlib
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from . import data
+from .alternatives import start_consul
+from .checks import find_consul
+from .context import Context
+from .million import at_rest
+from .process import BenchError, Server
+from .report import Spread
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests" / "Conformance"))
+clients = importlib.import_module("fleet")
+
+MEMORY_INSTANCES = 20_000
+# Consul's cost per report grows with the checks on its agent, so this is the size of one machine and not of the fleet.
+RENEWED_INSTANCES = 20
+RENEWALS_PER_INSTANCE = 500
+CONNECTIONS = 8
+
+
+@dataclass(frozen=True)
+class Call:
+    """A request for each instance, by its number, and the status that it must get."""
+
+    request: Callable[[int], tuple[str, str, str]]
+    status: int = 200
+
+    def send(self, context: Context, server: Server, instances: int, repeats: int = 1) -> None:
+        requests = [self.request(n) for n in range(instances)]
+        lines = [f"{method} {path} {self.status} {body}\n" for method, path, body in requests]
+        is_etcd = requests[0][1].startswith("/v2/")
+        context.tools.http(
+            server, data.write(context.file("fleet"), repeats * lines), CONNECTIONS, depth=1,
+            port=server.etcd if is_etcd else server.http,
+            header="Content-Type: application/x-www-form-urlencoded" if is_etcd else "")
+
+
+# The title, the registration and the highest allowed number of bytes.
+MEMORY_ROWS = [
+    ("Consul instance from Nomad", Call(clients.nomad_catalog_registration), 2500),
+    ("Consul instance without tags", Call(lambda n: clients.nomad_catalog_registration(n, tagged=False)), 1600),
+    ("native instance with those tags", Call(clients.native_registration, 201), 1400),
+    ("native instance with those tags and Nomad's ID",
+     Call(lambda n: clients.native_registration(n, clients.nomad_id(n)), 201), None),
+]
+
+
+@dataclass(frozen=True)
+class Renewal:
+    title: str
+    register: Call
+    renew: Call
+    reference: "Renewal | None" = None
+    must: float | None = None  # The highest allowed ratio to the reference.
+
+
+# These IDs have the form of generated ones.
+HEARTBEAT = Renewal("native heartbeat", Call(lambda n: clients.native_registration(n, f"{n:016x}"), 201),
+                    Call(lambda n: clients.native_heartbeat(f"{n:016x}")))
+CONSUL = Renewal("TTL report to Consul", Call(clients.spring_consul_registration), Call(clients.spring_consul_report))
+NEW_KEY = Call(clients.registrator_registration, 201)
+RENEWALS = [
+    HEARTBEAT,
+    Renewal("unchanged Consul TTL report", CONSUL.register, CONSUL.renew, CONSUL, 0.9),
+    Renewal("Eureka renewal", Call(clients.spring_eureka_registration, 204), Call(clients.spring_eureka_renewal),
+            HEARTBEAT, 1.5),
+    Renewal("etcd v2 refresh", NEW_KEY, Call(clients.etcd_refresh), HEARTBEAT, 2),
+    Renewal("Registrator's repeated etcd v2 put", NEW_KEY, Call(clients.registrator_registration), HEARTBEAT),
+]
+
+
+def fleet(context: Context) -> None:
+    """Section `fleet`."""
+    for name in context.selected(WORKLOADS):
+        WORKLOADS[name](context)
+
+
+def memory(context: Context) -> None:
+    count = 1_000 if context.quick else MEMORY_INSTANCES
+    rows = []
+    for title, register, must in MEMORY_ROWS:
+        with context.starter.regdns() as server:
+            at_rest(server)
+            empty_kib = server.rss_kib("RssAnon")
+            register.send(context, server, count)
+            at_rest(server)
+            size = (server.rss_kib("RssAnon") - empty_kib) * 1024 / count
+            check_resolves(server, count - 1)
+        context.say(f"fleet: {size:,.0f} bytes per {title}")
+        context.report.line("fleet", workload=title, count=count, bytes=size)
+        rows.append([title, f"{size:,.0f}", f"{must:,}" if must else ""])
+        if must:
+            context.report.bar(f"fleet: memory per {title}", Spread.of([size]), must, " bytes")
+    context.report.table(f"Resident memory per instance ({count:,} instances)", ["", "bytes", "must"], rows)
+
+
+def renewals(context: Context) -> None:
+    count, repeats = RENEWED_INSTANCES, 50 if context.quick else RENEWALS_PER_INSTANCE
+    with contextlib.ExitStack() as stack:
+        servers = {renewal: stack.enter_context(context.starter.regdns()) for renewal in RENEWALS}
+        if context.with_peers and (binary := find_consul(context)):
+            servers[CONSUL] = stack.enter_context(start_consul(context.starter, binary))
+        for renewal, server in servers.items():
+            renewal.register.send(context, server, count)
+            # Not measured, because the first TTL report changes the state of its check.
+            renewal.renew.send(context, server, count, repeats=50)
+            if renewal is not CONSUL:
+                check_resolves(server, count - 1)
+        costs: dict[Renewal, list[float]] = {renewal: [] for renewal in servers}
+        for index in range(context.rounds):
+            context.say(f"fleet: renewals, round {index + 1} of {context.rounds}")
+            for renewal in reversed(servers) if index % 2 else servers:
+                server = servers[renewal]
+                before = server.quiet_cpu_ns(60)
+                renewal.renew.send(context, server, count, repeats)
+                costs[renewal].append((server.quiet_cpu_ns(60) - before) / 1000 / count / repeats)
+    rows = []
+    for renewal, samples in costs.items():
+        context.report.line("fleet", workload=renewal.title, unit="us", samples=samples)
+        comparison: list[object] = ["", "", ""]
+        if (reference := renewal.reference) and reference in costs:
+            ratio = Spread.ratio(samples, costs[reference])
+            comparison = [reference.title, ratio, renewal.must or ""]
+            if renewal.must:
+                context.report.bar(f"fleet: CPU per {renewal.title}, over a {reference.title}", ratio, renewal.must)
+        rows.append([renewal.title, Spread.of(samples), *comparison])
+    context.report.table(f"CPU time of a renewal ({count:,} instances)", ["", "us", "over", "ratio", "must"], rows)
+
+
+def check_resolves(server: Server, n: int) -> None:
+    name = f"{clients.service(n)}.{data.DOMAIN}"
+    if (found := len(server.ask(name, "A").answers)) != clients.INSTANCES_PER_SERVICE:
+        raise BenchError(f"{name} has {found} addresses, expected {clients.INSTANCES_PER_SERVICE}")
+
+
+WORKLOADS = {"memory": memory, "renewals": renewals}
