@@ -19,7 +19,7 @@ ENTRY_BYTES = "regdns_registry_entry_bytes"
 DNSSEC_OK = 0x8000
 SELECTED = [w for w in WORKLOADS if w.name in os.environ.get("WORKLOADS", w.name).split(",")]
 # Filling the registry with small entries takes about 100,000 writes, so only some kinds do that alone by default.
-SMALL_ALONE = os.environ.get("WORKLOADS", "instances,etcd-v3").split(",")
+SMALL_ALONE = os.environ.get("WORKLOADS", "instances,nomad,etcd-v3").split(",")
 
 
 class Filler:

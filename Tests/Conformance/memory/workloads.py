@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from urllib.parse import quote
 
 import dnsraw
+import fleet
+from fleet import address
 from servers import DOMAIN
 
 TIMEOUT_SECONDS = 120
@@ -86,10 +88,6 @@ class Workload:
 
     def send(self, server, requests):
         return (update_exchange if self.port == "dns" else http_exchange)(getattr(server, self.port), requests)
-
-
-def address(n):
-    return f"10.{n >> 16 & 255}.{n >> 8 & 255}.{n & 255}"
 
 
 def b64(text):
@@ -200,6 +198,14 @@ WORKLOADS = [
     ),
     consul_service_workload("consul-services", "c", lambda n, padding: consul_service("c", n, padding)),
     consul_service_workload("consul-checks", "k", consul_checks),
+    Workload(
+        "nomad",
+        "http",
+        lambda n, _: fleet.nomad_registration(n),
+        lambda n, _: fleet.nomad_deregistration(n),
+        0,
+        dns_name=lambda n: f"{fleet.service(n)}.traefik-enable-true.{DOMAIN}",
+    ),
     Workload(
         "consul-nodes",
         "http",
