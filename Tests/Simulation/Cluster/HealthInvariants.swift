@@ -32,6 +32,8 @@ extension ClusterWorld {
     /// Whether every node is right, and all writes have had time to spread.
     var hasHealthSettled: Bool {
         guard scenario.checked > 0 else { return true }
+        // An inquiry stays open during a grace period, so the run must outlast that.
+        if now < graceEnd, nodes.contains(where: { $0.process.map(hasConfirmationRecord) == true }) { return false }
         return health.wrongSince.isEmpty && consul.wrongSince.isEmpty
             && now - max(health.writtenAt, health.causedAt) > bound
     }
@@ -136,13 +138,17 @@ extension ClusterWorld {
         }
     }
 
+    private func hasConfirmationRecord(_ process: ClusterProcess) -> Bool {
+        let records = process.registry.range(namespace: Namespace.default.with(.health), lower: [], upper: nil)
+        return records.entries.contains { $0.key.starts(with: "confirm/".utf8) }
+    }
+
     func checkFinalHealth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         guard scenario.checked > 0 else { return }
         let names = Set(live.map(\.node.name))
         for (node, process) in live {
             if let problem = process.registry.inconsistency { fail(.health, "n\(node.number): \(problem)") }
-            let records = process.registry.range(namespace: Namespace.default.with(.health), lower: [], upper: nil)
-            if records.entries.contains(where: { $0.key.starts(with: "confirm/".utf8) }) {
+            if hasConfirmationRecord(process) {
                 fail(.health, "n\(node.number) has a confirmation record in the end")
             }
             for entry in process.registry.instances(namespace: .default) {

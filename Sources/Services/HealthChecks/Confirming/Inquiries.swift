@@ -31,6 +31,8 @@ struct Inquiries {
         var startedAt: Int64
         /// When this node noticed that enough witnesses had replied.
         var answeredAt: Int64?
+        /// Since when the awaited node has been back without being able to reply, as with a wrong clock.
+        var muteSince: Int64?
         /// Nil while there is no witness, or no free slot.
         var place: (batch: ConfirmationKey, index: Int)?
     }
@@ -101,6 +103,13 @@ struct Inquiries {
         // A node that has not settled may not know its peers yet.
         var verdicts: [Verdict] = view.isSettled && view.witnesses.isEmpty ? [] : [.pending]
         var earliest: Int64 = awaited?.until ?? now.monotonic
+        let isMute: Bool = required == nil && awaited.map { view.successors.contains($0.node) } == true
+        inquiry.muteSince = isMute ? inquiry.muteSince ?? now.monotonic : nil
+        if let since = inquiry.muteSince {
+            // By then it has taken the checks back if they pass.
+            let rising: Duration = checks.map { $0.interval * $0.rise }.max() ?? .zero
+            earliest = min(earliest, since + rising.wholeMilliseconds + wait(forPasses: false))
+        }
         if let (slot, index) = inquiry.place, let batch = batches[slot] {
             let witnesses = batch.request.witnesses.filter { !view.isSettled || view.witnesses.contains($0) }
             verdicts = witnesses.map { batch.verdicts[$0]?[index] ?? .pending }
