@@ -5,7 +5,10 @@ import Synchronization
 ///
 /// It changes only this node's deadlines. A node that could accept the refreshes still removes a directory on time.
 final class DirectoryHold: Sendable {
-    private let isHeld = Atomic(false)
+    private let isHeld: Atomic<Bool>
+
+    /// - Parameter isHeld: Whether the node may have been stopped while the directories' time ran on.
+    init(isHeld: Bool = false) { self.isHeld = Atomic(isHeld) }
 
     /// Returns whether directories may expire now. Calls `restart` first if a hold has just ended.
     func allowsExpiry(acceptsRefreshes: Bool, restart: () -> Void) -> Bool {
@@ -15,9 +18,9 @@ final class DirectoryHold: Sendable {
 }
 
 extension RegistryWriter {
-    /// False while the external store is unreachable, or so full that it accepts only renewals of leases.
+    /// False while the external store is unread, unreachable, or so full that it accepts only renewals of leases.
     var acceptsDirectoryRefreshes: Bool {
         guard let status = (self as? any ExternalStore)?.status else { return true }
-        return status.problem == nil && !status.stillRenews
+        return status.hasContent && status.problem == nil && !status.stillRenews
     }
 }

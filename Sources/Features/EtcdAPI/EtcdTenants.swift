@@ -51,7 +51,7 @@ package final class EtcdTenants: Sendable {
     private let maxTenants: Int
     /// The lock is held while a handler is created, so that a tenant never gets two.
     private let state = Mutex(State())
-    private let hold = DirectoryHold()
+    private let hold: DirectoryHold
 
     /// The interval between scans. Another node may create a directory with a TTL and stop before it expires.
     private static let scanIntervalMilliseconds: Int64 = 10_000
@@ -60,6 +60,7 @@ package final class EtcdTenants: Sendable {
     package init(_ defaultHandler: EtcdHTTPHandler, maxTenants: Int = 256) {
         self.defaultHandler = defaultHandler
         self.maxTenants = maxTenants
+        hold = DirectoryHold(isHeld: defaultHandler.keyspace.registry.isMirror)
         defaultHandler.tenantHandlers?.tenants = self
     }
 

@@ -42,6 +42,13 @@ struct InstanceHolders: Equatable, Sendable {
         holders.removeAll { $0.name == name || $0.deadline ?? .max <= now }
     }
 
+    /// Gives all holders a new deadline if the instance has outlasted them. Its lease was then restarted, because no node
+    /// could accept their heartbeats.
+    mutating func restartIfOutlasted(until deadline: Int64, now: Int64) {
+        guard holders.allSatisfy({ $0.deadline ?? .max <= now }) else { return }
+        for index in holders.indices { holders[index].deadline = deadline }
+    }
+
     /// Prepares the current holders for another one's registration.
     ///
     /// - Parameter leaseEnd: When the lease would have expired, which becomes the deadline of a sole holder.

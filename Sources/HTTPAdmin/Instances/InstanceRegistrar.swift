@@ -138,7 +138,7 @@ struct InstanceRegistrar: Sendable {
         try await retrying { () async throws(RegistryError) in
             guard let entry = try await find(id, in: namespace) else { throw .notFound(key: []) }
             let stored = InstanceHolders(of: entry)
-            var holders: InstanceHolders = stored
+            var holders: InstanceHolders = self.holders(of: entry)
             let now: Int64 = SystemTime.unixMilliseconds()
             let length: Int64 = registry.leaseInfo(of: entry)?.lengthMilliseconds ?? Self.permanentMilliseconds
             guard holders.renew(name, deadline: now + length, now: now) else { throw .notFound(key: []) }
@@ -159,7 +159,7 @@ struct InstanceRegistrar: Sendable {
     func release(_ id: String, holder name: String, in namespace: Namespace) async throws(RegistryError) -> [String] {
         try await retrying { () async throws(RegistryError) -> [String] in
             let found: Entry? = try await find(id, in: namespace)
-            var holders = InstanceHolders(of: found)
+            var holders: InstanceHolders = self.holders(of: found)
             guard let entry = found, holders.names.contains(name) else { throw .notFound(key: []) }
             holders.remove(name, now: SystemTime.unixMilliseconds())
             if holders.names.isEmpty {
@@ -171,6 +171,15 @@ struct InstanceRegistrar: Sendable {
             }
             return holders.names
         }
+    }
+
+    private func holders(of entry: Entry?) -> InstanceHolders {
+        var holders = InstanceHolders(of: entry)
+        guard let entry, entry.lease != nil, holders.names.count > 1 else { return holders }
+        let now: Int64 = SystemTime.unixMilliseconds()
+        let length: Int64 = registry.leaseInfo(of: entry)?.lengthMilliseconds ?? Self.permanentMilliseconds
+        holders.restartIfOutlasted(until: now + length, now: now)
+        return holders
     }
 
     /// Writes the holders as an amend, which does not renew the lease or undo a client's write on another node.

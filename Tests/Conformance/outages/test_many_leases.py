@@ -25,8 +25,8 @@ class EtcdTest(stores.Etcd):
             with urllib.request.urlopen("http://127.0.0.1:2379/v3/lease/keepalive", body, timeout=20) as response:
                 response.read()
 
-    def lose(self, count, **fields):
-        """Lets instances expire in an outage, and returns how many keys they had."""
+    def register_many(self, count, **fields):
+        """Returns how many keys the instances have."""
         self.register("first", "10.0.0.1")
         self.wait_for_mark()
         for number in range(count):
@@ -35,6 +35,11 @@ class EtcdTest(stores.Etcd):
                 self.renew_all()
         keys = len(self.stored())
         self.assertGreaterEqual(keys, count)
+        return keys
+
+    def lose(self, count, **fields):
+        """Lets instances expire in an outage, and returns how many keys they had."""
+        keys = self.register_many(count, **fields)
         with dropping(*HOSTS):
             wait_for(lambda: not self.stored(), "the leases have ended", 40)
         return keys
@@ -51,6 +56,19 @@ class EtcdTest(stores.Etcd):
     def test_leases_that_are_too_large_together_are_restored_separately(self):
         keys = self.lose(20, tags=[f"tag{number}" for number in range(64)])
         wait_for(self.is_synced, "the recovery has ended")
+        self.assertEqual(len(self.stored()), keys)
+
+    def test_an_interrupted_restore_continues_at_the_next_start(self):
+        node = self.nodes[0]
+        self.nodes[1].kill()
+        keys = self.register_many(400)
+        node.stop()
+        wait_for(lambda: not self.stored(), "the leases have ended", 40)
+        stores.relaunch(node)
+        wait_for(self.stored, "the recovery has begun")
+        node.stop()
+        wait_for(lambda: not self.stored(), "the restored leases have ended", 40)
+        node.start()
         self.assertEqual(len(self.stored()), keys)
 
     def test_restored_leases_outlast_a_slow_recovery(self):

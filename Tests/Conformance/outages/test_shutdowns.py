@@ -3,6 +3,7 @@
 import json
 import signal
 import time
+from pathlib import Path
 
 import stores
 from servers import enter_private_network, wait_for
@@ -40,11 +41,11 @@ class ShutdownCases:
 
     def test_leases_outlast_a_shutdown(self):
         self.register_reported("reported")
-        self.register("last", "10.0.0.1")
-        self.expect("last", "10.0.0.1")
+        self.register("final", "10.0.0.1")
+        self.expect("final", "10.0.0.1")
         self.nodes[1].call("DELETE", "/api/v1/instances/deleted")
         self.stop_all()
-        self.wait_until_expired("last")
+        self.wait_until_expired("final")
         self.start_all()
         self.assertEqual(self.resolved("leased", "reported", "deleted"), [["leased", "reported"]] * 2)
         self.nodes[0].call("PUT", "/api/v1/instances/leased/heartbeat")
@@ -52,14 +53,27 @@ class ShutdownCases:
         self.expect("leased")
         self.expect("reported")
 
+    def test_holders_outlast_a_shutdown(self):
+        node = self.nodes[0]
+        for holder in "xyz":
+            node.register("shared", "10.0.0.1:80", instance_id="shared", ttl=LEASE, holder=holder)
+        self.expect("shared", "10.0.0.1")
+        self.nodes[1].stop()
+        node.stop()
+        self.wait_until_expired("shared")
+        self.start_all()
+        node.call("DELETE", "/api/v1/instances/shared?holder=x")
+        for holder in "yz":
+            node.call("PUT", f"/api/v1/instances/shared/heartbeat?holder={holder}")
+
     def test_a_node_that_keeps_running_discards_the_copy(self):
         first, second = self.nodes
         first.stop()
         second.call("DELETE", "/api/v1/instances/deleted")
         self.expect("leased", nodes=[second])
-        self.register("last", "10.0.0.1", node=1)
+        self.register("final", "10.0.0.1", node=1)
         second.kill()
-        self.wait_until_expired("last")
+        self.wait_until_expired("final")
         self.start_all()
         self.assertEqual(self.resolved("leased", "deleted"), [[]] * 2)
 
@@ -99,6 +113,26 @@ class EtcdTest(ShutdownCases, stores.Etcd):
         self.assertEqual(self.resolved("agent", "v2", "raw"), [["agent", "v2"]] * 2)
         self.assertEqual(node.call("GET", f"/v1/session/info/{session}"), [])
         self.expect("agent")
+
+    def test_a_directory_outlasts_a_shutdown(self):
+        put_v2(self.nodes[0], "/skydns/local/skydns/dir", dir="true", ttl=LEASE)
+        self.register("final", "10.0.0.1")
+        self.stop_all()
+        self.wait_until_expired("final")
+        node = self.nodes[0].start()
+        path = "/v2/keys/skydns/local/skydns/dir"
+        wait_for(lambda: node.call("GET", path)["node"].get("ttl", 0) > 1, "the directory has its TTL again")
+
+    def test_leases_are_restored_after_etcd_has_restarted_too(self):
+        self.stop_all()
+        self.wait_until_expired("leased")
+        directory = Path(f"/proc/{self.store.pid}/cwd").resolve()
+        self.store.terminate()
+        self.store.wait(60)
+        self.spawn(*self.store.args, "--data-dir", directory / "default.etcd")
+        wait_for(lambda: self.etcdctl("get", "--write-out=json", "/"), "etcd responds")
+        self.start_all()
+        self.assertEqual(self.resolved("leased"), [["leased"]] * 2)
 
     def test_a_compacted_copy_does_not_prevent_a_start(self):
         self.stop_all()

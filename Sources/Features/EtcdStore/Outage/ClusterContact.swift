@@ -126,7 +126,11 @@ final class ClusterContact: Sendable {
         var needsList = false
         do throws(GRPCStatus) {
             if let mirror {
-                if isOverdue { needsList = try await recover(mirror, with: recovery) { _ in awayMilliseconds } }
+                if isOverdue {
+                    needsList = try await recover(mirror, with: recovery) {
+                        StoreOutage.recovery(idle: $0, away: awayMilliseconds)
+                    }
+                }
             } else {
                 try await recoverAfterStart()
             }
@@ -144,26 +148,27 @@ final class ClusterContact: Sendable {
 
     /// Recovers from the parting copy if all nodes were stopped, or else extends the leases that are left.
     private func recoverAfterStart() async throws(GRPCStatus) {
-        guard let idle = try await idleMilliseconds(), idle >= StoreOutage.minMilliseconds else { return }
+        guard let idle = try await idleMilliseconds() else { return }
         let header: EtcdResponseHeader = try await readFence().1
         if let copy = try await partingCopy.claim(afterIdle: idle) {
-            _ = try await recover((header.clusterID, copy.revision), with: copy.recovery) { idle in idle }
-        } else {
+            _ = try await recover((header.clusterID, copy.revision), with: copy.recovery) { _ in .restore }
+        } else if StoreOutage.recovery(idle: idle, away: nil) == .extend {
             let current: LeaseRecovery = try await partingCopy.load(revision: header.revision)
-            _ = try await recover((header.clusterID, header.revision), with: current) { _ in nil }
+            _ = try await recover((header.clusterID, header.revision), with: current) { _ in .extend }
         }
     }
 
-    /// - Parameter away: Returns the age of the keys in `recovery`, given that of the mark.
+    /// - Parameter decide: Returns what to do, given the age of the mark.
     private func recover(
-        _ mirror: (clusterID: UInt64, revision: Int64), with recovery: LeaseRecovery, away: (Int64) -> Int64?
+        _ mirror: (clusterID: UInt64, revision: Int64), with recovery: LeaseRecovery,
+        decide: (Int64) -> StoreOutage.Recovery
     ) async throws(GRPCStatus) -> Bool {
         // The node that finishes a recovery writes the fence and then renews the mark, so read them the other way.
         guard let idle = try await idleMilliseconds() else { return false }
         let (fence, header) = try await readFence()
         guard header.clusterID == mirror.clusterID, header.revision >= mirror.revision else { return false }
         guard fence?.modRevision ?? 0 <= mirror.revision else { return true }
-        let kind = StoreOutage.recovery(idle: idle, away: away(idle))
+        let kind: StoreOutage.Recovery = decide(idle)
         guard kind != .none else { return false }
         let leases = try await recovery.extend(afterIdle: idle)
         var count: Int?
@@ -185,10 +190,7 @@ final class ClusterContact: Sendable {
 
     private func readFence() async throws(GRPCStatus) -> (LeaseRecovery.Fence?, EtcdResponseHeader) {
         let key: [UInt8]? = recovery.keys.remote(LeaseRecovery.Fence.namespace, LeaseRecovery.Fence.name)
-        var request = EtcdRangeRequest()
-        request.key = Data(key ?? recovery.keys.range.requestKey)
-        let response: EtcdRangeResponse = try await connection.call(
-            "/etcdserverpb.KV/Range", request, timeout: recovery.deadline)
+        let response: EtcdRangeResponse = try await recovery.read(key ?? recovery.keys.range.requestKey)
         let revision: Int64 = response.kvs.first?.modRevision ?? 0
         return (key.map { LeaseRecovery.Fence(key: $0, modRevision: revision) }, response.header)
     }
@@ -198,7 +200,8 @@ final class ClusterContact: Sendable {
         do throws(GRPCStatus) {
             let response: EtcdLeaseTimeToLiveResponse = try await recovery.timeToLive(of: mark)
             let seconds: Int64 = StoreOutage.markMilliseconds / 1_000
-            return (0...seconds).contains(response.ttl) ? (seconds - response.ttl) * 1_000 - 500 : nil
+            // A new leader adds its election timeout to the lease.
+            return response.ttl >= 0 ? max(0, seconds - response.ttl) * 1_000 - 500 : nil
         } catch  where !error.meansNoResponse {
             return nil
         }

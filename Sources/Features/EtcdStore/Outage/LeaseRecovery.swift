@@ -34,7 +34,7 @@ struct LeaseRecovery: Sendable {
     /// Ended leases that are longer than this stay ended.
     var maxRestoredSeconds: Int64 = .max
 
-    private static let concurrency: Int = 64
+    static let concurrency: Int = 64
     /// etcd subtracts this from the 128 operations of each nested transaction, which leaves room for all aliases.
     private static let leasesPerTransaction: Int = 32
     private static let keepAliveMilliseconds: Int64 = 500
@@ -93,6 +93,12 @@ struct LeaseRecovery: Sendable {
         try await concurrently(leases) { (lease) async throws(GRPCStatus) in
             try await keepAlives.renew(lease, until: clock.monotonicMilliseconds() + deadline.milliseconds)
         }
+    }
+
+    func read(_ key: [UInt8]) async throws(GRPCStatus) -> EtcdRangeResponse {
+        var request = EtcdRangeRequest()
+        request.key = Data(key)
+        return try await connection.call("/etcdserverpb.KV/Range", request, timeout: deadline)
     }
 
     func timeToLive(of lease: LeaseID) async throws(GRPCStatus) -> EtcdLeaseTimeToLiveResponse {
@@ -177,7 +183,7 @@ struct LeaseRecovery: Sendable {
     }
 
     /// Returns nil if the cluster rejects the transaction.
-    func transact(_ request: EtcdTxnRequest) async throws(GRPCStatus) -> EtcdTxnResponse? {
+    private func transact(_ request: EtcdTxnRequest) async throws(GRPCStatus) -> EtcdTxnResponse? {
         do throws(GRPCStatus) {
             let response: EtcdTxnResponse = try await connection.call(
                 "/etcdserverpb.KV/Txn", request, timeout: deadline)

@@ -5,13 +5,20 @@ import RegistryStore
 
 /// The parting copy of `StoreOutage`. etcd's history has the keys, so the copy is a health record that names a revision.
 ///
-/// An empty value stands for the record's own revision. A node *claims* the copy before it restores from it, by writing
-/// that revision as the value.
+/// A node *claims* the copy before it restores from it, by writing the record again.
 struct PartingCopy: Sendable {
+    fileprivate struct Record {
+        /// In Unix milliseconds.
+        let stoppedAt: Int64
+        /// The Raft term at that time.
+        let term: Int64
+        /// The revision of the copy. Until a claim, that is the record's own.
+        var claimedRevision: Int64?
+    }
+
     static let name: [UInt8] = Array("stopped".utf8)
     /// The longest lease of an etcd v2 key that is recognized by its ID alone. One in a million of etcd's own IDs fits.
     private static let maxRecognizedSeconds: Int64 = 3_600
-    private static let sampleSize: Int = 256
 
     /// The recovery for the node's own mirror.
     let recovery: LeaseRecovery
@@ -19,7 +26,10 @@ struct PartingCopy: Sendable {
 
     private var key: [UInt8]? { recovery.keys.remote(LeaseRecovery.Fence.namespace, Self.name) }
 
-    func leave() async throws(GRPCStatus) { try await write(Data(), ifRevision: nil) }
+    func leave() async throws(GRPCStatus) {
+        let term = Int64(clamping: try await recovery.timeToLive(of: mark).header.raftTerm)
+        try await write(Record(stoppedAt: recovery.clock.unixMilliseconds(), term: term).value, ifRevision: nil)
+    }
 
     /// The revision of the record in the mirror, if there is one.
     var mirroredRevision: Int64? {
@@ -28,11 +38,14 @@ struct PartingCopy: Sendable {
 
     func discard(revision: Int64) async throws(GRPCStatus) { try await write(nil, ifRevision: revision) }
 
-    /// Returns a recovery whose registry has the leased keys as of the last stop, and their revision. Returns nil if
-    /// there is no copy, it has been compacted, or a node that does not renew the contact mark has served since.
+    /// Returns a recovery whose registry has the leased keys as of the last stop, and their revision. Returns nil if the
+    /// stop was short, there is no copy, or a node that does not renew the contact mark has served since.
     func claim(afterIdle idle: Int64) async throws(GRPCStatus) -> (recovery: LeaseRecovery, revision: Int64)? {
-        guard let record = try await read() else { return nil }
-        let revision: Int64 = Int64(String(decoding: record.value, as: UTF8.self)) ?? record.modRevision
+        guard let (record, modRevision, term) = try await read() else { return nil }
+        // A new leader has restarted the mark, so only the clocks can tell.
+        let age: Int64 = term == record.term ? idle : max(idle, recovery.clock.unixMilliseconds() - record.stoppedAt)
+        guard (StoreOutage.minMilliseconds...StoreOutage.markMilliseconds).contains(age) else { return nil }
+        let revision: Int64 = record.claimedRevision ?? modRevision
         var copy: LeaseRecovery
         do throws(GRPCStatus) {
             copy = try await load(revision: revision)
@@ -40,12 +53,15 @@ struct PartingCopy: Sendable {
             return nil
         }
         // Another node renews the leases too, but only after its claim.
-        if try await wereRenewed(copy.heartbeatLeases(), within: idle), try await read()?.value.isEmpty != false {
+        if try await wereRenewed(copy.heartbeatLeases(), within: idle), try await read()?.0.claimedRevision == nil {
             return nil
         }
-        if record.value.isEmpty { try await write(Data(String(revision).utf8), ifRevision: record.modRevision) }
+        if record.claimedRevision == nil {
+            let claimed = Record(stoppedAt: record.stoppedAt, term: record.term, claimedRevision: revision)
+            try await write(claimed.value, ifRevision: modRevision)
+        }
         // A longer lease had time left if its client was alive, and may have ended through a node without the mark.
-        copy.maxRestoredSeconds = idle * 3 / 1_000
+        copy.maxRestoredSeconds = age * 3 / 1_000
         return (copy, revision)
     }
 
@@ -89,7 +105,7 @@ struct PartingCopy: Sendable {
     }
 
     private func wereRenewed(_ leases: [LeaseID], within idle: Int64) async throws(GRPCStatus) -> Bool {
-        let sample = Array(leases.prefix(Self.sampleSize))
+        let sample = Array(leases.prefix(LeaseRecovery.concurrency))
         let results = try await recovery.concurrently(sample) { (lease) async throws(GRPCStatus) -> Bool in
             let left: EtcdLeaseTimeToLiveResponse = try await recovery.timeToLive(of: lease)
             return left.ttl > 0 && left.grantedTtl &- left.ttl < (idle - StoreOutage.pollMilliseconds) / 1_000
@@ -97,11 +113,12 @@ struct PartingCopy: Sendable {
         return results.contains(where: \.value)
     }
 
-    private func read() async throws(GRPCStatus) -> EtcdKeyValue? {
+    /// Returns the record with the cluster's current Raft term.
+    private func read() async throws(GRPCStatus) -> (Record, modRevision: Int64, term: Int64)? {
         guard let key else { return nil }
-        var request = EtcdTxnRequest()
-        request.success = [WritePlan.rangeOperation(key)]
-        return try await recovery.transact(request)?.responses.first?.responseRange.kvs.first
+        let response: EtcdRangeResponse = try await recovery.read(key)
+        guard let pair = response.kvs.first, let record = Record(pair.value) else { return nil }
+        return (record, pair.modRevision, Int64(clamping: response.header.raftTerm))
     }
 
     /// Writes the record, or deletes it if `value` is nil.
@@ -120,5 +137,18 @@ struct PartingCopy: Sendable {
         request.success = [operation]
         let _: EtcdTxnResponse = try await recovery.connection.call(
             "/etcdserverpb.KV/Txn", request, timeout: recovery.deadline)
+    }
+}
+
+extension PartingCopy.Record {
+    /// The fields in decimal, separated by spaces.
+    fileprivate var value: Data {
+        Data([stoppedAt, term, claimedRevision].compactMap { $0?.description }.joined(separator: " ").utf8)
+    }
+
+    fileprivate init?(_ value: Data) {
+        let fields: [Int64] = String(decoding: value, as: UTF8.self).split(separator: " ").map { Int64($0) ?? -1 }
+        guard fields.count >= 2, fields.allSatisfy({ $0 >= 0 }) else { return nil }
+        self.init(stoppedAt: fields[0], term: fields[1], claimedRevision: fields.dropFirst(2).first)
     }
 }
