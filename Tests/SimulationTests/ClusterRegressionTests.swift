@@ -171,6 +171,29 @@ struct ClusterRegressionTests {
         writers=7 preservation=4000 timing=local serf=true faults=flip@0+60000:0,0,4;loss@0+60000:0,0,20;\
         silence@27635+21692:1,0,0;clone@27950+9626:1,0,0;late@29108+1406:0,2,1745;isolate@37575+15000:1,0,0
         """,
+        "a runner returns with a wrong clock": """
+        seed=54529535076336 nodes=3 tick=50 latency=500 jitter=100 warmup=6000 chaos=73000 tombstones=30 page=3 \
+        queue=8388608 rate=65536 renewing=3 putting=0 permanent=4 granted=2 contested=0 lease=6000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=4 timing=fast \
+        serf=false sealed=true disk=false varied=true consul=true faults=babble@0+139000:0,0,5;\
+        duplicate@0+79000:0,0,26;offset@0+79000:0,0,25372;pause@16104+2069:2,0,0;late@24547+676:1,2,1836;\
+        ring@24741+21934:2,0,0;crash@25132+14515:0,2,0;cut@27005+1932:2,1,0;crash@28226+13938:0,2,0;\
+        pause@29011+8930:0,1,0;ring@29784+26413:0,1,0;readdress@39646+2:0,0,0;late@40369+16919:2,1,2090;\
+        readdress@42163+2:0,0,0;leave@42681+6885:2,0,0;ring@49709+8292:2,1,0;leave@57398+6885:0,0,0;\
+        pause@58660+2455:2,0,0;crash@63395+2039:1,2,0;cut@64883+994:0,2,0;readdress@65433+2:1,0,0;\
+        late@67014+5875:0,2,1819;leave@72115+6885:1,0,0;readdress@78999+2:1,0,0
+        """,
+        "an inquiry awaits a node that was renamed": """
+        seed=162433173773115 nodes=5 tick=50 latency=2000 jitter=100 warmup=6000 chaos=71000 tombstones=44 page=1024 \
+        queue=8388608 rate=65536 renewing=2 putting=3 permanent=4 granted=1 contested=1 lease=9000 actions=150 \
+        writers=7 preservation=0 preservedmax=20000 checked=4 seeds=64 metadata=0 origins=4096 sourced=4 timing=fast \
+        serf=false sealed=false disk=false varied=true consul=true faults=drift@0+77000:0,0,1;drift@0+77000:1,0,197;\
+        drift@0+77000:4,0,-412;duplicate@0+77000:0,0,13;stop@22524+5141:2,4,0;ring@23791+14489:0,1,0;\
+        jump@29601+14141:0,3,90000;split@34088+2561:2,1,18;ring@37832+3121:0,2,0;jump@48944+2811:3,1,-90000;\
+        pause@50236+2594:1,3,0;leave@50373+3071:2,0,0;split@52583+15823:2,3,27;rename@53443+2:2,0,0;\
+        split@54101+18498:0,1,9;leave@56262+3071:1,0,0;pause@58564+10255:3,1,0;rename@59332+2:1,0,0;\
+        leave@62151+3071:0,0,0;rename@65221+2:0,0,0;leave@68040+3071:3,0,0;rename@71110+2:3,0,0;leave@73929+3071:4,0,0
+        """,
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
         "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
         "empty nodes join a node with an old disk": """

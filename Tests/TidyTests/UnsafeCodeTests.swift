@@ -40,6 +40,7 @@ struct UnsafeCodeTests {
         "JSONWriter+Strings.swift",
         "KeyHandle.swift",
         "LeaseDeadlines.swift",
+        "NameFamily.swift",
         "NameHash.swift",
         "NameNode.swift",
         "NamePages.swift",

@@ -42,8 +42,8 @@ struct InstanceHolders: Equatable, Sendable {
         holders.removeAll { $0.name == name || $0.deadline ?? .max <= now }
     }
 
-    /// Gives all holders a new deadline if the instance has outlasted them. Its lease was then restarted, because no node
-    /// could accept their heartbeats.
+    /// Gives all holders a new deadline if the instance has outlasted them. Its lease was then restarted, because no
+    /// node could accept their heartbeats.
     mutating func restartIfOutlasted(until deadline: Int64, now: Int64) {
         guard holders.allSatisfy({ $0.deadline ?? .max <= now }) else { return }
         for index in holders.indices { holders[index].deadline = deadline }

@@ -14,6 +14,8 @@ struct StoreCore: ~Copyable {
     var limits: RegistryLimits
     /// The budget that borrows the memory which the entries do not use.
     var borrower: MemoryBudget?
+    /// See `Registry.countViewBytes`.
+    var viewBytes: @Sendable () -> Int = { 0 }
     private(set) var namespaces: [Namespace: NamespaceIndex] = [:]
     /// The most recently written namespace, cached because the next write usually goes there too.
     private var lastIndex: NamespaceIndex?

@@ -32,7 +32,7 @@ final class StoredHealth: Sendable {
         if !value.results.isEmpty { fields.append(("results", .array(value.results.map(Self.json)))) }
         if let drain = value.drain { fields.append(("drain", drain.json)) }
         let rest = extra.flatMap { $0.count > 2 ? [UInt8(ascii: ",")] + $0.dropFirst() : nil } ?? [UInt8(ascii: "}")]
-        document = Self.prefix + JSONValue.object(fields).serialized() + rest
+        document = (Self.prefix + JSONValue.object(fields).serialized() + rest).compacted
     }
 
     private init(_ value: InstanceHealth, ownerStatus: String, document: [UInt8]) {

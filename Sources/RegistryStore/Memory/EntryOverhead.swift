@@ -12,11 +12,11 @@ struct EntryOverhead {
     static let grantedLeaseBytes = 200
     /// The nodes of one `SERVICE.TAG` name, which the instances with that tag share.
     private static let tagNameBytes = 350
-    /// An instance's leaf below one of its tags.
+    /// An instance's leaf below one of its tags, with up to one mapped form.
     private static let tagBytes = 120
     /// A name with a part that is not a valid DNS label, such as `Key=value` or Consul's `NODE:ID`, is also in the view
-    /// in its mapped form. These are the additional sizes of a leaf and of a name, apart from their text.
-    private static let (mappedLeafBytes, mappedNameBytes): (Int, Int) = (380, 350)
+    /// in mapped forms. These are the sizes of a leaf's further form, and of a shared name's forms without their text.
+    private static let (formBytes, mappedNameBytes): (Int, Int) = (50, 80)
     /// The longest text that a label in the view retains.
     private static let maxLabelText = 190
     /// The box for `RareFields` and the headers of its arrays.
@@ -90,10 +90,34 @@ struct EntryOverhead {
     private static func leafBytes(of entry: Entry) -> Int {
         let tags: [String] = entry.common.tags
         guard !tags.isEmpty else { return 0 }
-        let idText: Int? = entry.indexedID.flatMap(mappedLength)
-        let isMapped: Bool = idText != nil || mappedLength(of: entry.common.service) != nil
-        let mappedCount: Int = isMapped ? tags.count : tags.count { mappedLength(of: $0) != nil }
-        return tags.count * tagBytes + mappedCount * (mappedLeafBytes + 4 * (idText ?? 0))
+        let own: Forms = Forms(of: entry.indexedID ?? "").union(Forms(of: entry.common.service))
+        return tags.reduce(0) { $0 + tagBytes + max(0, own.union(Forms(of: $1)).count - 1) * formBytes }
+    }
+
+    /// The forms that a name has in the view besides its original.
+    private struct Forms: OptionSet {
+        static let label = Forms(rawValue: 1)
+        static let hostName = Forms(rawValue: 2)
+        static let withoutPunycode = Forms(rawValue: 4)
+
+        let rawValue: UInt8
+
+        init(rawValue: UInt8) { self.rawValue = rawValue }
+
+        init(of text: String) {
+            let bytes: Span<UInt8> = text.utf8Span.span
+            self = KeyLayout.isLabel(bytes) ? [] : .label
+            for index in bytes.indices.prefix(63) {
+                switch bytes[index] {
+                case 0x30...0x39, 0x41...0x5a, 0x61...0x7a: break
+                case 0x80...: insert(.withoutPunycode)
+                case UInt8(ascii: "_"): insert(.hostName)
+                default: if index == 0 || index == min(bytes.count, 63) - 1 { insert(.hostName) }
+                }
+            }
+        }
+
+        var count: Int { rawValue.nonzeroBitCount }
     }
 
     /// Returns nil if the text is a valid label.
@@ -126,7 +150,7 @@ struct EntryOverhead {
         for tag in entry.common.tags {
             var name = service
             for byte in tag.utf8 { name.combine(byte) }
-            let tagSize: Int? = mappedLength(of: tag).map { 2 * mappedNameBytes + 12 * $0 }
+            let tagSize: Int? = mappedLength(of: tag).map { 2 * mappedNameBytes + 8 * $0 }
             body(name.finalize(), tagNameBytes + max(serviceSize, tagSize ?? 0))
         }
     }

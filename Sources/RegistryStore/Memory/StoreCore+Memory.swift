@@ -8,7 +8,7 @@ extension StoreCore {
     /// The estimated memory of the entries, services and leases, in bytes.
     var usedBytes: Int {
         entryBytes + overhead.bytes + serviceCount * EntryOverhead.serviceBytes
-            + leases.tenants.total * EntryOverhead.grantedLeaseBytes
+            + leases.tenants.total * EntryOverhead.grantedLeaseBytes + viewBytes()
     }
 
     /// Throws `limitExceeded` if a local write does not fit.
@@ -124,6 +124,9 @@ extension [Intent] {
 }
 
 extension Registry {
+    /// Adds the memory that the DNS view needs for conflicts between entries to the estimate. `bytes` must not lock.
+    package func countViewBytes(_ bytes: @escaping @Sendable () -> Int) { state.withLock { $0.core.viewBytes = bytes } }
+
     /// Lets `budget` borrow the memory that the entries do not use, which client writes then lack. Those writes adjust
     /// the loan; call this regularly so that it also follows deletes and replicated writes.
     package func lendFreeMemory(to budget: MemoryBudget) {

@@ -47,8 +47,10 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         static let fromCatalog: UInt32 = 2
         static let service: UInt32 = 4
         static let instance: UInt32 = 8
+        /// The weight is 1, which is Consul's default, and needs no `PlainRegistration`.
+        static let unitWeight: UInt32 = 16
         /// The number of bits that the flags occupy.
-        static let bits: UInt32 = 4
+        static let bits: UInt32 = 5
     }
     /// The number of bits of `putCount` that are stored in `time`.
     private static let lowerBits: Int64 = 16
@@ -84,7 +86,11 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             flags |= instance == nil ? Flag.service : Flag.service | Flag.instance
             if registration.isAnswered { flags |= Flag.answered }
             if storedValue == nil, registration.instance?.isFromSource == true { flags |= Flag.fromCatalog }
-            let plain = registration.isPlain ? PackedAddress(registration.host, port: registration.port) : nil
+            // An entry without rare fields can be a template, and must not pass its weight on.
+            let hasUnitWeight: Bool = registration.weight == 1 && instance?.rare?.extra != nil
+            if hasUnitWeight { flags |= Flag.unitWeight }
+            let isPlain: Bool = registration.isPlain && (registration.weight == 0 || hasUnitWeight)
+            let plain = isPlain ? PackedAddress(registration.host, port: registration.port) : nil
             // Store the endpoint's address if it is packed, and otherwise the registration's.
             if let instance, instance.rare?.endpoint == nil {
                 address = instance.address
@@ -184,6 +190,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     package var registration: Registration? {
         guard flags & Flag.service != 0 else { return nil }
         var registration = rare?.registration?.registration ?? Registration(host: address.host, port: address.port)
+        if flags & Flag.unitWeight != 0 { registration.weight = 1 }
         registration.instance = instance
         return registration
     }
@@ -213,9 +220,9 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 }
 
 extension Registration {
-    /// Whether every field except host, port and instance has its default value.
+    /// Whether every field except host, port, weight and instance has its default value.
     fileprivate var isPlain: Bool {
-        priority == 0 && weight == 0 && ttl == 0 && targetStrip == 0 && !mail && text.isEmpty && group.isEmpty
+        priority == 0 && ttl == 0 && targetStrip == 0 && !mail && text.isEmpty && group.isEmpty
             && overlay == nil
     }
 }

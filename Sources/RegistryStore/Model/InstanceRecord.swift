@@ -93,8 +93,8 @@ final class RareFields: Sendable {
         storedValue: [UInt8]? = nil, derivedIdentity: InstanceIdentity? = nil, registration: PlainRegistration? = nil
     ) {
         self.endpoint = endpoint
-        self.metadata = metadata
-        self.extra = extra
+        self.metadata = metadata?.compacted
+        self.extra = extra?.compacted
         self.health = health
         self.storedValue = storedValue
         self.derivedIdentity = derivedIdentity
@@ -124,6 +124,11 @@ final class RareFields: Sendable {
     var textBytes: Int {
         (endpoint?.utf8.count ?? 0) + (metadata?.count ?? 0) + ((health?.document ?? extra)?.count ?? 0)
     }
+}
+
+extension [UInt8] {
+    /// The bytes without the spare capacity that appending leaves. Up to 24 bytes come from the allocator's rounding.
+    var compacted: [UInt8] { capacity - count > 24 ? map { $0 } : self }
 }
 
 /// A boxed registration without its instance attributes, for one that has more than an IPv4 address and a port.

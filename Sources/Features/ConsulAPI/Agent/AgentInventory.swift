@@ -100,7 +100,8 @@ final class AgentInventory: Sendable {
                 let holders =
                     name == node
                     ? state.holders[CheckName(namespace: namespace, id: id)] ?? []
-                    : state.catalog.holders(ofCheck: id, onNode: name, in: namespace, registry: registry)
+                    : state.catalog.holders(
+                        ofCheck: id, onNode: name, among: state.remote[name] ?? [], in: namespace, registry: registry)
                 found += holders.map { (id, $0) }
             }
             return found
@@ -215,7 +216,9 @@ final class AgentInventory: Sendable {
         state.remote[name]?.remove(key)
         state.catalog.remove(key, ofNode: name)
         state.changedRemote[name]?.remove(key)
-        if state.remote[name]?.isEmpty == true { (state.remote[name], state.changedRemote[name]) = (nil, nil) }
+        guard state.remote[name]?.isEmpty == true else { return }
+        (state.remote[name], state.changedRemote[name]) = (nil, nil)
+        state.catalog.forget(node: name)
     }
 
     private func updateLocal(_ key: RecordKey, to entry: Entry?, _ state: inout State) {

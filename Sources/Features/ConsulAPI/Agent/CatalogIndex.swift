@@ -19,7 +19,8 @@ struct CatalogIndex {
 
     private var holders: [CheckName: Set<CheckHolder>] = [:]
     private var checks: [RecordKey: [CheckName]] = [:]
-    /// The records whose checks are not in `holders` yet, by node name.
+    /// The records whose checks are not in `holders` yet, by node name. A node without an element has only such
+    /// records.
     private var unparsed: [String: Set<RecordKey>] = [:]
     private var nodes: [NodeID: Set<RecordKey>] = [:]
     private var nodeIDs: [RecordKey: NodeID] = [:]
@@ -29,7 +30,7 @@ struct CatalogIndex {
     /// - Parameter nodeID: The stored ID of a node. Empty if it has none, and for a service.
     mutating func insert(_ key: RecordKey, ofNode node: String, nodeID: String) {
         remove(key, ofNode: node)
-        unparsed[node, default: []].insert(key)
+        unparsed[node]?.insert(key)
         guard !nodeID.isEmpty else { return }
         let id = NodeID(namespace: key.namespace, id: nodeID.lowercased())
         nodeIDs[key] = id
@@ -38,7 +39,6 @@ struct CatalogIndex {
 
     mutating func remove(_ key: RecordKey, ofNode node: String) {
         unparsed[node]?.remove(key)
-        if unparsed[node]?.isEmpty == true { unparsed[node] = nil }
         for name in checks.removeValue(forKey: key) ?? [] {
             holders[name]?.remove(key.isNode ? .node(name.node) : key.holder)
             if holders[name]?.isEmpty == true { holders[name] = nil }
@@ -48,15 +48,22 @@ struct CatalogIndex {
         if nodes[id]?.isEmpty == true { nodes[id] = nil }
     }
 
+    /// Call this after removing a node's last record.
+    mutating func forget(node: String) { unparsed[node] = nil }
+
     func nodes(withID id: String, in namespace: Namespace) -> Set<RecordKey> {
         nodes[NodeID(namespace: namespace, id: id.lowercased())] ?? []
     }
 
     /// Returns the node and those of its services that have a check with the ID.
+    ///
+    /// - Parameter records: All records of the node.
     mutating func holders(
-        ofCheck id: String, onNode node: String, in namespace: Namespace, registry: Registry
+        ofCheck id: String, onNode node: String, among records: Set<RecordKey>, in namespace: Namespace,
+        registry: Registry
     ) -> [CheckHolder] {
-        for key in unparsed.removeValue(forKey: node) ?? [] {
+        guard !records.isEmpty else { return [] }
+        for key in unparsed.updateValue([], forKey: node) ?? records {
             guard let entry = key.entry(in: registry) else { continue }
             let parsed = (key.isNode ? NodeRecord(entry)?.checks : ServiceRecord(entry)?.checks) ?? []
             let names = parsed.map { CheckName(namespace: key.namespace, node: node, id: $0.id) }

@@ -83,7 +83,7 @@ extension ConsulResolver {
             let node = resolver.names.node(of: name)
         else { return [] }
         let (own, claimants) = resolver.readTree(&lookup) { tree in
-            (tree.ownName(of: node), (tree.claims[name]?.claimants ?? []).map { tree.name(of: $0.index) })
+            (tree.ownName(of: node), tree.claimants(of: name).map { tree.name(of: $0) })
         }
         let otherCases = claimants.filter { claimant in
             TreeName.labels(of: claimant).first.map { TreeName.folded(Array(TreeLabel.original($0))) } == label

@@ -5,7 +5,7 @@ package import RegistryStore
 extension APIProfile {
     /// The API indexes each service, node, check and session, and holds a decoded copy of the last three.
     package static var consul: APIProfile {
-        var profile = APIProfile(origin: ServiceRecord.origin) { extra in 600 + requestBytes(ofChecksIn: extra) }
+        var profile = APIProfile(origin: ServiceRecord.origin) { extra in 150 + requestBytes(ofChecksIn: extra) }
         profile.recordKind = .consul
         profile.recordBytes = { value in 300 + value.count + requestBytes(ofChecksIn: value) }
         profile.recordHealth = health(ofRecord:value:)

@@ -85,11 +85,11 @@ struct AffectedNames {
         let needsPointers = zones.contains { ReverseName.mayEnclose($0.authority.apex) }
         let entryNames = resolver.view.entryNames
         resolver.view.readTree { tree in
-            for name in tree.claims.keys { add(name, ifInZone: numbers) }
             for name in tree.dynamic.names.keys { add(name, ifInZone: numbers) }
             for name in tree.reserved.listed ?? [] where resolver.node(of: name) == nil { add(name, ifInZone: numbers) }
-            guard needsPointers else { return }
             for index in 0..<ViewTree.Index(tree.slotCount) {
+                for node in tree.derivedNodes(index) { add(node.name, ifInZone: numbers) }
+                guard needsPointers else { continue }
                 for entry in tree[index].leaf.entries {
                     if let name = entryNames.reverseName(of: entry) { add(name, ifInZone: numbers) }
                 }

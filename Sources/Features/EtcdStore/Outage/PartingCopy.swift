@@ -3,7 +3,8 @@ import FoundationEssentials
 import GRPC
 import RegistryStore
 
-/// The parting copy of `StoreOutage`. etcd's history has the keys, so the copy is a health record that names a revision.
+/// The parting copy of `StoreOutage`. etcd's history has the keys, so the copy is a health record that names a
+/// revision.
 ///
 /// A node *claims* the copy before it restores from it, by writing the record again.
 struct PartingCopy: Sendable {
@@ -38,8 +39,8 @@ struct PartingCopy: Sendable {
 
     func discard(revision: Int64) async throws(GRPCStatus) { try await write(nil, ifRevision: revision) }
 
-    /// Returns a recovery whose registry has the leased keys as of the last stop, and their revision. Returns nil if the
-    /// stop was short, there is no copy, or a node that does not renew the contact mark has served since.
+    /// Returns a recovery whose registry has the leased keys as of the last stop, and their revision. Returns nil if
+    /// the stop was short, there is no copy, or a node that does not renew the contact mark has served since.
     func claim(afterIdle idle: Int64) async throws(GRPCStatus) -> (recovery: LeaseRecovery, revision: Int64)? {
         guard let (record, modRevision, term) = try await read() else { return nil }
         // A new leader has restarted the mark, so only the clocks can tell.

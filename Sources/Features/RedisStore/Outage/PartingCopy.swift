@@ -13,8 +13,8 @@ struct SavedLease: Sendable {
 
 /// The parting copy of `StoreOutage`. It is the value of the contact mark, so the next renewal discards it.
 ///
-/// After the header, each lease has its length, remaining time and registration time as 64-bit integers, and its key and
-/// value with 32-bit lengths. All integers are big-endian.
+/// After the header, each lease has its length, remaining time and registration time as 64-bit integers, and its key
+/// and value with 32-bit lengths. All integers are big-endian.
 enum PartingCopy {
     /// Stays below the output buffer limit that Redis sets for replicas.
     static let maxBytes: Int = 60 << 20

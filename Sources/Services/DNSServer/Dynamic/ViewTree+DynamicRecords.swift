@@ -61,8 +61,8 @@ extension ViewTree {
     /// that readers always find one.
     mutating func addPlaceholder(_ name: [UInt8]) {
         guard !dynamic.isEmpty, let found = dynamic.names[name], found.placeholder == nil else { return }
-        let node = NameNode.make(names.make(name), number: Self.root, below: nil, retired.pages)
-        node.set(flag: NameNode.Flag.placeholder)
+        let member = NameFamily.Member(name: names.make(name), flags: NameNode.Flag.placeholder)
+        let node = NameFamily.make([member], number: Self.root, retired.pages)
         table.insert(node, node.hash, &retired, epochs)
         dynamic.names[name]?.placeholder = dynamic.placeholders.count
         dynamic.placeholders.append(node)
@@ -78,7 +78,7 @@ extension ViewTree {
         let node = dynamic.placeholders.removeLast()
         node.dropAnswers(&retired, epochs)
         table.remove(node)
-        retired.retire(name: node, epochs)
+        NameFamily(node).retire(&retired, epochs)
     }
 
     /// Whether the dynamic records at a name may have changed since the view had change count `count`.

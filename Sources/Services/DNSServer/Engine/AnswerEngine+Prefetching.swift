@@ -59,6 +59,7 @@ extension AnswerEngine {
             unsafe scratch.store(node.answers, at: slot &* Self.slotStride &+ Self.answersOffset)
             prefetch(node.answers)
             if node.isShort { prefetch(node.suffix.address) }
+            if node.sharesLabel { prefetch(node.sharedLabel.address) }
         }
         for slot in 0..<count {
             let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)

@@ -363,7 +363,7 @@ package struct AnswerEngine: ~Copyable {
         let folded: UnsafeRawPointer = unsafe foldedBytes
         // An instance that has recovered meanwhile was added to the tree before it left the other table.
         let isUnavailable: Bool =
-            unsafe unavailableTable.find(folded, parsed.nameLength, hash) != nil
+            unsafe unavailableTable.find(hash: hash) != nil
             || table.find(folded, parsed.nameLength, hash) != nil
         return isUnavailable ? UnavailableNames.maxNegativeTTL : .max
     }

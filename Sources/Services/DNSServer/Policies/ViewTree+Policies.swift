@@ -54,8 +54,7 @@ extension ViewTree {
     private func nodes(of service: ServiceKey) -> [Index] {
         let name = entryNames.name(of: service)
         let exact = exactNode(of: name)
-        let claimants = claims.isEmpty ? nil : derivedNames.plain(name).flatMap { claims[$0]?.claimants }
-        let others = (claimants ?? []).map(\.index).filter {
+        let others = (derivedNames.plain(name).map(claimants(of:)) ?? []).filter {
             $0 != exact && entryNames.service(namedBy: self.name(of: $0)) == service
         }
         return (exact.map { [$0] } ?? []) + others

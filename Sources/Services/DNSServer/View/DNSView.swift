@@ -46,6 +46,8 @@ package final class DNSView: RegistryObserver, Sendable {
     private let current: Mutex<ViewConfiguration>
     /// The number of configuration changes. See `configurationCount`.
     private let configurations = Atomic<UInt64>(0)
+    /// See `ViewTree.conflictBytes`.
+    let conflictBytes = Atomic<Int>(0)
     private let dynamicRecordsExist = Atomic<Bool>(false)
     private let dynamicWildcardsExist = Atomic<Bool>(false)
     /// The slot in `epochs` that `withEpoch` uses, once it has been called.
@@ -174,6 +176,7 @@ package final class DNSView: RegistryObserver, Sendable {
         state.changes &+= 1
         dynamicRecordsExist.store(!state.tree.dynamic.isEmpty, ordering: .releasing)
         dynamicWildcardsExist.store(state.tree.dynamic.wildcardCount > 0, ordering: .releasing)
+        conflictBytes.store(state.tree.conflictBytes, ordering: .relaxed)
         changes.store(state.changes, ordering: .releasing)
     }
 

@@ -104,8 +104,8 @@ struct RetiredBlocks {
         if blocks.count >= due { reclaim(epochs) }
     }
 
-    /// Retires a node that was allocated from `pages`.
-    mutating func retire(name: NameNode, _ epochs: Epochs) { retire(name.address | Self.pageMark, epochs) }
+    /// Retires a block that was allocated from `pages`.
+    mutating func retire(pageBlock address: UInt, _ epochs: Epochs) { retire(address | Self.pageMark, epochs) }
 
     /// Frees every block whose readers are gone.
     mutating func reclaim(_ epochs: Epochs) {

@@ -6,9 +6,10 @@ import Synchronization
 /// See `Offset` for the layout. The name is zero-padded to a multiple of 16 bytes, the width of one comparison.
 ///
 /// Most registered names are *short* (`Flag.short`): they store the address of a node that holds their suffix, and only
-/// the labels before it, padded to a multiple of 8 bytes. Such a node usually takes 32 bytes.
-/// SAFETY: a short node's suffix is an ancestor that is not short itself. The ancestor is removed and retired later, so
-/// any reader that can see the short node can also read its suffix.
+/// the labels before it, padded to a multiple of 8 bytes. Such a node usually takes 32 bytes. `NameFamily` allocates
+/// them.
+/// SAFETY: a short node's suffix is in an ancestor's family, and is not short itself. The ancestor is removed and
+/// retired later, so any reader that can see the short node can also read its suffix.
 /// SAFETY: a published response is owned by the list of its name, then by the retired blocks, and is then freed. Every
 /// function here that unlinks a response transfers its ownership in the same step.
 @safe
@@ -45,6 +46,12 @@ package struct NameNode: Equatable {
         static let short: UInt16 = 32
         /// The name is not in the tree and exists only because of dynamic records (`DynamicNames`).
         static let placeholder: UInt16 = 64
+        /// A short name that stores the address of a `SharedLabel` instead of its bytes.
+        static let sharesLabel: UInt16 = 128
+        /// Another name of its `NameFamily` follows this node.
+        static let hasNext: UInt16 = 256
+        /// Where the two bits of a derived name's rank begin.
+        static let rankShift: UInt16 = 9
     }
     /// The number of zero bytes that must follow a name so that `NameHash` can read it 16 bytes at a time.
     static let slack = 16
@@ -53,7 +60,7 @@ package struct NameNode: Equatable {
     static func size(_ length: Int) -> Int { Offset.name + (length + 15) & ~15 }
 
     /// The size of a short node that stores `length` bytes of its name.
-    private static func shortSize(_ length: Int) -> Int { Offset.name + (length + 7) & ~7 }
+    static func shortSize(_ length: Int) -> Int { Offset.name + (length + 7) & ~7 }
 
     @inline(__always)
     init(block: RawBlock) { unsafe self.block = block }
@@ -64,8 +71,11 @@ package struct NameNode: Equatable {
 
     /// Computes a node's size from its header, for the bounds checks of debug builds.
     @unsafe private static func size(ofNodeAt address: UInt) -> Int {
-        let header = unsafe NameNode(block: RawBlock(address: address, size: Offset.name))
-        return header.isShort ? shortSize(header.ownLength) : size(header.nameLength)
+        unsafe NameNode(block: RawBlock(address: address, size: Offset.name)).size
+    }
+
+    var size: Int {
+        isShort ? Self.shortSize(sharesLabel ? MemoryLayout<UInt>.size : ownLength) : Self.size(nameLength)
     }
 
     @inline(__always) var address: UInt { unsafe block.address }
@@ -76,19 +86,6 @@ package struct NameNode: Equatable {
         let node = unsafe NameNode(block: .allocate(size(name.count)))
         node.fill(hash: hash, number: number, length: name.count)
         unsafe node.block.copy(name, at: Offset.name)
-        return node
-    }
-
-    /// Allocates a tree node, sharing its suffix with an ancestor if possible.
-    ///
-    /// - Parameter above: The parent node, or nil to store the full name so that descendants can share it.
-    static func make(_ name: NewName, number: UInt32, below above: NameNode?, _ pages: NamePages) -> NameNode {
-        let suffix = above.map { $0.isShort ? $0.suffix : $0 }
-        let own = name.length - (suffix?.nameLength ?? 0)
-        let node = unsafe NameNode(block: pages.allocate(suffix == nil ? size(own) : shortSize(own)))
-        node.fill(hash: suffix.map { UInt64($0.address) } ?? name.hash, number: number, length: name.length)
-        if suffix != nil { node.set(flag: Flag.short) }
-        unsafe node.block.copy(name.octets[..<own], at: Offset.name)
         return node
     }
 
@@ -123,11 +120,18 @@ package struct NameNode: Equatable {
     @inline(__always) var number: UInt32 { unsafe block.load(Offset.number, as: UInt32.self) }
     @inline(__always) var flags: UInt16 { unsafe block.load(Offset.flags, as: UInt16.self) }
     @inline(__always) package var nameLength: Int { unsafe Int(block.load(Offset.nameLength, as: UInt16.self)) }
-    /// The number of name bytes stored in this node.
-    @inline(__always) private var ownLength: Int { isShort ? nameLength &- suffix.nameLength : nameLength }
+    @inline(__always) var sharesLabel: Bool { flags & Flag.sharesLabel != 0 }
+    /// Valid only with `sharesLabel`.
+    @inline(__always) var sharedLabel: SharedLabel {
+        unsafe SharedLabel(address: block.load(Offset.name, as: UInt.self), length: ownLength)
+    }
+    /// The number of name bytes that are not in the suffix.
+    @inline(__always) var ownLength: Int { isShort ? nameLength &- suffix.nameLength : nameLength }
 
-    /// The part of the name that this node stores.
-    @inline(__always) var ownBytes: UnsafeRawPointer {
+    /// The part of the name that is not in the suffix.
+    @inline(__always) var ownBytes: UnsafeRawPointer { unsafe sharesLabel ? sharedLabel.bytes : inlineBytes }
+
+    @inline(__always) private var inlineBytes: UnsafeRawPointer {
         unsafe UnsafeRawPointer(block.pointer(at: Offset.name, count: ownLength))
     }
 
@@ -157,19 +161,20 @@ package struct NameNode: Equatable {
     /// Whether the node's name equals `name`, which must have the same length and be followed by 16 zeros.
     @inline(__always)
     func hasName(_ name: UnsafeRawPointer) -> Bool {
-        let octets = unsafe ownBytes
-        guard isShort else { return unsafe NameHash.same(name, octets, nameLength) }
+        guard isShort else { return unsafe NameHash.same(name, inlineBytes, nameLength) }
         let (suffix, own) = (suffix, ownLength)
-        return unsafe NameHash.sameStart(name, octets, own)
-            && NameHash.same(name + own, suffix.ownBytes, suffix.nameLength)
+        return unsafe NameHash.sameStart(name, ownBytes, own)
+            && NameHash.same(name + own, suffix.inlineBytes, suffix.nameLength)
     }
     /// Whether the first label is `*`.
     package var isWildcard: Bool {
-        unsafe block.load(Offset.name, as: UInt8.self) == 1 && block.load(Offset.name + 1, as: UInt8.self) == 0x2A
+        unsafe ownBytes.load(as: UInt8.self) == 1 && ownBytes.load(fromByteOffset: 1, as: UInt8.self) == 0x2A
     }
 
     var isDerived: Bool { flags & Flag.derived != 0 }
     var isPlaceholder: Bool { flags & Flag.placeholder != 0 }
+    /// See `DerivedNames.claimed(by:)`.
+    var rank: UInt8 { UInt8(flags >> Flag.rankShift & 3) }
     var isHost: Bool { flags & Flag.host != 0 }
 
     /// Whether this name is the parent of `other`.

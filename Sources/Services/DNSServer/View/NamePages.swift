@@ -12,8 +12,8 @@ import Glibc
 /// - Each block is freed exactly once, by `RetiredBlocks`, when no reader can see it.
 @safe
 final class NamePages: @unchecked Sendable {
-    /// Room for a node header, three 255-byte tree labels (`TreeLabel`) and a domain.
-    static let largestBlock = NameNode.Offset.name + 4 * 256
+    /// Room for a node with three 255-byte tree labels (`TreeLabel`) and a domain, and for its three derived names.
+    static let largestBlock = NameNode.size(4 * 256) + 3 * NameNode.size(256)
     private static let pageSize = 1 << 16
     private static let regionSize = 1 << 20
     private static let headerSize = 32

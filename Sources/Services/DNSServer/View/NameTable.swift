@@ -84,6 +84,14 @@ package final class NameTable: @unchecked Sendable {
     /// Finds a name in the given slot array.
     @inline(__always)
     static func find(_ name: UnsafeRawPointer, _ count: Int, _ hash: UInt64, in array: RawBlock) -> NameNode? {
+        unsafe find(hash, in: array) { unsafe $0.nameLength == count && $0.hasName(name) }
+    }
+
+    /// Finds a node by its hash alone, in a table whose nodes have no names.
+    func find(hash: UInt64) -> NameNode? { unsafe Self.find(hash, in: current) { $0.hash == hash } }
+
+    @inline(__always)
+    private static func find(_ hash: UInt64, in array: RawBlock, where matches: (NameNode) -> Bool) -> NameNode? {
         let mask = unsafe array.load(Self.maskOffset, as: UInt64.self)
         var index = hash & mask
         while true {
@@ -91,7 +99,7 @@ package final class NameTable: @unchecked Sendable {
             if word == empty { return nil }
             if word >> 48 == hash >> 48 && word != tombstone {
                 let node = unsafe NameNode(address: UInt(word & addressMask))
-                if node.nameLength == count, unsafe node.hasName(name) { return node }
+                if matches(node) { return node }
             }
             index = (index &+ 1) & mask
         }

@@ -9,14 +9,13 @@ package final class UnavailableNames: Sendable {
     /// The longest TTL of a negative response for such a name, in seconds.
     package static let maxNegativeTTL: UInt32 = 5
 
-    /// The names in their queryable forms. It uses the same hashes as the view's table.
+    /// The hashes that the names have in the view's table, in their queryable forms. A collision only shortens a TTL.
+    /// The nodes are in the tree's pages.
     let table: NameTable
     private let used: Atomic<Bool> = Atomic(false)
 
     /// - Parameter seed: The seed of the view's table.
     init(seed: UInt64, answers: AnswerMemory) { table = NameTable(seed: seed, answers: answers) }
-
-    deinit { table.freeNames() }
 
     /// Whether the table has ever had a name.
     @inline(__always)
@@ -73,8 +72,9 @@ package final class UnavailableNames: Sendable {
     /// The writer's side, protected by the view's lock.
     struct Index {
         private let names: UnavailableNames
-        /// By the address of the name's node.
-        private var counts: [UInt: Counts] = [:]
+        /// By the number of the name's node.
+        private var counts: [Counts] = []
+        private var freeNumbers: [UInt32] = []
         /// The view's change count after the last change that affected a negative TTL.
         private(set) var lastChange: UInt64 = 0
         private(set) var departed: DepartedServices
@@ -85,7 +85,9 @@ package final class UnavailableNames: Sendable {
             departed = DepartedServices(limit: departedNames)
         }
 
-        subscript(name: [UInt8]) -> Counts? { names.table.find(name).flatMap { counts[$0.address] } }
+        subscript(name: [UInt8]) -> Counts? {
+            names.table.find(hash: names.table.hash(name)).map { counts[Int($0.number)] }
+        }
 
         /// Applies a change of the registry, and returns whether it affects a negative TTL.
         ///
@@ -170,20 +172,26 @@ package final class UnavailableNames: Sendable {
         ) -> [[UInt8]] {
             var changed: [[UInt8]] = []
             for name in queryNames {
-                let node: NameNode = names.table.find(name) ?? insert(name, &tree)
-                if counts[node.address, default: Counts()].add(own, sign: sign) { changed.append(name) }
-                guard counts[node.address]?.has(.any) != true else { continue }
-                counts[node.address] = nil
-                names.table.retire(node, &tree.retired, tree.epochs)
+                let hash: UInt64 = names.table.hash(name)
+                let node: NameNode = names.table.find(hash: hash) ?? insert(hash, &tree)
+                if counts[Int(node.number)].add(own, sign: sign) { changed.append(name) }
+                guard !counts[Int(node.number)].has(.any) else { continue }
+                counts[Int(node.number)] = Counts()
+                freeNumbers.append(node.number)
+                names.table.remove(node)
+                NameFamily(node).retire(&tree.retired, tree.epochs)
             }
             // Release the capacity that a large outage needed.
-            if counts.isEmpty { counts = [:] }
+            if freeNumbers.count == counts.count { (counts, freeNumbers) = ([], []) }
             return changed
         }
 
-        private func insert(_ name: [UInt8], _ tree: inout ViewTree) -> NameNode {
+        private mutating func insert(_ hash: UInt64, _ tree: inout ViewTree) -> NameNode {
             names.used.store(true, ordering: .releasing)
-            let node: NameNode = NameNode.make(name: name, hash: names.table.hash(name), number: 0)
+            let number: UInt32 = freeNumbers.popLast() ?? UInt32(counts.count)
+            if number == counts.count { counts.append(Counts()) }
+            let nameless = NameFamily.Member(name: NewName([], hash: hash, kind: .other))
+            let node: NameNode = NameFamily.make([nameless], number: number, tree.retired.pages)
             names.table.insert(node, node.hash, &tree.retired, tree.epochs)
             return node
         }

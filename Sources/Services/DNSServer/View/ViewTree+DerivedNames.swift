@@ -2,20 +2,21 @@
 /// order that is independent of arrival time so that all servers in a cluster agree.
 ///
 /// Each name is assigned independently of its ancestors and descendants, so a change costs O(depth). An assigned name
-/// has its own `NameNode` in the table, which points to the claimant's node.
+/// has its own `NameNode` in the table, which points to the claimant's node. For most names, that is the only
+/// record of the claim.
 extension ViewTree {
     /// The nodes that claim one derived name.
-    package struct Claim {
+    struct Claim {
         /// The claimants, best first.
-        package fileprivate(set) var claimants: [Claimant] = []
+        fileprivate(set) var claimants: [Claimant] = []
         /// The table entry for the derived name, or nil while a node has exactly that name.
         fileprivate(set) var derivedNode: NameNode?
     }
 
-    package struct Claimant {
+    struct Claimant {
         /// See `DerivedNames.claimed(by:)`.
         let rank: UInt8
-        package let index: Index
+        let index: Index
     }
 
     /// Returns the child of `parent` with the given exact or derived label.
@@ -32,21 +33,58 @@ extension ViewTree {
 
     // MARK: Claims
 
-    /// Claims all names derived from a node's name.
-    mutating func claimNames(of index: Index) {
-        let name = name(of: index)
-        let host: [UInt8]? = derivedNames.host(name)
-        for (rank, derived) in derivedNames.claimed(by: name, host: host) {
-            claim(derived, Claimant(rank: rank, index: index))
+    /// Returns the nodes that claim a derived name, best first.
+    package func claimants(of name: [UInt8]) -> [Index] {
+        if let claim = claims[name] { return claim.claimants.map(\.index) }
+        return table.find(name).flatMap { $0.isDerived ? [$0.number] : nil } ?? []
+    }
+
+    /// The memory of `claims` and the fallback names, rounded up from measurements. The store cannot predict it.
+    var conflictBytes: Int { claims.count * 320 + fallbackCount * 250 }
+
+    /// Returns a name followed by those derived from it, and its host name form.
+    func family(of name: NewName) -> (members: [NameFamily.Member], host: [UInt8]?) {
+        guard name.kind != .host else { return ([.init(name: name, flags: NameNode.Flag.host)], nil) }
+        let original: [UInt8] = name.name
+        let host: [UInt8]? = derivedNames.host(original)
+        let derived: [NameFamily.Member] = derivedNames.claimed(by: original, host: host).map {
+            .init(name: names.make($0.name), flags: NameNode.Flag.derived | UInt16($0.rank) << NameNode.Flag.rankShift)
+        }
+        return ([.init(name: name)] + derived, host)
+    }
+
+    /// Claims the derived names of a new node.
+    mutating func claimNames(_ members: ArraySlice<NameFamily.Member>, of index: Index, host: [UInt8]?) {
+        for (member, node) in zip(members, NameFamily(self[index].published).derived) {
+            guard table.find(member.name)?.isPlaceholder ?? true else {
+                claim(member.name.name, Claimant(rank: node.rank, index: index))
+                continue
+            }
+            table.insert(node, member.name.hash, &retired, epochs)
+            removePlaceholder(member.name.name)
         }
         ensureHostName(of: index, host: host)
     }
 
+    /// Adds the claim of a table entry to `claims`, if it is a derived name. Call this before another node wants the
+    /// name.
+    mutating func recordClaim(of node: NameNode) {
+        guard node.isDerived, case let name = node.name, claims[name] == nil else { return }
+        claims[name] = Claim(claimants: [Claimant(rank: node.rank, index: node.number)], derivedNode: node)
+    }
+
     /// Releases everything that `claimNames` claimed.
     mutating func releaseNames(of index: Index) {
-        let name = name(of: index)
-        for (rank, derived) in derivedNames.claimed(by: name) { release(derived, Claimant(rank: rank, index: index)) }
-        guard hasFallbackName(index), let fallbackName = derivedNames.fallbackName(name) else { return }
+        for node in NameFamily(self[index].published).derived {
+            let name: [UInt8] = node.name
+            guard claims[name] == nil else {
+                release(name, Claimant(rank: node.rank, index: index))
+                continue
+            }
+            addPlaceholder(name)
+            unassign(node)
+        }
+        guard hasFallbackName(index), let fallbackName = derivedNames.fallbackName(name(of: index)) else { return }
         release(fallbackName, Claimant(rank: 0, index: index))
         setFallbackName(of: index, false)
     }
@@ -62,6 +100,7 @@ extension ViewTree {
     }
 
     private mutating func claim(_ name: [UInt8], _ claimant: Claimant) {
+        if let holder = table.find(name) { recordClaim(of: holder) }
         if let slot = claims.index(forKey: name) {
             let position: Int = position(of: claimant, in: claims.values[slot].claimants)
             guard claims.values[slot].claimants.dropFirst(position).first?.index != claimant.index else { return }
@@ -120,5 +159,25 @@ extension ViewTree {
         unassign(last)
         guard owner != leaving else { return }
         ensureHostName(of: owner, host: derivedNames.host(self.name(of: owner)))
+    }
+
+    /// Points a derived name to a node and invalidates the responses that contain the node's names.
+    private mutating func assign(_ name: [UInt8], to index: Index) -> NameNode {
+        let member = NameFamily.Member(name: names.make(name), flags: NameNode.Flag.derived)
+        let regular: NameNode? = NameFamily(self[index].published).derived.first { $0.name == name }
+        let derived: NameNode = regular ?? NameFamily.make([member], number: index, retired.pages)
+        if regular == nil { setFallbackNode(of: index, derived) }
+        table.insert(derived, member.name.hash, &retired, epochs)
+        dropAnswers(from: index)
+        return derived
+    }
+
+    /// Undoes `assign`. A fallback name may be freed when this returns.
+    private mutating func unassign(_ derived: NameNode) {
+        dropAnswers(from: derived.number)
+        table.remove(derived)
+        guard fallbackNode(of: derived.number) == derived else { return }
+        setFallbackNode(of: derived.number, nil)
+        NameFamily(derived).retire(&retired, epochs)
     }
 }

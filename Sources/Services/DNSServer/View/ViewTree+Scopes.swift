@@ -48,7 +48,7 @@ extension ViewTree {
         if names.contains(where: { reserved.covers(Reservation(.service, $0)) }) {
             let own = Scope(top: index, hidden: .tagsAndNamespaces)
             if isExact || memberCount(in: own) > 0 { return own }
-            let claimants = (claims[name]?.claimants ?? []).lazy.map { Scope(top: $0.index, hidden: own.hidden) }
+            let claimants = claimants(of: name).lazy.map { Scope(top: $0, hidden: own.hidden) }
             var scope = claimants.first { memberCount(in: $0) > 0 } ?? own
             scope.dependsOnOthers = true
             return scope

@@ -63,8 +63,10 @@ package struct ViewTree {
     }
 
     private static let branchMark: Index = 1 << 31
+    /// If an instance's tags repeat no more of its ID than this, a `SharedLabel` saves nothing.
+    private static let maxRepeatedBytes: Int = 24
 
-    /// The extra data of a node that has children or derived names.
+    /// The extra data of a node that has children or a fallback host name.
     private struct Branch {
         /// `none` for a root.
         let parent: Index
@@ -76,8 +78,8 @@ package struct ViewTree {
         var counts = MemberCounts()
         /// Whether the node claims a fallback host name.
         var hasFallbackName = false
-        /// The derived names that point to this node.
-        var derivedNodes: [NameNode] = []
+        /// The table entry of that name, while it points to this node.
+        var fallbackNode: NameNode?
     }
 
     private(set) var nodes: [Node] = []
@@ -88,6 +90,8 @@ package struct ViewTree {
     private var emptied: [Index] = []
     /// The two most recently used parents, cached because consecutive names are usually siblings.
     private var lastParents = (ViewTree.root, ViewTree.root)
+    /// The leaf that was last written. An entry's names are written in a row, so the next one can share its labels.
+    private var lastLeaf: Index = ViewTree.root
     var retired: RetiredBlocks
     /// The position of the next response eviction.
     var hand = EvictionHand()
@@ -97,8 +101,9 @@ package struct ViewTree {
     var steps = 0
     /// The cached member lists of large services.
     var memberCache = MemberCache()
-    /// The claims on each derived name.
-    package var claims: [[UInt8]: Claim] = [:]
+    /// The claims on the fallback names, and on the derived names that more than one node has wanted.
+    var claims: [[UInt8]: Claim] = [:]
+    private(set) var fallbackCount: Int = 0
     package var reserved: ReservedNames
     package var dynamic = DynamicNames()
     /// Nil unless this is the tree of a `ViewReplica`.
@@ -174,8 +179,14 @@ package struct ViewTree {
 
     func hasFallbackName(_ index: Index) -> Bool { branch(of: index)?.hasFallbackName ?? false }
 
-    /// Returns the derived names that point to a node.
-    func derivedNodes(_ index: Index) -> [NameNode] { branch(of: index)?.derivedNodes ?? [] }
+    func fallbackNode(of index: Index) -> NameNode? { branch(of: index)?.fallbackNode }
+
+    /// Returns the nodes of a node's derived names, including those that another node has a better claim on.
+    package func derivedNodes(_ index: Index) -> [NameNode] {
+        var derived = Array(NameFamily(self[index].published).derived)
+        if let fallback = fallbackNode(of: index) { derived.append(fallback) }
+        return derived
+    }
 
     /// Returns a node's parent, or `none` for a root.
     func parent(of index: Index) -> Index {
@@ -204,11 +215,14 @@ package struct ViewTree {
 
     /// Returns the node for a name, creating it and its ancestors if necessary.
     ///
-    /// - Parameter isAbove: Whether it is created as an ancestor. It then stores its full name for descendants to
+    /// - Parameter entry: Nil if the node is created as an ancestor. It then stores its full name for descendants to
     ///   share.
-    private mutating func ensure(_ name: NewName, isAbove: Bool = false) -> Index {
-        if let found = table.find(name), nodes[Int(found.number)].published == found { return found.number }
-        return add(name, below: ensureParent(of: name), isAbove: isAbove)
+    private mutating func ensure(_ name: NewName, for entry: Entry?) -> Index {
+        if let found = table.find(name) {
+            if nodes[Int(found.number)].published == found { return found.number }
+            recordClaim(of: found)
+        }
+        return add(name, below: ensureParent(of: name), for: entry)
     }
 
     private mutating func ensureParent(of child: NewName) -> Index {
@@ -216,16 +230,19 @@ package struct ViewTree {
         if isParent(lastParents.0) { return lastParents.0 }
         if isParent(lastParents.1) { return lastParents.1 }
         guard let name = TreeName.parent(of: child.name) else { return Self.root }
-        let parent = exactNode(of: name) ?? ensure(names.make(name), isAbove: true)
+        let parent = exactNode(of: name) ?? ensure(names.make(name), for: nil)
         lastParents = (parent, lastParents.0)
         return parent
     }
 
-    private mutating func add(_ name: NewName, below parent: Index, isAbove: Bool) -> Index {
+    private mutating func add(_ name: NewName, below parent: Index, for entry: Entry?) -> Index {
         let index = free.popLast() ?? Index(nodes.count)
-        let above = isAbove ? nil : nodes[Int(parent)].published
-        let published = NameNode.make(name, number: index, below: above, retired.pages)
-        if name.kind == .host { published.set(flag: NameNode.Flag.host) }
+        let (members, host) = family(of: name)
+        let repeatedBytes: Int = (entry?.instance?.tags.count ?? 0) * Int(name.octets[0])
+        let published = NameFamily.make(
+            members, number: index, below: entry == nil ? nil : self[parent].published,
+            sharingWith: repeatedBytes > Self.maxRepeatedBytes ? NameFamily(self[lastLeaf].published) : nil,
+            retired.pages)
         var node = Node(published, parent: parent)
         node.next = firstChild(of: parent)
         if node.next != Self.none { nodes[Int(node.next)].previous = index }
@@ -234,7 +251,7 @@ package struct ViewTree {
         table.insert(published, name.hash, &retired, epochs)
         removePlaceholder(name.name)
         if !claims.isEmpty { assignToBestClaimant(published.name, hasExactNode: true) }
-        if name.kind != .host { claimNames(of: index) }
+        if name.kind != .host { claimNames(members.dropFirst(), of: index, host: host) }
         return index
     }
 
@@ -253,12 +270,12 @@ package struct ViewTree {
         {
             moveCursors(from: index)
             let name = published.name
-            if derivedNames.kind(of: name) != .host { releaseNames(of: index) }
+            if !published.isHost { releaseNames(of: index) }
             if !claims.isEmpty { assignToBestClaimant(name, hasExactNode: false) }
             if !dynamic.isEmpty, claims[name]?.derivedNode == nil { addPlaceholder(name) }
             published.dropAnswers(&retired, epochs)
             table.remove(published)
-            retired.retire(name: published, epochs)
+            NameFamily(published).retire(&retired, epochs)
             let (parent, next, previous) = (parent(of: index), nodes[Int(index)].next, nodes[Int(index)].previous)
             if previous != Self.none { nodes[Int(previous)].next = next }
             if next != Self.none { nodes[Int(next)].previous = previous }
@@ -287,7 +304,8 @@ package struct ViewTree {
     // MARK: Registrations
 
     mutating func insert(_ entry: Entry, at name: NewName) {
-        let index = ensure(name)
+        let index = ensure(name, for: entry)
+        lastLeaf = index
         if !hasKeyNames { hasKeyNames = entry.isNamedByKey }
         let counts = entryNames.counts(of: entry, at: name.name)
         nodes[Int(index)].leaf.insert(entry)
@@ -321,6 +339,7 @@ package struct ViewTree {
     mutating func replace(_ previous: Entry, by current: Entry, at name: [UInt8], retainsResponses: Bool) {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
+        lastLeaf = index
         guard !retainsResponses else { return }
         changeLog?.removed.append(previous)
         if !hasKeyNames { hasKeyNames = current.isNamedByKey }
@@ -348,11 +367,12 @@ package struct ViewTree {
             if changeLog != nil { logChange(at: index) }
             let answer = index == start ? renewed : nil
             nodes[Int(index)].published?.dropAnswers(&retired, epochs, renewed: answer)
+            for name in NameFamily(nodes[Int(index)].published).derived { name.dropAnswers(&retired, epochs) }
             memberCache.recordChange(start, for: index, hasMoved: change != nil)
             let branch = nodes[Int(index)].branch
             if branch != Self.none {
                 if index != start { change?(&branches[Int(branch)]) }
-                for name in branches[Int(branch)].derivedNodes { name.dropAnswers(&retired, epochs) }
+                branches[Int(branch)].fallbackNode?.dropAnswers(&retired, epochs)
             }
             index = parent(of: index)
         }
@@ -362,26 +382,11 @@ package struct ViewTree {
 
     mutating func setFallbackName(of index: Index, _ hasFallbackName: Bool) {
         changeBranch(of: index) { $0.hasFallbackName = hasFallbackName }
+        fallbackCount += hasFallbackName ? 1 : -1
     }
 
-    /// Points a derived name to a node and invalidates the responses that contain the node's names.
-    mutating func assign(_ name: [UInt8], to index: Index) -> NameNode {
-        let derived = NameNode.make(names.make(name), number: index, below: nil, retired.pages)
-        derived.set(flag: NameNode.Flag.derived)
-        table.insert(derived, derived.hash, &retired, epochs)
-        changeBranch(of: index) { $0.derivedNodes.append(derived) }
-        walkUp(index)
-        return derived
-    }
-
-    /// Undoes `assign`. The name may be freed when this returns.
-    mutating func unassign(_ derived: NameNode) {
-        changeBranch(of: derived.number) { $0.derivedNodes.removeAll { $0 == derived } }
-        walkUp(derived.number)
-        changeLog?.names.insert(derived.name)
-        derived.dropAnswers(&retired, epochs)
-        table.remove(derived)
-        retired.retire(name: derived, epochs)
+    mutating func setFallbackNode(of index: Index, _ node: NameNode?) {
+        changeBranch(of: index) { $0.fallbackNode = node }
     }
 
     /// Remembers where the next sample below `top` begins: at a node at or below it.
@@ -420,8 +425,11 @@ extension ViewTree {
         if cursor(of: index) != Self.none && !isAt(cursor(of: index), orBelow: index) {
             return "the sample cursor of slot \(index) is outside its subtree"
         }
-        if !derivedNodes(index).allSatisfy({ $0.number == index && table.find($0.name) == $0 }) {
-            return "an alternative name of slot \(index) points to another node"
+        for derived in derivedNodes(index) {
+            guard derived.number != index || table.find(derived.name) != derived else { continue }
+            if claims[derived.name]?.derivedNode == derived || !claimants(of: derived.name).contains(index) {
+                return "a derived name of slot \(index) points to another node"
+            }
         }
         let parent = parent(of: index)
         guard parent != Self.none else { return nil }
