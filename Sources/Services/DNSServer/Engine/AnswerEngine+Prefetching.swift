@@ -56,10 +56,10 @@ extension AnswerEngine {
                 continue
             }
             let node = unsafe NameNode(address: candidate)
-            unsafe scratch.store(node.answers, at: slot &* Self.slotStride &+ Self.answersOffset)
-            prefetch(node.answers)
-            if node.isShort { prefetch(node.suffix.address) }
-            if node.sharesLabel { prefetch(node.sharedLabel.address) }
+            let answers: UInt = node.answers
+            unsafe scratch.store(answers, at: slot &* Self.slotStride &+ Self.answersOffset)
+            prefetch(answers)
+            if node.isShort { prefetchLines(at: node.suffix.address) }
         }
         for slot in 0..<count {
             let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
@@ -71,10 +71,12 @@ extension AnswerEngine {
         }
     }
 
-    /// Prefetches two 64-byte cache lines, unless `address` is 0.
     @inline(__always)
-    private func prefetch(_ address: UInt) {
-        guard address != 0 else { return }
+    private func prefetch(_ address: UInt) { if address != 0 { prefetchLines(at: address) } }
+
+    /// Prefetches two 64-byte cache lines.
+    @inline(__always)
+    private func prefetchLines(at address: UInt) {
         unsafe cdatagram_prefetch(UnsafeRawPointer(bitPattern: address))
         unsafe cdatagram_prefetch(UnsafeRawPointer(bitPattern: address &+ 64))
     }

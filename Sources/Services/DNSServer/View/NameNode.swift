@@ -161,11 +161,20 @@ package struct NameNode: Equatable {
     /// Whether the node's name equals `name`, which must have the same length and be followed by 16 zeros.
     @inline(__always)
     func hasName(_ name: UnsafeRawPointer) -> Bool {
-        guard isShort else { return unsafe NameHash.same(name, inlineBytes, nameLength) }
-        let (suffix, own) = (suffix, ownLength)
-        return unsafe NameHash.sameStart(name, ownBytes, own)
+        // The most common kind of node takes one test.
+        if flags & (Flag.short | Flag.sharesLabel) == Flag.short { return unsafe hasName(name, start: inlineBytes) }
+        return unsafe isShort ? hasName(name, start: sharedLabel.bytes) : NameHash.same(name, inlineBytes, nameLength)
+    }
+
+    /// The same for a short node, given its own bytes.
+    @inline(__always)
+    private func hasName(_ name: UnsafeRawPointer, start: UnsafeRawPointer) -> Bool {
+        let suffix: NameNode = suffix
+        let own: Int = nameLength &- suffix.nameLength
+        return unsafe NameHash.sameStart(name, start, own)
             && NameHash.same(name + own, suffix.inlineBytes, suffix.nameLength)
     }
+
     /// Whether the first label is `*`.
     package var isWildcard: Bool {
         unsafe ownBytes.load(as: UInt8.self) == 1 && ownBytes.load(fromByteOffset: 1, as: UInt8.self) == 0x2A
