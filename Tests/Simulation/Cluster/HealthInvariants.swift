@@ -32,8 +32,9 @@ extension ClusterWorld {
     /// Whether every node is right, and all writes have had time to spread.
     var hasHealthSettled: Bool {
         guard scenario.checked > 0 else { return true }
-        // An inquiry stays open during a grace period, so the run must outlast that.
-        if now < graceEnd, nodes.contains(where: { $0.process.map(hasConfirmationRecord) == true }) { return false }
+        // An inquiry stays open during a grace period, so the run must outlast H1's limit for that.
+        let hasInquiry = nodes.contains { $0.process.map(hasConfirmationRecord) == true }
+        if hasInquiry, graceEnd > 0, now < graceEnd + recoveryTime { return false }
         return health.wrongSince.isEmpty && consul.wrongSince.isEmpty
             && now - max(health.writtenAt, health.causedAt) > bound
     }
