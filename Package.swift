@@ -18,6 +18,8 @@ let support: [Target] = [
     .target(
         name: "COpenSSL", path: "Sources/Support/COpenSSL",
         linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
+    // pkg-config would add the shared library.
+    .systemLibrary(name: "CNGHTTP2", path: "Sources/Support/CNGHTTP2", providers: [.apt(["libnghttp2-dev"])]),
     .systemLibrary(
         name: "CSQLite", path: "Sources/Support/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
     .systemLibrary(
@@ -31,11 +33,8 @@ let protocols: [Target] = [
     module("Protocols/DNSClient", ["Basics", "DNSWire", "TLS", "NIOCore", "NIOPosix"]),
     module(
         "Protocols/DNSConnections",
-        [
-            "Basics", "DNSClient", "DNSWire", "Metrics", "TLS", "DequeModule", "NIOCore", "NIOHPACK", "NIOHTTP1",
-            "NIOHTTP2", "NIOPosix",
-        ]),
-    module("Protocols/GRPC", ["Basics", "Metrics", "NIOCore", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),
+        ["Basics", "DNSClient", "DNSWire", "GRPC", "Metrics", "TLS", "DequeModule", "NIOCore", "NIOHTTP1", "NIOPosix"]),
+    module("Protocols/GRPC", ["Basics", "CNGHTTP2", "Metrics", "DequeModule", "NIOCore", "NIOPosix"]),
     module("Protocols/HTTPClient", ["Basics", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix"]),
     module(
         "Protocols/HTTPServer",
@@ -398,7 +397,8 @@ let testTargets: [Target] = [
             "RegdnsTestKit", "RegistryStore", "XML", "Logging",
         ]),
     tests(
-        "GRPCTests", ["Basics", "GRPC", "RegdnsTestKit", "NIOCore", "NIOEmbedded", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),
+        "GRPCTests",
+        ["Basics", "CNGHTTP2", "GRPC", "RegdnsTestKit", "DequeModule", "NIOCore", "NIOEmbedded", "NIOPosix"]),
     tests(
         "HTTPAdminTests",
         [
@@ -423,8 +423,8 @@ let testTargets: [Target] = [
     tests(
         "DNSConnectionsTests",
         [
-            "DNSClient", "DNSConnections", "DNSWire", "RegdnsTestKit", "Settings", "TLS", "NIOCore", "NIOHTTP1",
-            "NIOHTTP2", "NIOPosix",
+            "Basics", "DNSClient", "DNSConnections", "DNSWire", "GRPC", "RegdnsTestKit", "Settings", "TLS", "NIOCore",
+            "NIOHTTP1", "NIOPosix",
         ]),
     tests(
         "EncryptedDNSTests", ["DNSServer", "DNSWire", "EncryptedDNS", "HTTPServer", "TLS", "NIOCore", "NIOEmbedded"]),
@@ -511,7 +511,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-http2", from: "1.46.0"),
         .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
@@ -640,7 +639,6 @@ func dependencies(_ modules: [String]) -> [Target.Dependency] {
             case "DequeModule": "swift-collections"
             case "Logging": "swift-log"
             case "NIOConcurrencyHelpers", "NIOCore", "NIOEmbedded", "NIOHTTP1", "NIOPosix", "NIOTLS": "swift-nio"
-            case "NIOHPACK", "NIOHTTP2": "swift-nio-http2"
             case "ServiceLifecycle", "UnixSignals": "swift-service-lifecycle"
             case "Subprocess": "swift-subprocess"
             case "SwiftProtobuf": "swift-protobuf"

@@ -1,10 +1,11 @@
+import Basics
 import DNSClient
 import DNSConnections
 import DNSWire
 import Foundation
+import GRPC
 import NIOCore
 import NIOHTTP1
-import NIOHTTP2
 import NIOPosix
 import RegdnsTestKit
 import Settings
@@ -17,14 +18,16 @@ final class ScriptedServer: Sendable {
         case tcp, tls, http1, http2
     }
 
+    typealias Stream = NIOLoopBound<any HTTP2Stream>
+
     /// A received query. Its methods may be called from any thread.
     struct Request: Sendable {
         let bytes: [UInt8]
         let head: HTTPRequestHead?
         /// The number of the connection, from 1.
         let connection: Int
-        /// The connection, or the stream on HTTP/2.
         let channel: any Channel
+        let stream: Stream?
 
         var name: String { (try? Message(reading: bytes).questions.first?.name.description) ?? "" }
 
@@ -44,6 +47,10 @@ final class ScriptedServer: Sendable {
             for (name, value) in headers { all.replaceOrAdd(name: name, value: value) }
             let head = HTTPResponseHead(version: .http1_1, status: status, headers: all)
             channel.eventLoop.execute {
+                if let stream = stream?.value {
+                    stream.send(status: Int(status.code), Array(head.headers), isLast: false)
+                    return stream.send(Array(buffer: body), isLast: true) { _ in }
+                }
                 for part in [HTTPServerResponsePart.head(head), .body(.byteBuffer(body)), .end(nil)] {
                     channel.pipeline.syncOperations.writeAndFlush(NIOAny(part), promise: nil)
                 }
@@ -51,8 +58,8 @@ final class ScriptedServer: Sendable {
         }
 
         func closeConnection() {
-            let connection = head?.version == .http2 ? channel.parent : channel
-            channel.eventLoop.execute { connection?.close(promise: nil) }
+            // An HTTP/2 response is flushed one tick after it was written.
+            channel.eventLoop.execute { channel.eventLoop.execute { channel.close(promise: nil) } }
         }
     }
 
@@ -82,8 +89,8 @@ final class ScriptedServer: Sendable {
                 let number = count.add(1, ordering: .relaxed).newValue
                 return channel.eventLoop.makeCompletedFuture {
                     try tls?.secure(channel)
-                    try Self.configure(channel, transport) { bytes, head, channel in
-                        script(Request(bytes: bytes, head: head, connection: number, channel: channel))
+                    try Self.configure(channel, transport) { bytes, head, stream in
+                        script(Request(bytes: bytes, head: head, connection: number, channel: channel, stream: stream))
                     }
                 }
             }
@@ -99,7 +106,7 @@ final class ScriptedServer: Sendable {
         return try UpstreamAddress(parsing: "\(scheme)\(host):\(listener.localAddress?.port ?? 0)\(fragment)")
     }
 
-    private typealias Receiver = @Sendable ([UInt8], HTTPRequestHead?, any Channel) -> Void
+    private typealias Receiver = @Sendable ([UInt8], HTTPRequestHead?, Stream?) -> Void
 
     private static func configure(_ channel: any Channel, _ transport: Transport, receive: @escaping Receiver) throws {
         let pipeline = channel.pipeline.syncOperations
@@ -111,15 +118,41 @@ final class ScriptedServer: Sendable {
             try pipeline.addHandlers(
                 HTTPResponseEncoder(), ByteToMessageHandler(HTTPRequestDecoder()), RequestHandler(receive))
         case .http2:
-            _ = try pipeline.configureHTTP2Pipeline(
-                mode: .server, connectionConfiguration: .init(), streamConfiguration: .init()
-            ) { stream in
-                stream.eventLoop.makeCompletedFuture {
-                    try stream.pipeline.syncOperations.addHandlers(
-                        HTTP2FramePayloadToHTTP1ServerCodec(), RequestHandler(receive))
-                }
-            }
+            var configuration = GRPCServerConfiguration()
+            configuration.maxStreams = 100
+            try GRPCServer(routes: GRPCRoutes(), configuration: configuration, memoryBudget: MemoryBudget(limit: .max))
+                .configure(channel, requests: StreamHandlers(channel.eventLoop, receive)) { $0.close(promise: nil) }
         }
+    }
+
+    private final class StreamHandlers: HTTP2RequestHandlerFactory {
+        private let loop: any EventLoop
+        private let receive: Receiver
+
+        init(_ loop: any EventLoop, _ receive: @escaping Receiver) { (self.loop, self.receive) = (loop, receive) }
+
+        func request(on stream: any HTTP2Stream) -> any HTTP2Request {
+            StreamHandler(Stream(stream, eventLoop: loop), receive)
+        }
+    }
+
+    private final class StreamHandler: HTTP2Request {
+        private let stream: Stream
+        private let receive: Receiver
+        private var head: HTTPRequestHead?
+        private var body: [UInt8] = []
+
+        init(_ stream: Stream, _ receive: @escaping Receiver) { (self.stream, self.receive) = (stream, receive) }
+
+        func begin(_ request: HTTP2Head) {
+            let headers = HTTPHeaders([("host", request.authority ?? "")] + request.fields.map { ($0.name, $0.value) })
+            head = .init(version: .http2, method: .init(rawValue: request.method), uri: request.path, headers: headers)
+        }
+
+        func received(_ bytes: [UInt8]) { body += bytes }
+        func ended() { receive(body, head, stream) }
+        func serverWillStop() {}
+        func closed(isUnread: Bool) {}
     }
 
     private final class MessageHandler: ChannelInboundHandler {
@@ -129,7 +162,7 @@ final class ScriptedServer: Sendable {
         init(_ receive: @escaping Receiver) { self.receive = receive }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            receive(Array(unwrapInboundIn(data).readableBytesView), nil, context.channel)
+            receive(Array(unwrapInboundIn(data).readableBytesView), nil, nil)
         }
     }
 
@@ -145,7 +178,7 @@ final class ScriptedServer: Sendable {
             switch unwrapInboundIn(data) {
             case .head(let head): (self.head, body) = (head, [])
             case .body(let chunk): body += chunk.readableBytesView
-            case .end: receive(body, head, context.channel)
+            case .end: receive(body, head, nil)
             }
         }
     }

@@ -3,7 +3,6 @@ import DNSConnections
 import DNSWire
 import NIOCore
 import NIOHTTP1
-import NIOHTTP2
 import Synchronization
 import Testing
 
@@ -210,8 +209,8 @@ struct UpstreamConnectionsTests {
     @Test func queryThatGoAwayExcludesIsRetried() async throws {
         let server = try await ScriptedServer(.http2) { request in
             guard request.connection == 1 else { return request.respond() }
-            let goAway = HTTP2Frame.FramePayload.goAway(lastStreamID: .rootStream, errorCode: .noError, opaqueData: nil)
-            request.channel.parent?.writeAndFlush(HTTP2Frame(streamID: .rootStream, payload: goAway), promise: nil)
+            let goAway = ByteBuffer(bytes: [0, 0, 8, 7] + [UInt8](repeating: 0, count: 13))
+            request.channel.writeAndFlush(goAway, promise: nil)
         }
         let pool = try await UpstreamConnections.trustingTestCA()
         try await pool.query("a.test", at: server.address())

@@ -1,8 +1,6 @@
 import Basics
 import NIOCore
 import NIOEmbedded
-import NIOHPACK
-import NIOHTTP2
 import RegdnsTestKit
 import Testing
 
@@ -46,7 +44,7 @@ struct AbuseTests {
         let wire = try Wire()
         _ = try wire.open(Wire.fields("/test.Echo/Stream"))
         for _ in 0..<2000 {
-            wire.write(.ping(HTTP2PingData(withInteger: 5), ack: false), on: .rootStream)
+            wire.writePing()
             try wire.pass(5)
         }
         #expect(wire.log.pingAcks == 2000)
@@ -58,7 +56,7 @@ struct AbuseTests {
     @Test func onePingPerResponseIsNotAFlood() throws {
         let wire = try Wire { $0.maxControlFrames = 300 }
         for _ in 0..<1500 {
-            wire.write(.ping(HTTP2PingData(withInteger: 5), ack: false), on: .rootStream)
+            wire.writePing()
             _ = try wire.call(Wire.fields(), Self.ok)
         }
         #expect(wire.isOpen)
@@ -67,15 +65,15 @@ struct AbuseTests {
 
     /// CVE-2023-44487.
     @Test func rapidResetsAreLimited() throws {
-        let wire = try Wire { $0.maxResets = 300 }
+        let wire = try Wire { $0.maxResets = 1500 }
         var count = 0
         while wire.isOpen, count < 2000 {
             let id = try wire.open(Wire.fields("/test.Echo/Never"))
-            wire.write(.rstStream(.cancel), on: id)
+            wire.writeCancel(on: id)
             try wire.pump()
             count += 1
         }
-        #expect(count == 301)
+        #expect(count == 1501)
         #expect(wire.log.goAway?.0 == .enhanceYourCalm)
         #expect(wire.counters.connectionsFlooding == 1)
         #expect(wire.counters.callsOpen == 0)
@@ -104,6 +102,14 @@ struct AbuseTests {
         #expect(!wire.isOpen)
     }
 
+    /// Each byte of the block refers to a long entry of the HPACK table.
+    @Test func headersAreLimitedAfterDecompression() throws {
+        let wire = try Wire()
+        _ = try wire.open(Wire.fields() + Array(repeating: ("x", String(repeating: "v", count: 2000)), count: 1000))
+        #expect(wire.log.goAway?.0 == .enhanceYourCalm)
+        #expect(wire.counters.connectionsFlooding == 1)
+    }
+
     @Test func tinyDataFramesAreLimited() throws {
         let wire = try Wire()
         let id = try wire.open(Wire.fields("/test.Echo/Stream"))
@@ -121,12 +127,15 @@ struct AbuseTests {
 
     @Test func concurrentCallsAreLimited() throws {
         let wire = try Wire { $0.maxStreams = 20 }
-        let ids = try (0..<30).map { _ in try wire.open(Wire.fields("/test.Echo/Stream")) }
+        #expect(wire.log.settings.contains([0, 3, 0, 0, 0, 20]))
+        let ids = try (0..<20).map { _ in try wire.open(Wire.fields("/test.Echo/Stream")) }
         #expect(wire.counters.callsOpen == 20)
-        wire.write(.rstStream(.cancel), on: ids[0])
-        try wire.pump()
-        #expect(wire.counters.callsOpen == 20, "a queued call replaces the cancelled one")
+        wire.writeCancel(on: ids[0])
+        _ = try wire.open(Wire.fields("/test.Echo/Stream"))
+        #expect(wire.counters.callsOpen == 20, "a new call replaces the cancelled one")
         #expect(wire.isOpen)
+        _ = try wire.open(Wire.fields("/test.Echo/Stream"))
+        #expect(wire.log.goAway?.0 == .protocolError)
     }
 
     @Test func callsThatTheMemoryCannotHoldAreRefused() throws {
@@ -206,8 +215,8 @@ struct AbuseTests {
         let before = handlers.all
         try wire.pass(5)
         #expect(handlers.all == before, "handlers are not polled while the stream is blocked")
-        wire.write(.windowUpdate(windowSizeIncrement: 100_000), on: .rootStream)
-        wire.write(.windowUpdate(windowSizeIncrement: 100_000), on: id)
+        wire.writeWindowUpdate(100_000, on: 0)
+        wire.writeWindowUpdate(100_000, on: id)
         try wire.pump()
         #expect(wire.log.streams[id]?.data.count == 165_535)
         #expect(handlers.all[0].count > before[0].count)
@@ -231,7 +240,7 @@ struct AbuseTests {
         let sent = wire.counters.messagesSent
         #expect(wire.held.count < 4_500_000)
         #expect(handlers.all[79] == ["message 3"])
-        for id in ids.prefix(50) { wire.write(.rstStream(.cancel), on: id) }
+        for id in ids.prefix(50) { wire.writeCancel(on: id) }
         try wire.pump()
         #expect(handlers.all[79] == ["message 3", "writable"])
         #expect(wire.counters.messagesSent > sent)
@@ -306,10 +315,7 @@ struct AbuseTests {
     /// Random and mutated frames cause no crash and leak no memory.
     @Test func randomFrames() throws {
         var random = SeededRandom(test: "frames")
-        var encoder = HPACKEncoder(allocator: ByteBufferAllocator())
-        var block = ByteBuffer()
-        try encoder.encode(headers: Wire.fields("/test.Echo/Stream"), to: &block)
-        let fields = Array(block.readableBytesView)
+        let fields = HeaderCoder().encode(Wire.fields("/test.Echo/Stream"))
         for _ in 0..<(400 * SeededRandom.effort) {
             let wire = try Wire(speaksHTTP2: false)
             _ = try? wire.server.writeInbound(ByteBuffer(bytes: Wire.preface))

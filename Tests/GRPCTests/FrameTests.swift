@@ -1,7 +1,7 @@
 import Basics
+import DequeModule
 import NIOCore
 import NIOEmbedded
-import NIOHPACK
 import RegdnsTestKit
 import Testing
 
@@ -35,7 +35,6 @@ struct FrameTests {
         ("an acknowledgement of no SETTINGS", Wire.frame(4, flags: 1) + Wire.frame(4, flags: 1), 1),
         ("invalid HPACK", Wire.frame(1, flags: 4, on: 1, [0x80]), 9),
         ("HPACK index out of range", Wire.frame(1, flags: 4, on: 1, [0xff, 0x20]), 9),
-        ("empty header name", Wire.frame(1, flags: 4, on: 1, request([("", "b")])), 9),
         (
             "PING inside a header block",
             Wire.frame(1, on: 1, request()) + Wire.frame(6, [UInt8](repeating: 0, count: 8)), 1
@@ -92,6 +91,7 @@ struct FrameTests {
     /// Malformed requests, which HTTP/1.1 would interpret differently or reject.
     static let malformed: [(String, [UInt8])] = [
         ("capitals", request([("X-A", "b")])),
+        ("an empty name", request([("", "b")])),
         ("a blank in a name", request([("x a", "b")])),
         ("a new line", request([("x", "a\nb")])),
         ("a zero", request([("x", "a\0b")])),
@@ -212,6 +212,33 @@ struct FrameTests {
         #expect(raw.wire.held.count == 0)
     }
 
+    /// A long response does not make later ones wait for the connection's window.
+    @Test func blockedStreamsTakeTurns() throws {
+        let raw = try RawClient(settings: [0, 4, 1, 0, 0, 0])
+        try raw.send(RawClient.call(1, Array("900000".utf8), to: "/test.Echo/Big") + RawClient.call(3, [1]))
+        _ = try raw.receive()
+        try raw.send(Wire.frame(8, [0, 0, 0x80, 0]))
+        let streams = try raw.receive().filter { $0.kind == 0 }.map(\.stream)
+        #expect(streams == [1, 3, 1])
+    }
+
+    /// A client that acknowledges each frame would otherwise get ever smaller ones, and reach the flood limit.
+    @Test func windowUpdatesOfOneReadAreCombined() throws {
+        let raw = try RawClient(settings: [0, 4, 1, 0, 0, 0])
+        try raw.send(RawClient.call(1, Array("90000".utf8), to: "/test.Echo/Big"))
+        _ = try raw.receive()
+        try raw.send(Array(repeatElement(Wire.frame(8, [0, 0, 0, 5]), count: 100).joined()))
+        let sizes = try raw.receive().map(\.payload.count)
+        #expect(sizes == [500])
+    }
+
+    /// grpc-go names one of its own streams in the GOAWAY frame with which it closes a connection.
+    @Test func goAwayOfAClientIsNotAnError() throws {
+        let raw = try RawClient()
+        try raw.send(RawClient.call(1, [1]) + Wire.frame(7, [0, 0, 0, 1, 0, 0, 0, 0]))
+        #expect(raw.wire.counters.connectionsMalformed == 0)
+    }
+
     /// No data is sent between the entries of one SETTINGS frame.
     @Test func lastInitialWindowSizeWins() throws {
         let raw = try RawClient(settings: [0, 4, 0, 0, 0, 0])
@@ -261,18 +288,18 @@ struct FrameTests {
     }
 
     /// Calls that are reset while waiting for the connection window cannot accumulate in the send queue.
-    @Test func abandonedResponsesAreLimited() throws {
+    @Test func abandonedResponsesAreReleased() throws {
         let raw = try RawClient { $0.maxResets = .max }
         try raw.send(RawClient.call(1, Array("70000".utf8), to: "/test.Echo/Big"))
         var count = 0
-        while raw.wire.isOpen, count < 10_000 {
+        while raw.wire.isOpen, count < 2000 {
             count += 1
             let stream = UInt32(2 * count + 1)
             try raw.send(RawClient.call(stream, [1]) + Wire.frame(3, on: stream, [0, 0, 0, 8]))
         }
-        #expect(count == HTTP2Connection.maxAbandonedStreams + 1)
-        #expect(raw.wire.counters.connectionsFlooding == 1)
-        #expect(raw.wire.counters.callsOpen == 0)
+        let connection = try raw.wire.server.pipeline.syncOperations.handler(type: ServerConnection.self)
+        #expect(connection.sendQueue.count == 1)
+        #expect(raw.wire.counters.callsOpen == 1)
     }
 
     /// CVE-2020-11080: each entry of a SETTINGS frame can visit every stream.
@@ -309,8 +336,8 @@ struct FrameTests {
         #expect(!raw.wire.isOpen)
     }
 
-    /// A response that ends with an empty frame while its window is negative is reset, whether the window shrinks
-    /// before the frame is written or while it is queued.
+    /// A response that ends with an empty frame while its window is negative waits for it, whether the window
+    /// shrinks before the frame is written or while it is queued.
     @Test(arguments: [true, false]) func emptyFrameWithNegativeWindow(isQueued: Bool) throws {
         let handlers = PlainRequestTests.RecordingFactory()
         let raw = try RawClient(requests: handlers)
@@ -321,8 +348,10 @@ struct FrameTests {
         if isQueued { stream.send([], isLast: true) { _ in } }
         try raw.send(Wire.frame(4, [0, 4, 0, 0, 0, 0]) + Wire.frame(8, [0, 0, 1, 0]))
         if !isQueued { stream.send([], isLast: true) { _ in } }
-        let codes = try raw.receive().compactMap(\.code)
-        #expect(codes == [3])
+        _ = try raw.receive()
+        try raw.send(Wire.frame(8, on: 1, [0, 1, 0, 0]))
+        let frames = try raw.receive()
+        #expect(frames == [.init(kind: 0, flags: 1, stream: 1, payload: [])])
         #expect(raw.wire.isOpen)
     }
 
@@ -333,7 +362,7 @@ struct FrameTests {
         let messages = (0..<100).flatMap { Wire.message([$0]) }
         try raw.send(Wire.frame(0, on: 1, messages) + Wire.frame(8, on: 1, [0, 1, 0, 0]))
         let data = try raw.receive().filter { $0.kind == 0 }
-        #expect(data.count == 2)
+        #expect(data.count == 1)
         #expect(data.flatMap(\.payload) == messages)
     }
 
@@ -349,12 +378,13 @@ struct FrameTests {
         #expect(capacity <= 64)
     }
 
-    /// A status message that would not fit into one frame is cut.
+    /// A status message that is too long for many clients is cut.
     @Test func longStatusMessagesAreCut() throws {
         let wire = try Wire()
         let response = try wire.call(
             Wire.fields("/test.Echo/Fail"), Wire.message(Array(repeating: 0x5c, count: 40_000)))
         #expect(response.head.contains("grpc-status: 5"))
+        #expect(response.head.joined().count < 8000)
         #expect(wire.isOpen)
     }
 

@@ -1,8 +1,6 @@
 import Basics
 import NIOCore
 import NIOEmbedded
-import NIOHPACK
-import NIOHTTP2
 import Testing
 
 @testable import GRPC
@@ -70,8 +68,8 @@ struct PlainRequestTests {
         var events: [[String]] { requests.map(\.events) }
     }
 
-    private static func fields(_ path: String, _ more: [(String, String)] = []) -> HPACKHeaders {
-        HPACKHeaders([(":method", "PUT"), (":scheme", "http"), (":path", path), (":authority", "h")] + more)
+    private static func fields(_ path: String, _ more: HeaderFields = []) -> HeaderFields {
+        [(":method", "PUT"), (":scheme", "http"), (":path", path), (":authority", "h")] + more
     }
 
     @Test func plainRequestsAreServedAlongsideCalls() throws {
@@ -108,14 +106,27 @@ struct PlainRequestTests {
         #expect(wire.counters.streamsReset == 0)
     }
 
-    @Test("Only the first content type is added to the HPACK dynamic table")
+    @Test("Headers whose values may vary are not added to the HPACK dynamic table")
     func indexing() throws {
         let wire = try Wire(requests: RecordingFactory())
         for path in ["/json", "/html", "/json"] {
             let response = try wire.call(Self.fields(path), [])
             #expect(response.head == [":status: 200", "content-type: text\(path)", "a: b"])
         }
-        #expect(Set(wire.log.indexedHeaders) == [":status: 200", "content-type: text/json"])
+        #expect(Set(wire.log.indexedHeaders) == [":status: 200", "content-type: text/json", "content-type: text/html"])
+    }
+
+    @Test("Headers beyond one frame are continued, and those beyond 64 KiB fail only their stream")
+    func largeResponseHeaders() throws {
+        let answers = RecordingFactory()
+        let wire = try Wire(requests: answers)
+        for count in [70_000, 40_000] {
+            _ = try wire.open(Self.fields("/wait"), isEnd: true)
+            answers.requests.last?.stream.send(status: 200, [("a", String(repeating: "~", count: count))], isLast: true)
+        }
+        try wire.pump()
+        #expect(wire.log.streams[1]?.reset == .internalError)
+        #expect(wire.log.streams[3]?.head.map(\.count) == [12, 40_003])
     }
 
     @Test func abortedResponsesAreReset() throws {
@@ -143,8 +154,8 @@ struct PlainRequestTests {
     @Test func windowsMoveWithTheirReader() throws {
         let wire = try Wire(requests: RecordingFactory())
         let id = try wire.open(Self.fields("/big"), isEnd: true)
-        wire.write(.windowUpdate(windowSizeIncrement: 200_000), on: id)
-        wire.write(.windowUpdate(windowSizeIncrement: 200_000), on: .rootStream)
+        wire.writeWindowUpdate(200_000, on: id)
+        wire.writeWindowUpdate(200_000, on: 0)
         try wire.pump()
         #expect(wire.log.streams[id]?.data.count == 200_000)
         #expect(wire.log.streams[id]?.isEnded == true)

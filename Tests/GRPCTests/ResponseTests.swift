@@ -1,8 +1,6 @@
 import Basics
 import NIOCore
 import NIOEmbedded
-import NIOHPACK
-import NIOHTTP2
 import RegdnsTestKit
 import Synchronization
 import Testing
@@ -116,6 +114,7 @@ struct ResponseTests {
         arguments: [
             [("te", nil)], [("content-type", "application/grpc+proto")], [("grpc-timeout", "99999999H")],
             [("grpc-encoding", "identity")], [(":path", "test.Echo/Now")], [("user-agent", "x")],
+            [(":authority", "#initially=[127.0.0.1:2379]")], [(":authority", "")], [(":authority", nil)],
         ] as [[(String, String?)]])
     func served(_ changes: [(String, String?)]) throws {
         let wire = try Wire()
@@ -182,7 +181,7 @@ struct ResponseTests {
         try wire.send([], isEnd: true, on: id)
         let reset = try wire.open(Wire.fields("/test.Echo/Stream"))
         try wire.send(Self.ok, on: reset)
-        wire.write(.rstStream(.cancel), on: reset)
+        wire.writeCancel(on: reset)
         try wire.pump()
         _ = try wire.open(Wire.fields("/test.Echo/Stream"))
         try wire.server.close().wait()
@@ -216,7 +215,7 @@ struct ResponseTests {
             return id
         }
         #expect(wire.log.streams.isEmpty && wire.counters.callsOpen == 4)
-        wire.write(.rstStream(.cancel), on: ids[2])
+        wire.writeCancel(on: ids[2])
         try wire.pass(1)
         #expect(wire.log.streams[ids[3]]?.head.suffix(2).first == "grpc-status: 4")
         wire.server.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
@@ -260,5 +259,5 @@ struct ResponseTests {
 }
 
 extension Wire {
-    static func fields(changes: [(String, String?)]) -> HPACKHeaders { fields("/test.Echo/Now", changes) }
+    static func fields(changes: [(String, String?)]) -> HeaderFields { fields("/test.Echo/Now", changes) }
 }

@@ -1,8 +1,6 @@
 import Basics
 import NIOCore
 import NIOEmbedded
-import NIOHPACK
-import NIOHTTP2
 import Synchronization
 import Testing
 
@@ -12,10 +10,12 @@ import Testing
 final class Wire {
     let loop = EmbeddedEventLoop()
     let server: EmbeddedChannel
-    let client: EmbeddedChannel
     let log = FrameLog()
     let grpc: GRPCServer
     let held: MemoryBudget
+    private let encoder = HeaderCoder()
+    /// The bytes that the client has not sent yet.
+    private var unsent: [UInt8] = []
     private var nextID = 1
 
     /// - Parameters:
@@ -32,35 +32,22 @@ final class Wire {
         held = MemoryBudget(limit: heldBytes)
         grpc = GRPCServer(routes: routes, configuration: configuration, memoryBudget: held)
         server = EmbeddedChannel(loop: loop)
-        client = EmbeddedChannel(loop: loop)
         try server.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
         try grpc.configure(server, requests: requests) { $0.close(promise: nil) }
         if speaksHTTP2 {
-            // NIO's rate limit uses the real clock, while the test uses virtual time.
-            var limits = NIOHTTP2Handler.ConnectionConfiguration()
-            limits.controlFrameRateLimit.maximumCount = 1_000_000
-            try client.pipeline.syncOperations.addHandlers(
-                NIOHTTP2Handler(mode: .client, connectionConfiguration: limits), log)
-            try client.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 2)).wait()
+            unsent = Self.preface
             try pump()
         }
     }
 
-    /// Moves bytes both ways until none are left. Discards the server's output if `toClient` is false.
-    func pump(toClient: Bool = true) throws {
-        var moved = true
-        while moved {
-            moved = false
+    /// Moves bytes both ways until none are left.
+    func pump() throws {
+        repeat {
             loop.run()
-            while server.isActive, let bytes = try client.readOutbound(as: ByteBuffer.self) {
-                moved = true
-                try server.writeInbound(bytes)
-            }
-            while let bytes = try server.readOutbound(as: ByteBuffer.self) {
-                moved = true
-                if toClient { try client.writeInbound(bytes) }
-            }
-        }
+            if server.isActive, !unsent.isEmpty { try server.writeInbound(ByteBuffer(bytes: unsent)) }
+            loop.run()
+            unsent = try RawClient.Frame.parse(server.readAllOutbound()).flatMap(log.record)
+        } while !unsent.isEmpty
     }
 
     /// Advances virtual time, one second at a time.
@@ -71,26 +58,42 @@ final class Wire {
         }
     }
 
-    func write(_ payload: HTTP2Frame.FramePayload, on id: HTTP2StreamID) {
-        client.writeAndFlush(HTTP2Frame(streamID: id, payload: payload), promise: nil)
+    func writePing() { unsent += Self.frame(6, [0, 0, 0, 0, 0, 0, 0, 5]) }
+
+    func writeCancel(on id: HTTP2StreamID) { unsent += Self.frame(3, on: UInt32(id), [0, 0, 0, 8]) }
+
+    func writeWindowUpdate(_ increment: UInt32, on id: HTTP2StreamID) {
+        unsent += Self.frame(8, on: UInt32(id), Array(buffer: ByteBuffer(integer: increment)))
     }
 
     /// Opens a stream.
-    func open(_ fields: HPACKHeaders, isEnd: Bool = false) throws -> HTTP2StreamID {
+    func open(_ fields: HeaderFields, isEnd: Bool = false) throws -> HTTP2StreamID {
         let id = HTTP2StreamID(nextID)
         nextID += 2
-        write(.headers(.init(headers: fields, endStream: isEnd)), on: id)
+        for (index, part) in Self.payloads(encoder.encode(fields)).enumerated() {
+            let flags: UInt8 = (part.isLast ? 4 : 0) | (index == 0 && isEnd ? 1 : 0)
+            unsent += Self.frame(index == 0 ? 1 : 9, flags: flags, on: UInt32(id), part.bytes)
+        }
         try pump()
         return id
     }
 
     func send(_ bytes: [UInt8], isEnd: Bool = false, on id: HTTP2StreamID) throws {
-        write(.data(.init(data: .byteBuffer(ByteBuffer(bytes: bytes)), endStream: isEnd)), on: id)
+        for part in Self.payloads(bytes) {
+            unsent += Self.frame(0, flags: isEnd && part.isLast ? 1 : 0, on: UInt32(id), part.bytes)
+        }
         try pump()
     }
 
+    /// Splits bytes into the payloads of one or more frames.
+    private static func payloads(_ bytes: [UInt8]) -> [(bytes: [UInt8], isLast: Bool)] {
+        stride(from: 0, to: max(1, bytes.count), by: 16_384).map {
+            (Array(bytes[$0...].prefix(16_384)), $0 + 16_384 >= bytes.count)
+        }
+    }
+
     /// Sends a complete request and returns what the client received.
-    func call(_ fields: HPACKHeaders, _ body: [UInt8]) throws -> FrameLog.Stream {
+    func call(_ fields: HeaderFields, _ body: [UInt8]) throws -> FrameLog.Stream {
         let id = try open(fields, isEnd: body.isEmpty)
         if !body.isEmpty { try send(body, isEnd: true, on: id) }
         return log.streams[id] ?? .init()
@@ -100,8 +103,8 @@ final class Wire {
     var isOpen: Bool { server.isActive }
 
     /// Returns default request headers with `changes` applied. A nil value removes a header.
-    static func fields(_ path: String = "/test.Echo/Now", _ changes: [(String, String?)] = []) -> HPACKHeaders {
-        var fields: [(String, String)] = [
+    static func fields(_ path: String = "/test.Echo/Now", _ changes: [(String, String?)] = []) -> HeaderFields {
+        var fields: HeaderFields = [
             (":method", "POST"), (":scheme", "http"), (":path", path), (":authority", "localhost"),
             ("te", "trailers"), ("content-type", "application/grpc"),
         ]
@@ -114,7 +117,7 @@ final class Wire {
             case (nil, nil): break
             }
         }
-        return HPACKHeaders(fields)
+        return fields
     }
 
     static func message(_ bytes: [UInt8], flag: UInt8 = 0) -> [UInt8] {
@@ -134,57 +137,6 @@ final class Wire {
 
     static let clientMagic = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
     static let preface = clientMagic + frame(4)
-}
-
-/// Records the frames that the HTTP/2 client receives.
-final class FrameLog: ChannelInboundHandler {
-    typealias InboundIn = HTTP2Frame
-
-    struct Stream {
-        var head: [String] = []
-        var data: [UInt8] = []
-        var trailers: [String] = []
-        var isEnded = false
-        var reset: HTTP2ErrorCode?
-    }
-
-    var streams: [HTTP2StreamID: Stream] = [:]
-    var goAway: (HTTP2ErrorCode, String)?
-    /// The headers that were sent as a reference to an HPACK table or added to it.
-    var indexedHeaders: [String] = []
-    var pings = 0
-    var pingAcks = 0
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let frame = unwrapInboundIn(data)
-        let id = frame.streamID
-        switch frame.payload {
-        case .headers(let headers):
-            indexedHeaders += headers.headers.filter { $0.indexable == .indexable }.map { "\($0.name): \($0.value)" }
-            let lines = headers.headers.map { "\($0.name): \($0.value)" }
-            if streams[id]?.head.isEmpty ?? true {
-                streams[id, default: .init()].head = lines
-            } else {
-                streams[id]?.trailers = lines
-            }
-            if headers.endStream { streams[id]?.isEnded = true }
-        case .data(let data):
-            if case .byteBuffer(let bytes) = data.data {
-                streams[id, default: .init()].data += Array(bytes.readableBytesView)
-            }
-            if data.endStream { streams[id]?.isEnded = true }
-        case .rstStream(let code):
-            streams[id, default: .init()].reset = code
-        case .goAway(_, let code, let text):
-            goAway = (code, text.map { String(buffer: $0) } ?? "")
-        case .ping(_, let ack):
-            if ack { pingAcks += 1 } else { pings += 1 }
-        default:
-            break
-        }
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {}
 }
 
 /// A stream handler that runs the test's closures and records its events.

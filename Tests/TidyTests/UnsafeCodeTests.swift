@@ -35,6 +35,7 @@ struct UnsafeCodeTests {
         "ForwarderSyscalls.swift",
         "Gzip.swift",
         "HKDF.swift",
+        "HTTP2Session.swift",
         "HashFunction.swift",
         "InstanceRecord.swift",
         "JSONWriter+Strings.swift",

@@ -1,6 +1,5 @@
 import DNSClient
 import NIOCore
-import NIOHTTP2
 import TLS
 
 /// The last handler of a connection's pipeline. It reports the TLS handshake, errors and the close to the connection.
@@ -22,9 +21,6 @@ final class ConnectionObserver: ChannelInboundHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         switch error {
-        // These concern one HTTP/2 stream, whose own handler is notified.
-        case is NIOHTTP2Errors.StreamError, is NIOHTTP2Errors.NoSuchStream, is NIOHTTP2Errors.BadStreamStateTransition:
-            return
         // Many servers close without close_notify. A message has its own length, so truncation cannot go unnoticed.
         case is TLSError where connection.isEstablished && TLSFailureCause(of: error) == nil: connection.close(.closed)
         default: connection.close(UpstreamError(error))

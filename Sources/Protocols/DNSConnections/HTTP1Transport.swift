@@ -26,7 +26,12 @@ final class HTTP1Transport: QueryTransport, ChannelInboundHandler {
     func send(_ query: PendingQuery) {
         let exchange = HTTPExchange(query)
         self.exchange = exchange
-        exchange.writeRequest(to: channel, endpoint: endpoint)
+        var headers: HTTPHeaders = ["host": HTTPExchange.authority(of: endpoint)]
+        for (name, value) in exchange.requestHeaders { headers.add(name: name, value: value) }
+        let head = HTTPRequestHead(version: .http1_1, method: .POST, uri: endpoint.path, headers: headers)
+        for part in [HTTPClientRequestPart.head(head), .body(.byteBuffer(exchange.requestBody)), .end(nil)] {
+            channel.pipeline.syncOperations.write(NIOAny(part), promise: nil)
+        }
     }
 
     func abandon(_ query: PendingQuery) { connection.drain() }

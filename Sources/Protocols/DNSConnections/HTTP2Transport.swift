@@ -1,21 +1,18 @@
 import DNSClient
+import GRPC
 import NIOCore
 import NIOHTTP1
-import NIOHTTP2
 
 /// DNS over HTTPS on HTTP/2, with one stream for each query.
-final class HTTP2Transport: QueryTransport, ChannelInboundHandler {
-    typealias InboundIn = HTTP2Frame
-
+final class HTTP2Transport: QueryTransport {
     /// The limit that RFC 9113 §6.5.2 recommends as a minimum.
     private static let maxStreams = 100
 
-    private(set) var capacity = maxStreams
     private let connection: UpstreamConnection
     private let endpoint: UpstreamAddress.HTTPSEndpoint
-    private let multiplexer: NIOHTTP2Handler.StreamMultiplexer
-    /// The open streams, by query number.
-    private var streams: [Int: any Channel] = [:]
+    private let client: HTTP2Client
+    /// The open requests, by query number.
+    private var requests: [Int: HTTP2Client.Request] = [:]
     /// A client has 2^30 stream IDs, and needs a new connection afterwards.
     private var remainingStreamCount = 1 << 29
 
@@ -25,101 +22,60 @@ final class HTTP2Transport: QueryTransport, ChannelInboundHandler {
     ) throws {
         self.connection = connection
         self.endpoint = endpoint
-        var configuration = NIOHTTP2Handler.ConnectionConfiguration()
-        configuration.initialSettings = nioDefaultSettings + [HTTP2Setting(parameter: .enablePush, value: 0)]
-        // A late response to a query that timed out is a connection error once its stream has been forgotten.
-        configuration.maximumRecentlyResetStreams = 1023
-        let handler = NIOHTTP2Handler(
-            mode: .client, eventLoop: channel.eventLoop, connectionConfiguration: configuration,
-            inboundStreamInitializer: { $0.eventLoop.makeFailedFuture(ChannelError.operationUnsupported) })
-        try channel.pipeline.syncOperations.addHandler(handler, position: position)
-        multiplexer = try handler.syncMultiplexer()
-        try channel.pipeline.syncOperations.addHandler(self, position: position)
+        client = try HTTP2Client(channel, position: position) { event in
+            switch event {
+            case .draining: connection.drain(reason: .closed)
+            case .failed(let reason): connection.close(Self.violation(reason))
+            }
+        }
     }
+
+    var capacity: Int { max(1, min(client.maxStreams, Self.maxStreams)) }
 
     func send(_ query: PendingQuery) {
         remainingStreamCount -= 1
         if remainingStreamCount == 0 { connection.drain() }
-        multiplexer.createStreamChannel { $0.eventLoop.makeSucceededVoidFuture() }.assumeIsolated().whenComplete {
-            do {
-                try self.send(query, on: $0.get())
-            } catch {
-                self.connection.close(UpstreamError(error))
-            }
-        }
-    }
-
-    private func send(_ query: PendingQuery, on stream: any Channel) throws {
-        guard query.connection === connection else { return stream.close(promise: nil) }
-        let exchange = HTTPExchange(query)
-        try stream.pipeline.syncOperations.addHandlers(
-            HTTP2StatusValidator(), HTTP2FramePayloadToHTTP1ClientCodec(httpProtocol: .https),
-            StreamHandler(exchange, transport: self))
-        streams[query.number] = stream
-        exchange.writeRequest(to: stream, endpoint: endpoint)
-        stream.flush()
-    }
-
-    func abandon(_ query: PendingQuery) { streams.removeValue(forKey: query.number)?.close(promise: nil) }
-
-    /// Receives the frames that belong to no stream.
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        switch unwrapInboundIn(data).payload {
-        case .goAway: connection.drain(reason: .closed)
-        case .settings(.settings(let settings)):
-            guard let limit = settings.last(where: { $0.parameter == .maxConcurrentStreams }) else { return }
-            capacity = max(1, min(limit.value, Self.maxStreams))
-        default: return
-        }
-    }
-
-    /// Reads the response on one stream.
-    private final class StreamHandler: ChannelInboundHandler {
-        typealias InboundIn = HTTPClientResponsePart
-
-        private let transport: HTTP2Transport
-        /// Nil once the result has been reported.
-        private var exchange: HTTPExchange?
-
-        init(_ exchange: HTTPExchange, transport: HTTP2Transport) {
-            self.exchange = exchange
-            self.transport = transport
-        }
-
-        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            let part = unwrapInboundIn(data)
-            guard let result = exchange?.receive(part), let query = takeQuery() else { return }
-            if case .body = part { context.close(promise: nil) }
-            transport.connection.complete(query, with: result)
-        }
-
-        func errorCaught(context: ChannelHandlerContext, error: any Error) {
-            guard let query = takeQuery() else { return }
-            context.close(promise: nil)
-            // The connection retries all of its queries when it closes.
-            guard context.channel.parent?.isActive == true else { return }
-            guard let code = (error as? NIOHTTP2Errors.StreamClosed)?.errorCode else {
-                return transport.connection.complete(query, with: .failure(UpstreamError(error)))
-            }
-            let failure = UpstreamError(.closed, "reset the HTTP/2 stream with error code \(code.networkCode)")
-            // The library reports the streams that a GOAWAY frame excludes as cancelled.
-            if code == .refusedStream || code == .cancel {
-                transport.connection.retry(query, after: failure)
+        var exchange = HTTPExchange(query)
+        let pseudoHeaders: HeaderFields = [
+            (":method", "POST"), (":scheme", "https"), (":path", endpoint.path),
+            (":authority", HTTPExchange.authority(of: endpoint)),
+        ]
+        requests[query.number] = client.send(pseudoHeaders + exchange.requestHeaders, body: exchange.requestBody) {
+            guard let result = Self.receive($0, in: &exchange) else { return }
+            self.abandon(query)
+            if case .reset(let code) = $0, code == .refusedStream || code == .cancel, case .failure(let error) = result
+            {
+                self.connection.retry(query, after: error)
             } else {
-                transport.connection.complete(query, with: .failure(failure))
+                self.connection.complete(query, with: result)
             }
         }
+    }
 
-        func channelInactive(context: ChannelHandlerContext) {
-            guard let query = takeQuery(), context.channel.parent?.isActive == true else { return }
-            transport.connection.retry(query, after: .closed)
-        }
+    func abandon(_ query: PendingQuery) {
+        if let request = requests.removeValue(forKey: query.number) { client.cancel(request) }
+    }
 
-        private func takeQuery() -> PendingQuery? {
-            guard let query = exchange?.query else { return nil }
-            exchange = nil
-            transport.streams[query.number] = nil
-            return query
+    /// Adds a part of the response, and returns the result once it is known.
+    private static func receive(
+        _ part: HTTP2Client.Part, in exchange: inout HTTPExchange
+    ) -> Result<[UInt8], UpstreamError>? {
+        switch part {
+        case .head(let status, let fields):
+            guard status.utf8.count == 3, let code = Int(status), code >= 100 else {
+                return .failure(UpstreamError(.invalidResponse, "sent an invalid HTTP status"))
+            }
+            let headers = HTTPHeaders(fields.map { ($0.name, $0.value) })
+            return exchange.receive(.head(.init(version: .http2, status: .init(statusCode: code), headers: headers)))
+        case .body(let data): return exchange.receive(.body(data))
+        case .end: return exchange.receive(.end(nil))
+        case .reset(let code):
+            return .failure(UpstreamError(.closed, "reset the HTTP/2 stream with error code \(code.rawValue)"))
+        case .malformed: return .failure(violation("malformed response"))
         }
+    }
+
+    private static func violation(_ reason: String) -> UpstreamError {
+        UpstreamError(.invalidResponse, "violated the HTTP/2 protocol (\(reason))")
     }
 }

@@ -17,20 +17,24 @@ struct HTTPExchange {
 
     init(_ query: PendingQuery) { self.query = query }
 
-    /// Writes the request without flushing it.
-    func writeRequest(to channel: any Channel, endpoint: UpstreamAddress.HTTPSEndpoint) {
+    static func authority(of endpoint: UpstreamAddress.HTTPSEndpoint) -> String {
         // An IPv6 zone has no meaning for the server.
         let authority = HostPort.text((endpoint.serverName ?? endpoint.host).prefix { $0 != "%" }, endpoint.port)
-        let headers: HTTPHeaders = [
-            "host": endpoint.port == 443 ? String(authority.dropLast(":443".count)) : authority,
-            "accept": Self.mediaType, "content-type": Self.mediaType, "content-length": String(query.message.length),
+        return endpoint.port == 443 ? String(authority.dropLast(":443".count)) : authority
+    }
+
+    /// The headers of the request, except the one for the authority.
+    var requestHeaders: [(name: String, value: String)] {
+        [
+            ("accept", Self.mediaType), ("content-type", Self.mediaType),
+            ("content-length", String(query.message.length)),
         ]
-        let head = HTTPRequestHead(version: .http1_1, method: .POST, uri: endpoint.path, headers: headers)
-        var body = channel.allocator.buffer(capacity: query.message.length)
+    }
+
+    var requestBody: ByteBuffer {
+        var body = ByteBufferAllocator().buffer(capacity: query.message.length)
         query.message.write(id: 0, to: &body)
-        for part in [HTTPClientRequestPart.head(head), .body(.byteBuffer(body)), .end(nil)] {
-            channel.pipeline.syncOperations.write(NIOAny(part), promise: nil)
-        }
+        return body
     }
 
     /// Adds a part of the response, and returns the result once it is known.

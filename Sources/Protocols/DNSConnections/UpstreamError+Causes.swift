@@ -2,7 +2,6 @@ import DNSClient
 import Glibc
 import NIOCore
 import NIOHTTP1
-import NIOHTTP2
 import NIOPosix
 import TLS
 
@@ -31,7 +30,6 @@ extension UpstreamError {
         case ChannelError.connectTimeout: self = .timeout
         case HTTPParserError.invalidEOFState, is ChannelError: self = .closed
         case is HTTPParserError, is NIOHTTPDecoderError: self.init(.invalidResponse, "sent an invalid HTTP response")
-        case is any NIOHTTP2Error: self.init(.invalidResponse, "violated the HTTP/2 protocol (\(type(of: error)))")
         default: self.init(.unreachable, "cannot be reached: \(error)")
         }
     }

@@ -1,37 +1,24 @@
 import Basics
 import NIOCore
-import NIOHPACK
 
 /// Header blocks of gRPC over HTTP/2 (PROTOCOL-HTTP2.md of the gRPC project).
 enum CallHeaders {
     static let contentType = "application/grpc"
-    /// The length at which an encoded status message is cut. `NIOHTTP2Handler` sends a header block as one frame of at
-    /// most 16 KiB, and Huffman coding takes up to 19 bits per character.
+    /// The length at which an encoded status message is cut, because many clients accept only 8 KiB of trailers.
     static let maxMessageBytes = 6000
 
     /// The response headers and trailers that successful calls share.
-    static let responseHead = HPACKHeaders([(":status", "200"), ("content-type", contentType)])
-    static let okTrailers = HPACKHeaders([("grpc-status", "0"), ("grpc-message", "")])
+    private static let responseHead: HeaderFields = [("content-type", contentType)]
+    private static let okTrailers: HeaderFields = [("grpc-status", "0"), ("grpc-message", "")]
 
-    static func responseHead(contentType: String) -> HPACKHeaders {
-        contentType == Self.contentType
-            ? responseHead : HPACKHeaders(unindexed: [(":status", "200"), ("content-type", contentType)])
+    static func responseHead(contentType: String) -> HeaderFields {
+        contentType == Self.contentType ? responseHead : [("content-type", contentType)]
     }
 
-    static func trailers(_ status: GRPCStatus) -> HPACKHeaders {
-        status == .ok ? okTrailers : HPACKHeaders(unindexed: statusFields(status))
-    }
-
-    private static func statusFields(_ status: GRPCStatus) -> [(String, String)] {
+    static func trailers(_ status: GRPCStatus) -> HeaderFields {
+        guard status != .ok else { return okTrailers }
         let message = String(StatusText.encode(status.message).prefix(maxMessageBytes))
         return [("grpc-status", String(status.code.rawValue)), ("grpc-message", message)]
-    }
-
-    /// Returns the headers of a Trailers-Only response.
-    ///
-    /// - Parameter http: The HTTP status. It is 200 unless the request is not a gRPC call.
-    static func trailersOnly(_ status: GRPCStatus, contentType: String, http: Int = 200) -> HPACKHeaders {
-        HPACKHeaders(unindexed: [(":status", String(http)), ("content-type", contentType)] + statusFields(status))
     }
 
     /// Returns the content type for the response, or nil if the request's content type is not gRPC. Accepts

@@ -1,5 +1,4 @@
 package import NIOCore
-import NIOHPACK
 
 /// The methods that a gRPC server serves, by path.
 ///
@@ -64,26 +63,18 @@ package struct GRPCCall: Sendable {
     package let peer: String
     /// The local address that the client connected to, if known.
     package let arrival: SocketAddress?
-    private let fields: HPACKHeaders
+    private let fields: HeaderFields
 
-    package init(
-        path: String, metadata: [(name: String, value: String)] = [], peer: String = "", arrival: SocketAddress? = nil
-    ) {
-        self.init(path: path, fields: HPACKHeaders(metadata.map { ($0.name, $0.value) }), peer: peer, arrival: arrival)
-    }
-
-    init(path: String, fields: HPACKHeaders, peer: String, arrival: SocketAddress?) {
+    package init(path: String, metadata: HeaderFields = [], peer: String = "", arrival: SocketAddress? = nil) {
         self.path = path
-        self.fields = fields
+        fields = metadata
         self.peer = peer
         self.arrival = arrival
     }
 
     /// The request headers other than those of HTTP/2 and gRPC, in order and with lowercase names. Computed on demand
     /// because few calls need it.
-    package var metadata: [(name: String, value: String)] {
-        fields.compactMap { Self.isReserved($0.name) ? nil : ($0.name, $0.value) }
-    }
+    package var metadata: HeaderFields { fields.filter { !Self.isReserved($0.name) } }
 
     /// Returns the first value of a metadata header.
     package func metadata(_ name: String) -> String? { Self.isReserved(name) ? nil : fields.first(name: name) }
@@ -91,11 +82,12 @@ package struct GRPCCall: Sendable {
     /// The client's `grpc-timeout`, if any. The server enforces it; handlers need it only to forward the call.
     package var timeout: Duration? {
         // Of several headers, the server enforces the last.
-        fields["grpc-timeout"].last.flatMap { CallTimeout.parse($0) }.map { .nanoseconds($0.nanoseconds) }
+        fields.last { $0.name == "grpc-timeout" }.flatMap { CallTimeout.parse($0.value) }
+            .map { .nanoseconds($0.nanoseconds) }
     }
 
     private static func isReserved(_ name: String) -> Bool {
-        name.hasPrefix(":") || name.hasPrefix("grpc-") || name == "content-type" || name == "te"
+        name.hasPrefix("grpc-") || name == "content-type" || name == "te"
     }
 }
 

@@ -53,7 +53,9 @@ struct MessageReader {
     mutating func append(_ bytes: ByteBuffer) {
         guard bytes.readableBytes > 0 else { return }
         guard buffer != nil else {
-            buffer = bytes
+            // A slice retains the whole read buffer, so each small message that is queued would otherwise pin one.
+            let isSmall = bytes.storageCapacity > 4 * bytes.readableBytes
+            buffer = isSmall ? ByteBuffer(bytes: bytes.readableBytesView) : bytes
             return
         }
         buffer?.writeImmutableBuffer(bytes)

@@ -34,7 +34,7 @@ struct GRPCClientPart: FuzzPart {
         let channel = EmbeddedChannel()
         let loop = channel.eventLoop
         let connection = ClientConnection(configuration, handshake: loop.makePromise())
-        try connection.addHandlers(to: channel)
+        try channel.pipeline.syncOperations.addHandler(connection)
         channel.connect(to: try SocketAddress(ipAddress: "127.0.0.1", port: 1), promise: nil)
         var calls: [GRPCClientStream] = []
         let script = FrameScript(channel: channel, readSize: input.byte(), head: Self.head) { action, index in

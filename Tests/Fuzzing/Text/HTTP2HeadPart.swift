@@ -36,7 +36,7 @@ struct HTTP2HeadPart: FuzzPart {
             isWhole: flags & 1 != 0)
         for line in lines.dropFirst(4) {
             let name = Array(line.prefix { $0 != UInt8(ascii: ":") })
-            // NIOHTTP2 rejects other names, and the headers that are specific to a connection.
+            // `HeaderBlock` rejects other names, and the headers that are specific to a connection.
             guard !name.isEmpty, name.allSatisfy({ (0x61...0x7a).contains($0) || $0 == UInt8(ascii: "-") }),
                 !["connection", "proxy-connection", "keep-alive", "transfer-encoding", "upgrade"].contains(
                     name.utf8Text)

@@ -4,7 +4,7 @@ import TLS
 /// Gives each HTTP/2 response its own TLS record, because some clients, such as dnsperf 2.10, lose all but one of the
 /// responses in a record. The bytes are unchanged, and the records still share one write to the socket.
 ///
-/// It sits between the TLS handler and the HTTP/2 handlers, which never split a frame header between two writes.
+/// It sits between the TLS handler and the HTTP/2 handler, which never splits a frame header between two writes.
 final class ResponseRecordSplitter: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer

@@ -1,6 +1,4 @@
 import NIOCore
-import NIOHPACK
-import NIOHTTP2
 
 /// The channel handler for one client connection and its calls. Confined to the connection's event loop.
 final class ClientConnection: HTTP2Connection {
@@ -8,7 +6,6 @@ final class ClientConnection: HTTP2Connection {
     private final class Call: ConnectionStream {
         let stream: GRPCClientStream
         var reader: MessageReader
-        var hasHead = false
         var sendingFinished = false
         var deadline: Scheduled<Void>?
 
@@ -29,10 +26,7 @@ final class ClientConnection: HTTP2Connection {
     private var isShutDown = false
     private var timer: Scheduled<Void>?
     private var pingSent: NIODeadline?
-    /// The number of frames that advanced no call. Reset every second, except while the channel is unwritable.
-    private var idleFrames = 0
-    private var idleFramesSince = NIODeadline.distantPast
-    private static let maxIdleFrames = 20_000
+    private var idleFrames = IdleFrameLimit()
 
     /// - Parameter handshake: Succeeds when the server's first HTTP/2 frame arrives. Fails with a `GRPCStatus` if the
     ///   connection closes first.
@@ -40,8 +34,8 @@ final class ClientConnection: HTTP2Connection {
         self.configuration = configuration
         self.handshake = handshake
         super.init(
-            isServer: false, streamWindow: configuration.streamWindow, connectionWindow: 16_777_216,
-            maxHeaderBytes: 65_536, settings: [HTTP2Setting(parameter: .enablePush, value: 0)])
+            HTTP2Session.Limits(
+                streamWindow: configuration.streamWindow, connectionWindow: 16_777_216, maxHeaderBytes: 65_536))
     }
 
     var isUsable: Bool { rejectionStatus == nil && context != nil }
@@ -149,7 +143,7 @@ final class ClientConnection: HTTP2Connection {
         let id = HTTP2StreamID(nextID)
         // Stream IDs run out after 2^30 calls.
         nextID += 2
-        if nextID > Int(HTTP2StreamID.maxID) {
+        if nextID > Int(HTTP2StreamID.max) {
             rejectionStatus = GRPCStatus(.unavailable, "connection has run out of stream IDs")
         }
         let call = Call(
@@ -160,8 +154,7 @@ final class ClientConnection: HTTP2Connection {
             }
         }
         ids[ObjectIdentifier(stream)] = id
-        add(call)
-        sendHeaders(head.fields, on: call)
+        open(call, head.fields)
         if let first { send(first, isLast: isLast, on: call) }
         flushSoon()
     }
@@ -230,11 +223,7 @@ final class ClientConnection: HTTP2Connection {
     override func receivedBytes() { pingSent = nil }
 
     override func receivedOverhead(isPing: Bool) {
-        if unwritableSince == nil, lastRead - idleFramesSince > .seconds(1) {
-            (idleFrames, idleFramesSince) = (0, lastRead)
-        }
-        idleFrames += 1
-        if idleFrames > Self.maxIdleFrames { goAway(.enhanceYourCalm, "too many empty frames") }
+        if !idleFrames.admit(at: lastRead, isWritable: isWritable) { goAway(.enhanceYourCalm, "too many empty frames") }
     }
 
     override func receivedGoAway(_ code: HTTP2ErrorCode, _ text: String) {
@@ -244,26 +233,15 @@ final class ClientConnection: HTTP2Connection {
         scheduleCloseIfDrained()
     }
 
-    override func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {
+    override func received(_ block: HeaderBlock, isLast: Bool, on stream: ConnectionStream) {
         guard let call = stream as? Call else { return }
-        if !call.hasHead {
-            let http = fields.first(name: ":status") ?? ""
-            // Skip informational responses (RFC 9110 §15.2).
-            if http.utf8.count == 3, http.hasPrefix("1") {
-                guard isLast else { return receivedOverhead(isPing: false) }
-                // `NIOHTTP2Handler` ignores END_STREAM here, so only a reset closes the stream.
-                call.remoteEnded = false
-            }
-            call.hasHead = true
-            let type = fields.first(name: "content-type")
-            if fields.first(name: "grpc-status") == nil,
-                http != "200" || CallHeaders.responseContentType(to: type) == nil
-            {
-                return refuse(call, ClientStatus.of(http: http, contentType: type))
-            }
+        if let http = block.status, block.fields.first(name: "grpc-status") == nil,
+            http != "200" || CallHeaders.responseContentType(to: block.contentType) == nil
+        {
+            return refuse(call, ClientStatus.of(http: http, contentType: block.contentType))
         }
         guard isLast else { return }
-        let status = ClientStatus.of(trailers: fields)
+        let status = ClientStatus.of(trailers: block.fields)
         let isTruncated = status == .ok && call.reader.bufferedBytes > 0
         conclude(
             call, isTruncated ? GRPCStatus(.internalError, "the response ended in the middle of a message") : status)

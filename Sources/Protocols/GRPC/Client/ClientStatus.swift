@@ -1,11 +1,9 @@
 import NIOCore
-import NIOHPACK
-import NIOHTTP2
 import NIOPosix
 
 /// Maps trailers, HTTP statuses and transport errors to the status that the caller sees.
 enum ClientStatus {
-    static func of(trailers: HPACKHeaders) -> GRPCStatus {
+    static func of(trailers: HeaderFields) -> GRPCStatus {
         guard let text = trailers.first(name: "grpc-status") else {
             return GRPCStatus(.internalError, "the server ended the call without a status")
         }

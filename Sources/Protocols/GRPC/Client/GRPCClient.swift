@@ -78,7 +78,7 @@ package final class GRPCClient: Sendable {
         let handshake = channel.eventLoop.makePromise(of: Void.self)
         let connection = ClientConnection(configuration, handshake: handshake)
         do {
-            try connection.addHandlers(to: channel)
+            try channel.pipeline.syncOperations.addHandler(connection)
         } catch {
             handshake.fail(error)
             throw error

@@ -1,22 +1,19 @@
 package import NIOCore
-import NIOHPACK
 import Synchronization
 
 /// The request headers and timeout of a call.
 struct ClientCallHead: Sendable {
-    let fields: HPACKHeaders
+    let fields: HeaderFields
     let timeout: Duration?
 
     init(path: String, metadata: [(String, String)], timeout: Duration?, configuration: GRPCClientConfiguration) {
-        var fields = HPACKHeaders([
+        var fields: HeaderFields = [
             (":method", "POST"), (":scheme", configuration.scheme), (":path", path),
             (":authority", configuration.authority ?? ""), ("content-type", CallHeaders.contentType),
             ("te", "trailers"), ("user-agent", configuration.userAgent),
-        ])
-        if let timeout {
-            fields.add(name: "grpc-timeout", value: CallTimeout.text(timeout), indexing: .nonIndexable)
-        }
-        for (name, value) in metadata { fields.add(name: name, value: value, indexing: .nonIndexable) }
+        ]
+        if let timeout { fields.append(("grpc-timeout", CallTimeout.text(timeout))) }
+        for (name, value) in metadata { fields.append((name, value)) }
         self.fields = fields
         self.timeout = timeout
     }

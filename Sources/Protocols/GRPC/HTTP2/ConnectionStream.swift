@@ -1,29 +1,58 @@
 import NIOCore
-import NIOHTTP2
 
 /// The state that a connection tracks for one HTTP/2 stream. Subclasses add application state. Confined to the event
 /// loop.
 class ConnectionStream {
+    /// Data to send.
+    struct Write {
+        var data: ByteBuffer
+        var isLast: Bool
+        var onWritten: ((Bool) -> Void)?
+    }
+
     final let id: HTTP2StreamID
     /// Whether the peer has sent END_STREAM.
     final var remoteEnded = false
     /// Whether this side has written END_STREAM.
     final var localEnded = false
     final var isClosed = false
-    /// Whether `NIOHTTP2Handler` reset the stream because the peer violated the protocol.
+    /// Whether the stream was reset because the peer violated the protocol.
     final var hasProtocolError = false
-    final var receiveWindow = 0
-    /// The peer's window updates minus the bytes sent. Adding the peer's initial window size gives the send window.
-    final var sendWindowOffset = 0
-    /// The bytes that are waiting for flow control in `NIOHTTP2Handler`.
-    final var blockedBytes = 0
-    /// Small writes that are combined while `blockedBytes` is not 0, because each queued frame has a memory overhead.
-    final var coalescedData: ByteBuffer?
-    /// Whether the stream ends with an empty DATA frame.
-    final var endsWithEmptyFrame = false
+    /// Whether the head of the request, or of the final response, has arrived.
+    final var hasPeerHead = false
+    /// Whether the stream is in the connection's `sendQueue`.
+    final var isQueued = false
+    /// What remains of the peer's `content-length`, if it sent one.
+    final var expectedBytes: Int?
+    /// The writes that are waiting for flow control, and the trailers that follow them.
+    final var blockedWrites: [Write] = []
+    final var blockedTrailers: HeaderFields?
 
     init(id: HTTP2StreamID) { self.id = id }
 
-    /// Whether any data is waiting for flow control.
-    final var hasBlockedData: Bool { blockedBytes > 0 || coalescedData != nil }
+    final var hasBlockedData: Bool { !blockedWrites.isEmpty }
+
+    /// Queues a write. Small ones are combined, because each has a memory overhead.
+    final func block(_ write: Write) {
+        guard let last = blockedWrites.indices.last, blockedWrites[last].onWritten == nil,
+            blockedWrites[last].data.writerIndex + write.data.readableBytes <= FrameHeader.maxLength
+        else { return blockedWrites.append(write) }
+        blockedWrites[last].data.writeImmutableBuffer(write.data)
+        blockedWrites[last].isLast = write.isLast
+        blockedWrites[last].onWritten = write.onWritten
+    }
+
+    /// Removes and returns the first blocked write, or as much of it as fits into `maxBytes`.
+    final func takeBlocked(maxBytes: Int) -> Write {
+        guard blockedWrites[0].data.readableBytes > maxBytes,
+            let part = blockedWrites[0].data.readSlice(length: maxBytes)
+        else { return blockedWrites.removeFirst() }
+        return Write(data: part, isLast: false)
+    }
+
+    final func dropBlockedWrites() {
+        guard hasBlockedData else { return }
+        blockedTrailers = nil
+        for write in exchange(&blockedWrites, with: []) { write.onWritten?(false) }
+    }
 }

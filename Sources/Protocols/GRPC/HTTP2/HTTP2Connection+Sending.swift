@@ -1,23 +1,40 @@
+import DequeModule
 import NIOCore
-import NIOHPACK
-import NIOHTTP2
 
-/// Writes frames to `NIOHTTP2Handler`, which applies the peer's flow-control windows and its stream limit.
+/// Sends frames as far as the peer's windows, its stream limit and the socket allow, and queues the rest.
 extension HTTP2Connection {
-    /// The number of streams that may close with blocked data while no data is sent. `NIOHTTP2Handler` retains their
-    /// IDs until the connection window opens.
-    static let maxAbandonedStreams = 8192
-
-    /// Registers a stream and initializes its receive window.
-    func add(_ stream: ConnectionStream) {
-        stream.receiveWindow = streamWindow
+    /// Registers a stream that the client has opened with `head`.
+    func add(_ stream: ConnectionStream, head: HeaderBlock, isLast: Bool) {
+        stream.hasPeerHead = true
+        stream.expectedBytes = head.contentLength
+        stream.remoteEnded = isLast
         streams[stream.id] = stream
     }
 
-    func sendHeaders(_ headers: HPACKHeaders, isLast: Bool = false, on stream: ConnectionStream) {
+    /// Starts a request with a body, as soon as the server's stream limit allows.
+    func open(_ stream: ConnectionStream, _ fields: HeaderFields) {
+        streams[stream.id] = stream
+        unopened.append((stream, fields))
+        openStreams()
+    }
+
+    private func openStreams() {
+        while !unopened.isEmpty, streams.count - unopened.count < session.peerMaxStreams {
+            let (stream, fields) = unopened.removeFirst()
+            lastStreamID = stream.id
+            if session.open(stream.id, fields) { enqueue(stream) } else { close(stream, .internalError) }
+        }
+    }
+
+    /// Sends the head of a response, or trailers if `status` is nil.
+    func sendHeaders(status: Int?, _ fields: HeaderFields, isLast: Bool, on stream: ConnectionStream) {
         guard !stream.isClosed, !isTerminated else { return }
-        writeCoalescedData(of: stream)
-        write(.headers(.init(headers: headers, endStream: isLast)), on: stream.id)
+        guard !stream.hasBlockedData else { return stream.blockedTrailers = fields }
+        let status: String? = status == 200 ? "200" : status.map { String($0) }
+        guard session.sendHeaders(status: status, fields, isLast: isLast, on: stream.id) else {
+            return reset(stream, .internalError)
+        }
+        if isLast { wrote(0, isLast: true, on: stream) }
     }
 
     /// - Parameter onWritten: Called with true when the data has been written to the socket, or false if it never will
@@ -25,123 +42,96 @@ extension HTTP2Connection {
     func sendData(
         _ data: ByteBuffer, isLast: Bool = false, on stream: ConnectionStream, onWritten: ((Bool) -> Void)? = nil
     ) {
-        guard !stream.isClosed, !isTerminated, let context else { return onWritten?(false) ?? () }
-        if stream.hasBlockedData, !isLast, onWritten == nil, data.readableBytes < FrameHeader.maxLength {
-            stream.coalescedData.setOrWriteImmutableBuffer(data)
-            if (stream.coalescedData?.readableBytes ?? 0) >= FrameHeader.maxLength { writeCoalescedData(of: stream) }
-            return
+        guard !stream.isClosed, !isTerminated else { return onWritten?(false) ?? () }
+        guard data.readableBytes > 0 || isLast else { return onWritten?(true) ?? () }
+        let write = ConnectionStream.Write(data: data, isLast: isLast, onWritten: onWritten)
+        if !stream.hasBlockedData, sendQueue.isEmpty, isWritable, max(1, data.readableBytes) <= frameBytes(for: stream)
+        {
+            return sendFrame(write, on: stream)
         }
-        let promise = onWritten.map { onWritten in
-            let promise = context.eventLoop.makePromise(of: Void.self)
-            promise.futureResult.assumeIsolated().whenComplete { result in
-                if case .success = result { onWritten(true) } else { onWritten(false) }
-            }
-            return promise
-        }
-        writeCoalescedData(of: stream)
-        if data.readableBytes == 0 {
-            guard isLast else { return transport.append(data, promise: promise) }
-            stream.endsWithEmptyFrame = true
-            if cannotEnd(stream) { reset(stream, .flowControlError) }
-            guard !stream.isClosed else { return promise?.fail(ChannelError.outputClosed) ?? () }
-        }
-        stream.blockedBytes += data.readableBytes
-        write(.data(.init(data: .byteBuffer(data), endStream: isLast)), on: stream.id, promise: promise)
+        stream.block(write)
+        enqueue(stream)
         sendBlockedData()
     }
 
-    /// Whether the stream's next frame is an empty DATA frame while its send window is negative. swift-nio-http2 1.46
-    /// traps on such a frame, so the stream must be reset. A window becomes negative only if the peer lowers
-    /// SETTINGS_INITIAL_WINDOW_SIZE in the middle of a transfer.
-    func cannotEnd(_ stream: ConnectionStream) -> Bool {
-        stream.endsWithEmptyFrame && !stream.localEnded && stream.blockedBytes == 0
-            && peerInitialWindow + stream.sendWindowOffset < 0
+    /// Gives a stream a turn at sending its blocked data. Must be called whenever its window may have opened.
+    func enqueue(_ stream: ConnectionStream) {
+        guard stream.hasBlockedData, !stream.isQueued else { return }
+        stream.isQueued = true
+        sendQueue.append(stream)
     }
 
-    private func writeCoalescedData(of stream: ConnectionStream) {
-        guard let data = stream.coalescedData.take() else { return }
-        stream.blockedBytes += data.readableBytes
-        write(.data(.init(data: .byteBuffer(data))), on: stream.id)
-    }
-
-    /// Moves as much data to the transport's buffer as flow control allows.
+    /// Sends as much as flow control allows. The streams take turns, one frame at a time.
     func sendBlockedData() {
         guard !isTerminated else { return }
-        context?.flush()
-        while let stream = drainedStreams.popLast() {
-            writeCoalescedData(of: stream)
-            context?.flush()
+        openStreams()
+        while !sendQueue.isEmpty, isWritable, session.connectionSendWindow > 0 {
+            let stream = sendQueue.removeFirst()
+            stream.isQueued = false
+            let maxBytes = frameBytes(for: stream)
+            guard maxBytes > 0 else { continue }
+            sendFrame(stream.takeBlocked(maxBytes: maxBytes), on: stream)
+            if stream.hasBlockedData {
+                enqueue(stream)
+            } else if let trailers = stream.blockedTrailers.take() {
+                sendHeaders(status: nil, trailers, isLast: true, on: stream)
+            }
         }
     }
 
-    func writePing() { write(.ping(HTTP2PingData(withInteger: 1), ack: false), on: .rootStream) }
+    private func frameBytes(for stream: ConnectionStream) -> Int {
+        min(FrameHeader.maxLength, session.sendWindow(of: stream.id))
+    }
 
-    func writeReset(_ id: HTTP2StreamID, _ code: HTTP2ErrorCode) { write(.rstStream(code), on: id) }
+    private func sendFrame(_ write: ConnectionStream.Write, on stream: ConnectionStream) {
+        guard session.sendData(write.data, isLast: write.isLast, on: stream.id) else {
+            reset(stream, .internalError)
+            return write.onWritten?(false) ?? ()
+        }
+        if let onWritten = write.onWritten { outputCallbacks.append(onWritten) }
+        wrote(write.data.readableBytes, isLast: write.isLast, on: stream)
+    }
 
-    func write(_ payload: HTTP2Frame.FramePayload, on id: HTTP2StreamID, promise: EventLoopPromise<Void>? = nil) {
-        guard let context else { return promise?.fail(ChannelError.ioOnClosedChannel) ?? () }
-        context.write(wrapOutboundOut(HTTP2Frame(streamID: id, payload: payload)), promise: promise)
+    private func wrote(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {
+        stream.localEnded = isLast
+        sent(bytes, isLast: isLast, on: stream)
+        closeIfEnded(stream)
+        writeOutputIfFull()
+    }
+
+    func writePing() { if !isTerminated { session.sendPing() } }
+
+    func writeReset(_ id: HTTP2StreamID, _ code: HTTP2ErrorCode) {
+        guard !isTerminated else { return }
+        session.sendReset(code, on: id)
+        wroteReset(id, code)
+    }
+
+    func wroteReset(_ id: HTTP2StreamID, _ code: HTTP2ErrorCode) {
+        lastResetID = max(lastResetID, id)
+        sentReset(code)
     }
 
     // MARK: Closing streams
 
     /// Resets a stream and drops its pending writes.
     func reset(_ stream: ConnectionStream, _ code: HTTP2ErrorCode) {
-        guard remove(stream) else { return }
-        writeReset(stream.id, code)
-        finishClosing(stream, code)
+        if !stream.isClosed, stream.id <= lastStreamID { writeReset(stream.id, code) }
+        close(stream, code)
     }
 
-    /// Handles a stream that has closed in `NIOHTTP2Handler`.
+    func closeIfEnded(_ stream: ConnectionStream) { if stream.localEnded, stream.remoteEnded { close(stream, nil) } }
+
+    /// Removes a stream that has closed in the session, or was never opened there.
     func close(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {
-        if remove(stream) { finishClosing(stream, code) }
-    }
-
-    /// Returns false if the stream was already closed.
-    private func remove(_ stream: ConnectionStream) -> Bool {
-        guard !stream.isClosed else { return false }
+        guard !stream.isClosed else { return }
         stream.isClosed = true
-        stream.coalescedData = nil
         streams[stream.id] = nil
-        return true
-    }
-
-    private func finishClosing(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {
-        closed(stream, code)
-        guard isServer, stream.blockedBytes > 0 || stream.endsWithEmptyFrame && !stream.localEnded else { return }
-        abandonedStreamCount += 1
-        if abandonedStreamCount > Self.maxAbandonedStreams { goAway(.enhanceYourCalm, "too many unread responses") }
-    }
-}
-
-extension HTTP2Connection: NIOHTTP2FrameDelegate {
-    /// Tracks the frames that are actually sent. Called while `NIOHTTP2Handler` encodes a frame, so it must not write.
-    func wroteFrame(_ frame: HTTP2Frame) {
-        guard !isTerminated else { return }
-        switch frame.payload {
-        case .data(let payload):
-            abandonedStreamCount = 0
-            wrote(payload.data.readableBytes, isLast: payload.endStream, on: frame.streamID)
-        case .headers(let payload):
-            if !isServer { lastStreamID = max(lastStreamID, frame.streamID) }
-            if payload.endStream { wrote(0, isLast: true, on: frame.streamID) }
-        case .rstStream(let code):
-            // `reset` removes a stream first, so this frame comes from `NIOHTTP2Handler` if the stream still exists.
-            streams[frame.streamID]?.hasProtocolError = true
-            sentReset(code)
-        case .goAway(_, let code, _):
-            connectionErrorCode = code
-        default:
-            break
+        if stream.isQueued, let index = sendQueue.firstIndex(where: { $0 === stream }) { sendQueue.remove(at: index) }
+        if stream.id > lastStreamID, let index = unopened.firstIndex(where: { $0.stream === stream }) {
+            unopened.remove(at: index)
         }
-    }
-
-    private func wrote(_ bytes: Int, isLast: Bool, on id: HTTP2StreamID) {
-        guard let stream = streams[id] else { return }
-        stream.localEnded = isLast
-        stream.blockedBytes -= bytes
-        stream.sendWindowOffset -= bytes
-        if stream.blockedBytes == 0, stream.coalescedData != nil { drainedStreams.append(stream) }
-        sent(bytes, isLast: isLast, on: stream)
+        stream.dropBlockedWrites()
+        closed(stream, code)
     }
 }

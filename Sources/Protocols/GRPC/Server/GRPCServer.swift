@@ -18,10 +18,10 @@ package struct GRPCServer: Sendable {
         self.memoryBudget = memoryBudget
     }
 
-    /// Appends the HTTP/2 and gRPC handlers to a channel's pipeline. Must be called on the channel's event loop, before
+    /// Appends the HTTP/2 and gRPC handler to a channel's pipeline. Must be called on the channel's event loop, before
     /// the client's preface has been consumed.
     ///
-    /// The handlers enforce their own timeouts, and drain the connection on `ChannelShouldQuiesceEvent`.
+    /// The handler enforces its own timeouts, and drains the connection on `ChannelShouldQuiesceEvent`.
     ///
     /// - Parameters:
     ///   - requests: Handles requests whose content type is not gRPC. If nil, they are rejected.
@@ -31,8 +31,7 @@ package struct GRPCServer: Sendable {
         _ channel: any Channel, requests: (any HTTP2RequestHandlerFactory)? = nil,
         closeGracefully: @escaping (any Channel) -> Void
     ) throws {
-        try ServerConnection(server: self, channel: channel, requests: requests, closeChannel: closeGracefully)
-            .addHandlers(
-                to: channel)
+        try channel.pipeline.syncOperations.addHandler(
+            ServerConnection(server: self, channel: channel, requests: requests, closeChannel: closeGracefully))
     }
 }

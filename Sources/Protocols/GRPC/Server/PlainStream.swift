@@ -1,6 +1,5 @@
 import Basics
 import NIOCore
-import NIOHTTP2
 
 /// The stream of a plain HTTP request, as opposed to a gRPC call. Confined to the connection's event loop.
 final class PlainStream: ConnectionStream, HTTP2Stream {
@@ -15,8 +14,7 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
     var isFinished = false
     /// The bytes charged to the memory budget until the stream closes.
     let reservedBytes: Int
-    /// The response bytes waiting for the client, and the time when it last made progress.
-    var unsentBytes = 0
+    /// When the client last made progress on the blocked data.
     var unsentSince = NIODeadline.distantPast
     /// Whether the stream is being reset because the client stopped reading.
     var isUnread = false

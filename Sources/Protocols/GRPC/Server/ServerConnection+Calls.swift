@@ -1,38 +1,39 @@
 import NIOCore
-import NIOHPACK
-import NIOHTTP2
 
 extension ServerConnection {
     // MARK: Requests
 
     /// Starts a call. Invalid calls are rejected with the same messages as in grpc-go.
-    func begin(_ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: HTTP2StreamID) {
+    func begin(_ head: HeaderBlock, isEnd: Bool, id: HTTP2StreamID) {
         guard let context else { return }
-        let responseContentType = CallHeaders.responseContentType(to: fields.contentType)
+        let responseContentType = CallHeaders.responseContentType(to: head.contentType)
         if responseContentType == nil, let requests {
-            return begin(fields, headers, isEnd: isEnd, id: id, for: requests)
+            return begin(head, isEnd: isEnd, id: id, for: requests)
         }
-        let overheadBytes = max(ServerStream.overheadBytes, fields.bytes)
+        let overheadBytes = max(ServerStream.overheadBytes, head.listBytes)
         guard memory.reserve(overheadBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
         metrics.count { $0.callsOpen += 1 }
+        var (encoding, timeout): (String?, String?)
+        for (name, value) in head.fields where name.utf8.first == UInt8(ascii: "g") {
+            if name == "grpc-timeout" { timeout = value } else if name == "grpc-encoding" { encoding = value }
+        }
         let stream = ServerStream(
             id: id, responseContentType: responseContentType ?? CallHeaders.contentType,
-            reader: MessageReader(maxBytes: configuration.maxMessageBytes, encoding: fields.encoding),
+            reader: MessageReader(maxBytes: configuration.maxMessageBytes, encoding: encoding),
             connection: self, eventLoop: context.eventLoop, overheadBytes: overheadBytes)
-        stream.remoteEnded = isEnd
-        add(stream)
+        add(stream, head: head, isLast: isEnd)
         if responseContentType == nil {
-            let type = fields.contentType ?? ""
+            let type = head.contentType ?? ""
             return refuse(stream, 415, .init(.invalidArgument, "invalid gRPC request content-type \"\(type)\""))
         }
-        if fields.method != "POST" {
-            let text = "Received a HEADERS frame with :method \"\(fields.method)\" which should be POST"
+        if let method = head.method, method != "POST" {
+            let text = "Received a HEADERS frame with :method \"\(method)\" which should be POST"
             return refuse(stream, 405, .init(.internalError, text))
         }
-        if let timeout = fields.timeout {
+        if let timeout {
             guard let time = CallTimeout.parse(timeout) else {
                 metrics.count { $0.notCalls += 1 }
                 return reset(stream, .protocolError)
@@ -43,7 +44,7 @@ extension ServerConnection {
                 self.flushNow()
             }
         }
-        begin(stream, fields, headers)
+        begin(stream, path: head.path ?? "", head.fields)
         if isEnd { requestEnded(stream) }
     }
 
@@ -52,11 +53,11 @@ extension ServerConnection {
         .resourceExhausted,
         "etcdserver: the memory limit for in-flight requests and responses was reached (--memory-limit)")
 
-    private func begin(_ stream: ServerStream, _ fields: RequestHeaders, _ headers: HPACKHeaders) {
-        guard let method = server.routes.method(fields.path) else {
-            return finish(stream, server.routes.unknownMethodStatus(fields.path))
+    private func begin(_ stream: ServerStream, path: String, _ fields: HeaderFields) {
+        guard let method = server.routes.method(path) else {
+            return finish(stream, server.routes.unknownMethodStatus(path))
         }
-        let call = GRPCCall(path: fields.path, fields: headers, peer: peer, arrival: localAddress)
+        let call = GRPCCall(path: path, metadata: fields, peer: peer, arrival: localAddress)
         switch method {
         case .immediate, .immediateOrLater, .unary:
             stream.work = .collecting(method, call)
@@ -275,13 +276,14 @@ extension ServerConnection {
             metrics.count { $0.memoryOverLimit += 1 }
             return finish(stream, Self.outOfMemory)
         }
-        if !stream.headSent {
-            stream.headSent = true
-            sendHeaders(CallHeaders.responseHead(contentType: stream.responseContentType), on: stream)
-        }
         let wasDrained = stream.unsentBytes == 0
         stream.unsentBytes += count
         unsentBytes += count
+        if !stream.headSent {
+            stream.headSent = true
+            let fields = CallHeaders.responseHead(contentType: stream.responseContentType)
+            sendHeaders(status: 200, fields, isLast: false, on: stream)
+        }
         metrics.count { $0.messagesSent += messages }
         send()
         if wasDrained, stream.unsentBytes > 0 { stream.unsentSince = context.eventLoop.now }
@@ -293,21 +295,23 @@ extension ServerConnection {
     func finish(_ stream: ServerStream, _ status: GRPCStatus, offersEncodings: Bool = false) {
         guard !stream.isFinished else { return }
         if stream.headSent {
-            finish(stream, status, CallHeaders.trailers(status))
+            finish(stream, status, http: nil, CallHeaders.trailers(status))
         } else {
-            var fields = CallHeaders.trailersOnly(status, contentType: stream.responseContentType)
-            if offersEncodings { fields.add(name: "grpc-accept-encoding", value: "identity") }
-            finish(stream, status, fields)
+            var fields =
+                CallHeaders.responseHead(contentType: stream.responseContentType) + CallHeaders.trailers(status)
+            if offersEncodings { fields.append(("grpc-accept-encoding", "identity")) }
+            finish(stream, status, http: 200, fields)
         }
     }
 
     /// Rejects a request that is not a gRPC call.
     private func refuse(_ stream: ServerStream, _ http: Int, _ status: GRPCStatus) {
         metrics.count { $0.notCalls += 1 }
-        finish(stream, status, CallHeaders.trailersOnly(status, contentType: CallHeaders.contentType, http: http))
+        finish(stream, status, http: http, [("content-type", CallHeaders.contentType)] + CallHeaders.trailers(status))
     }
 
-    private func finish(_ stream: ServerStream, _ status: GRPCStatus, _ trailers: HPACKHeaders) {
+    /// - Parameter http: The HTTP status of a Trailers-Only response.
+    private func finish(_ stream: ServerStream, _ status: GRPCStatus, http: Int?, _ trailers: HeaderFields) {
         if case .responding(let task) = stream.work { task.cancel() }
         stream.work = .finished
         stream.status = status.code
@@ -318,7 +322,7 @@ extension ServerConnection {
         stream.reader.drop()
         memory.release(stream.reservedRequestBytes)
         stream.reservedRequestBytes = 0
-        sendHeaders(trailers, isLast: true, on: stream)
+        sendHeaders(status: http, trailers, isLast: true, on: stream)
         flushSoon()
     }
 }

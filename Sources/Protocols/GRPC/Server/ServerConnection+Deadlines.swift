@@ -1,5 +1,4 @@
 import NIOCore
-import NIOHTTP2
 
 /// Checks the timeouts of all calls every few seconds. A timer per call would cost more than most calls do.
 extension ServerConnection {

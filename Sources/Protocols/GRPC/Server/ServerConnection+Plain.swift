@@ -1,7 +1,5 @@
 import Basics
 import NIOCore
-import NIOHPACK
-import NIOHTTP2
 
 /// Plain HTTP requests: the connection manages their streams, and `requests` produces the responses.
 extension ServerConnection {
@@ -10,66 +8,44 @@ extension ServerConnection {
     static let resetDelay = TimeAmount.milliseconds(100)
 
     /// Creates the stream for a plain request and passes it to `requests`.
-    func begin(
-        _ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: HTTP2StreamID,
-        for requests: any HTTP2RequestHandlerFactory
-    ) {
-        var head = HTTP2Head(
-            method: fields.method, scheme: fields.scheme, authority: fields.authority, path: fields.path, isWhole: isEnd
-        )
-        head.fields.reserveCapacity(headers.count)
-        var bytes = PlainStream.overheadBytes
-        for (name, value, _) in headers {
-            bytes += name.utf8.count + value.utf8.count
-            if name.utf8.first != UInt8(ascii: ":") { head.fields.append((name, value)) }
-        }
+    func begin(_ head: HeaderBlock, isEnd: Bool, id: HTTP2StreamID, for requests: any HTTP2RequestHandlerFactory) {
+        let bytes = PlainStream.overheadBytes + head.textBytes
         guard memory.reserve(bytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
         let stream = PlainStream(id: id, connection: self, reservedBytes: bytes)
-        stream.remoteEnded = isEnd
         let request = requests.request(on: stream)
         stream.request = request
-        add(stream)
-        request.begin(head)
+        add(stream, head: head, isLast: isEnd)
+        request.begin(
+            HTTP2Head(
+                method: head.method ?? "", scheme: head.scheme ?? "", authority: head.authority, path: head.path ?? "",
+                fields: head.fields, isWhole: isEnd))
     }
 
     func receive(_ data: ByteBuffer, isLast: Bool, on stream: PlainStream) {
         if data.readableBytes < Self.minFrameBytes, !isLast { chargeFloodLimit("too many small frames") }
         guard phase != .ended else { return }
-        if data.readableBytes > 0 { stream.request?.received(Array(data.readableBytesView)) }
+        if data.readableBytes > 0 { stream.request?.received(Array(buffer: data)) }
         if isLast { stream.request?.ended() }
     }
 
     // MARK: Responses
 
-    func send(status: Int, _ fields: [(name: String, value: String)], isLast: Bool, on stream: PlainStream) {
+    func send(status: Int, _ fields: HeaderFields, isLast: Bool, on stream: PlainStream) {
         guard !stream.isFinished, stream.request != nil else { return }
         stream.isFinished = isLast
-        var headers = HPACKHeaders()
-        headers.reserveCapacity(fields.count + 1)
-        // Status 200 is in the static table.
-        headers.add(name: ":status", value: String(status), indexing: status == 200 ? .indexable : .nonIndexable)
-        for (name, value) in fields { headers.add(name: name, value: value, indexing: indexing(name, value: value)) }
-        sendHeaders(headers, isLast: isLast, on: stream)
+        sendHeaders(status: status, fields, isLast: isLast, on: stream)
         flushSoon()
-    }
-
-    /// Adds only the connection's first content type to the HPACK dynamic table. The client chooses the size of that
-    /// table, so values that vary could make it grow without limit.
-    private func indexing(_ name: String, value: String) -> HPACKIndexing {
-        guard name == "content-type" else { return .nonIndexable }
-        if indexedContentType == nil { indexedContentType = value }
-        return value == indexedContentType ? .indexable : .nonIndexable
     }
 
     func send(_ bytes: [UInt8], isLast: Bool, on stream: PlainStream, onWritten: @escaping (Bool) -> Void) {
         guard !stream.isFinished, stream.request != nil, let context else { return onWritten(false) }
         stream.isFinished = isLast
-        if stream.unsentBytes == 0 { stream.unsentSince = context.eventLoop.now }
-        stream.unsentBytes += bytes.count
+        let wasBlocked = stream.hasBlockedData
         sendData(ByteBuffer(bytes: bytes), isLast: isLast, on: stream, onWritten: onWritten)
+        if !wasBlocked, stream.hasBlockedData { stream.unsentSince = context.eventLoop.now }
         flushSoon()
     }
 
@@ -83,7 +59,7 @@ extension ServerConnection {
     // MARK: Closing
 
     func checkDeadline(of stream: PlainStream, now: NIODeadline) {
-        guard stream.unsentBytes > 0, now - stream.unsentSince > TimeAmount(configuration.sendingDeadline) else {
+        guard stream.hasBlockedData, now - stream.unsentSince > TimeAmount(configuration.sendingDeadline) else {
             return
         }
         metrics.count { $0.deadlinesSending += 1 }
@@ -98,10 +74,9 @@ extension ServerConnection {
         request?.closed(isUnread: stream.isUnread)
     }
 
-    func sent(_ count: Int, isLast: Bool, on stream: PlainStream) {
+    func sentFrame(isLast: Bool, on stream: PlainStream) {
         guard let context else { return }
-        stream.unsentBytes -= count
-        stream.unsentSince = context.eventLoop.now
+        if stream.hasBlockedData { stream.unsentSince = context.eventLoop.now }
         guard isLast, !stream.remoteEnded else { return }
         context.eventLoop.assumeIsolated().scheduleTask(in: Self.resetDelay) { self.endRequest(of: stream) }
     }

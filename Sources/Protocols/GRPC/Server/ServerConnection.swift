@@ -1,7 +1,5 @@
 import Basics
 import NIOCore
-import NIOHPACK
-import NIOHTTP2
 
 /// The channel handler for one server connection and its calls. Confined to the connection's event loop.
 ///
@@ -32,8 +30,6 @@ final class ServerConnection: HTTP2Connection {
     private(set) var phase = Phase.serving
     /// Handles requests that are not gRPC calls. If nil, they are rejected.
     let requests: (any HTTP2RequestHandlerFactory)?
-    /// The content type of the first plain response.
-    var indexedContentType: String?
     var memory: ConnectionMemoryBudget
     var unsentBytes = 0
     /// Whether a stream became unwritable because of the connection-wide limit on unsent bytes.
@@ -72,9 +68,9 @@ final class ServerConnection: HTTP2Connection {
             limit: server.configuration.maxControlFrames, perSecond: server.configuration.controlFramesPerSecond,
             now: now)
         super.init(
-            isServer: true, streamWindow: 262_144, connectionWindow: 1_048_576,
-            maxHeaderBytes: server.configuration.headerBytesMax,
-            settings: [HTTP2Setting(parameter: .maxConcurrentStreams, value: server.configuration.maxStreams)])
+            HTTP2Session.Limits(
+                maxStreams: server.configuration.maxStreams, streamWindow: 262_144, connectionWindow: 1_048_576,
+                maxHeaderBytes: server.configuration.headerBytesMax))
     }
 
     // MARK: Lifecycle
@@ -101,7 +97,7 @@ final class ServerConnection: HTTP2Connection {
         callClosed()
     }
 
-    override func receivedEvent(_ event: Any, context: ChannelHandlerContext) {
+    override func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if event is ChannelShouldQuiesceEvent {
             drain()
         } else if event as? ChannelEvent == .inputClosed {
@@ -140,11 +136,8 @@ final class ServerConnection: HTTP2Connection {
 
     private func closeGracefully() {
         guard phase != .ended, let context else { return }
-        // `NIOHTTP2Handler` releases blocked data only while the channel is writable, and `end` stops charging it to
-        // the memory budget.
-        let retainsData = !context.channel.isWritable && streams.values.contains(where: \.hasBlockedData)
         end()
-        if retainsData { context.close(promise: nil) } else { closeChannel(context.channel) }
+        closeChannel(context.channel)
     }
 
     // MARK: Reading
@@ -174,16 +167,12 @@ final class ServerConnection: HTTP2Connection {
         if resets > configuration.maxResets { goAway(.enhanceYourCalm, "too many resets") }
     }
 
-    override func opened(_ id: HTTP2StreamID, _ fields: HPACKHeaders, isLast: Bool) {
+    override func opened(_ id: HTTP2StreamID, _ head: HeaderBlock, isLast: Bool) {
         guard phase == .serving else { return writeReset(id, .refusedStream) }
-        guard let request = RequestHeaders(fields) else {
-            writeReset(id, .protocolError)
-            return chargeFloodLimit("too many malformed requests")
-        }
-        begin(request, fields, isEnd: isLast, id: id)
+        begin(head, isEnd: isLast, id: id)
     }
 
-    override func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) { requestEnded(stream) }
+    override func received(_ block: HeaderBlock, isLast: Bool, on stream: ConnectionStream) { requestEnded(stream) }
 
     override func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {
         guard let call = stream as? ServerStream else {
@@ -217,7 +206,7 @@ final class ServerConnection: HTTP2Connection {
         // Tiny frames forced by a small window earn no tokens, so the client pays for each window update.
         if isLast || bytes >= Self.minFrameBytes || !stream.hasBlockedData { controlBudget.sentFrame() }
         guard let call = stream as? ServerStream else {
-            if let request = stream as? PlainStream { sent(bytes, isLast: isLast, on: request) }
+            if let request = stream as? PlainStream { sentFrame(isLast: isLast, on: request) }
             return
         }
         if isLast, !call.remoteEnded { ended.append(call) }

@@ -1,5 +1,4 @@
 import NIOCore
-import NIOHTTP2
 
 /// The server side of one call. Confined to the connection's event loop.
 final class ServerStream: ConnectionStream, GRPCServerStream {
