@@ -63,7 +63,7 @@ import Testing
             server.time.advance(7_000)
         }
         let found = try queries.map { try Self.wireResponse(server, $0.name, $0.type, edns: $0.edns, tcp: false) }
-        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+        #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
         for (query, response) in zip(queries, found) {
             // This caches a record-based response, which takes precedence from now on.
             let folded = try DomainName(query.name).folded.wire
@@ -84,15 +84,15 @@ import Testing
             #expect(try server.sendQuery("a.web.skydns.local", .srv).answers.count == 1)
         }
         #expect(server.engine.value.counters.composed == 1)
-        #expect(server.view.answerMemory.octets == 48)
+        #expect(server.view.answerMemory.bytes == 48)
         for type in [RRType.txt, .aaaa, .mx] {
             #expect(try server.sendQuery("a.web.skydns.local", type).answers.isEmpty)
         }
         try server.register("web", "a", host: .ipv4(0x0A00_0002), port: 80)
-        #expect(server.view.answerMemory.octets == 48)
+        #expect(server.view.answerMemory.bytes == 48)
         #expect(try server.sendQuery("a.web.skydns.local", .a).answers.map(\.rdata) == [[10, 0, 0, 2]])
         try server.register("web", "a", host: .ipv6(1, 2), port: 80)
-        #expect(server.view.answerMemory.octets == 0)
+        #expect(server.view.answerMemory.bytes == 0)
     }
 
     @Test("Responses are evicted at the memory limit and recomposed on demand")
@@ -111,16 +111,16 @@ import Testing
                 #expect(own.answers.map(\.rdata) == [[0, 0, UInt8((number + 1) >> 8), UInt8((number + 1) & 255)]])
                 let other = try server.sendQuery("n\(number).example.test", .a)
                 #expect(other.answers.map(\.rdata) == [[192, 0, 2, UInt8(number % 250)]])
-                #expect(server.view.answerMemory.octets <= most)
+                #expect(server.view.answerMemory.bytes <= most)
             }
-            #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
-            #expect(server.view.answerMemory.octets > most / 2, "more than half of the memory limit is used")
+            #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
+            #expect(server.view.answerMemory.bytes > most / 2, "more than half of the memory limit is used")
             #expect(server.view.answerMemory.dropped > names * round)
         }
         // A response larger than the whole limit is served but not cached.
         #expect(try server.sendQuery("web.skydns.local", .a, tcp: true).answers.count == names)
         // Removing a zone frees its responses.
         server.view.setZones([])
-        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+        #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
     }
 }

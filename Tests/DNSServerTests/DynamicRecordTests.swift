@@ -166,7 +166,7 @@ struct DynamicRecordTests {
         for record in records { _ = try server.sendQuery(record.owner.description, .a) }
         #expect(server.view.answerMemory.dropped > 0 && server.view.dynamicRecordCount == 120)
         try server.registry.apply(records.map { $0.delete(in: .default) })
-        #expect(server.view.dynamicRecordCount == 0 && server.view.answerMemory.octets == 0)
+        #expect(server.view.dynamicRecordCount == 0 && server.view.answerMemory.bytes == 0)
         #expect(server.view.invariantViolations() == [])
     }
 
@@ -215,6 +215,6 @@ struct DynamicRecordTests {
             }
             try #require(server.view.invariantViolations() == [])
         }
-        #expect(server.view.countedAnswerBytes == server.view.answerMemory.octets)
+        #expect(server.view.countedAnswerBytes == server.view.answerMemory.bytes)
     }
 }

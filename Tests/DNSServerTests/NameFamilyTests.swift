@@ -59,6 +59,6 @@ import Testing
         }
         for number in known.keys { try Self.remove(ids[number], from: server) }
         #expect(server.view.read { $0.tree.conflictBytes } == 0)
-        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+        #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
     }
 }

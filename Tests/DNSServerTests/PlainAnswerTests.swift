@@ -102,7 +102,7 @@ import Testing
         #expect((harness.engine.value.counters.composed == before) == isPlain)
         harness.view.reclaim()
         #expect(
-            harness.view.answerMemory.octets == harness.view.countedAnswerBytes
+            harness.view.answerMemory.bytes == harness.view.countedAnswerBytes
                 && harness.view.invariantViolations().isEmpty)
     }
 

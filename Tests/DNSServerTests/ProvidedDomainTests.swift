@@ -147,6 +147,6 @@ struct ProvidedDomainTests {
         #expect(try resolve("n299.web") == "NOERROR 0.0.0.1 cached")
         let usage = server.view.providedCacheUsage
         #expect(usage.bytes <= 10_000 && usage.evictions > 200)
-        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+        #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
     }
 }

@@ -222,7 +222,7 @@ import Testing
             #expect(Set(response.texts).count == 500 && !response.isTruncated)
         }
         #expect(try server.sendQuery("web.service.consul", .a).answers.count == AnswerBlock.maxAnswersWithoutEDNS)
-        #expect(server.view.countedAnswerBytes == server.view.answerMemory.octets)
+        #expect(server.view.countedAnswerBytes == server.view.answerMemory.bytes)
     }
 
     @Test func servicesAboveTheSampleSize() throws {

@@ -50,7 +50,7 @@ import Testing
         let first = try composed()
         #expect(first.count == 1)
         for _ in 0..<3 { #expect(try composed() == (first.answers, 0)) }
-        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+        #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
         try server.delete("/skydns/local/skydns/none")
         #expect(try composed().count == 0, "nothing has changed")
         try server.register("web", "i4", host: .ipv4(0x0A00_0004), tags: ["blue"])
@@ -94,7 +94,7 @@ import Testing
                     "\(name) \(type), seed \(random.seed)"
                 )
             }
-            #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes, "seed \(random.seed)")
+            #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes, "seed \(random.seed)")
         }
     }
 
@@ -130,7 +130,7 @@ import Testing
     func bound(responseBytes: Int, names: Int) throws {
         let server = try Self.server(responseBytes: responseBytes)
         #expect(try server.sendQuery("web.skydns.local", .a).answers.count == 3)
-        let others = server.view.answerMemory.octets
+        let others = server.view.answerMemory.bytes
         let tags = (0..<names).map { "t\($0)" }
         for (number, start) in stride(from: 0, to: names, by: 64).enumerated() {
             let own = Array(tags[start..<min(start + 64, names)])
@@ -138,9 +138,9 @@ import Testing
         }
         for number in 0..<names {
             #expect(try server.sendQuery("t\(number).tagged.service.consul", .a).answers.count == 1)
-            #expect(server.view.answerMemory.octets <= others + responseBytes / 8)
+            #expect(server.view.answerMemory.bytes <= others + responseBytes / 8)
         }
-        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
+        #expect(server.view.answerMemory.bytes == server.view.countedAnswerBytes)
         #expect(server.view.answerMemory.dropped > 0)
     }
 }

@@ -25,8 +25,8 @@ import Testing
                 guard step % 500 == 0 else { continue }
                 let view = run.server.view
                 try #require(view.invariantViolations() == [], "seed \(random.seed)")
-                try #require(view.answerMemory.octets == view.countedAnswerBytes, "seed \(random.seed), step \(step)")
-                try #require(view.answerMemory.octets <= limit)
+                try #require(view.answerMemory.bytes == view.countedAnswerBytes, "seed \(random.seed), step \(step)")
+                try #require(view.answerMemory.bytes <= limit)
             }
         }
     }

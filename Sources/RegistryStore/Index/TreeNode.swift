@@ -175,6 +175,10 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     }
 
     private mutating func insert(_ element: Order.Element, _ probe: [UInt8], at found: Position) {
+        // Doubling would leave a third of the capacity unused.
+        let step: Int = min(elements.count, Self.minCount)
+        if elements.count == elements.capacity { elements.reserveCapacity(elements.count + step) }
+        if digests.count == digests.capacity { digests.reserveCapacity(digests.count + step) }
         elements.insert(element, at: found.index)
         guard found.sharesPrefix else { return updateSummary() }
         digests.insert(ByteOrder.digest(probe, at: prefix.count), at: found.index)

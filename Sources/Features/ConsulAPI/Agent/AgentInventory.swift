@@ -34,7 +34,7 @@ final class AgentInventory: Sendable {
         var overwrittenSince: [RecordKey: Int64] = [:]
         var catalog = CatalogIndex()
         /// The records of all other nodes, by node name.
-        var remote: [String: Set<RecordKey>] = [:]
+        var remote: [String: RecordKeySet] = [:]
         /// The names in the node records of `remote`, whose keys are lowercase.
         var nodeNames: [RecordKey: String] = [:]
         var changedLocal: Set<RecordKey> = []
@@ -101,7 +101,7 @@ final class AgentInventory: Sendable {
                     name == node
                     ? state.holders[CheckName(namespace: namespace, id: id)] ?? []
                     : state.catalog.holders(
-                        ofCheck: id, onNode: name, among: state.remote[name] ?? [], in: namespace, registry: registry)
+                        ofCheck: id, onNode: name, among: state.remote[name], in: namespace, registry: registry)
                 found += holders.map { (id, $0) }
             }
             return found
@@ -158,7 +158,7 @@ final class AgentInventory: Sendable {
 
     var remoteNodeCount: Int { state.withLock { $0.remote.count } }
 
-    func records(ofNode name: String) -> Set<RecordKey> { state.withLock { $0.remote[name] ?? [] } }
+    func records(ofNode name: String) -> Set<RecordKey> { state.withLock { $0.remote[name] }?.all ?? [] }
 
     /// Returns the names of the other nodes that were registered with this ID.
     func nodeNames(withID id: String, in namespace: Namespace) -> [String] {
@@ -190,7 +190,8 @@ final class AgentInventory: Sendable {
     }
 
     private func allKeys(_ state: State) -> Set<RecordKey> {
-        Set(Self.records(in: registry.snapshot()).map(\.0)).union(state.local.keys).union(state.remote.values.joined())
+        Set(Self.records(in: registry.snapshot()).map(\.0)).union(state.local.keys)
+            .union(state.remote.values.flatMap(\.all))
     }
 
     private func update(_ key: RecordKey, to entry: Entry?, _ state: inout State) {
@@ -206,7 +207,7 @@ final class AgentInventory: Sendable {
         }
         guard name != node else { return updateLocal(key, to: entry, &state) }
         guard let entry else { return removeRemote(key, ofNode: name, &state) }
-        state.remote[name, default: []].insert(key)
+        state.remote[name, default: RecordKeySet()].insert(key)
         state.catalog.insert(key, ofNode: name, nodeID: nodeID)
         state.changedRemote[name, default: []].insert(key)
         if name == state.formerNode, entry.storedValue == nil || key.isNode { state.former[key] = entry }

@@ -57,13 +57,13 @@ struct CatalogIndex {
 
     /// Returns the node and those of its services that have a check with the ID.
     ///
-    /// - Parameter records: All records of the node.
+    /// - Parameter records: All records of the node, or nil if it has none.
     mutating func holders(
-        ofCheck id: String, onNode node: String, among records: Set<RecordKey>, in namespace: Namespace,
+        ofCheck id: String, onNode node: String, among records: RecordKeySet?, in namespace: Namespace,
         registry: Registry
     ) -> [CheckHolder] {
-        guard !records.isEmpty else { return [] }
-        for key in unparsed.updateValue([], forKey: node) ?? records {
+        guard let records else { return [] }
+        for key in unparsed.updateValue([], forKey: node) ?? records.all {
             guard let entry = key.entry(in: registry) else { continue }
             let parsed = (key.isNode ? NodeRecord(entry)?.checks : ServiceRecord(entry)?.checks) ?? []
             let names = parsed.map { CheckName(namespace: key.namespace, node: node, id: $0.id) }

@@ -69,7 +69,7 @@ enum DNSMetrics {
             .gauge(
                 "regdns_dns_answer_bytes",
                 "Memory used by cached DNS responses for local names, in bytes.",
-                dns.view.answerMemory.octets),
+                dns.view.answerMemory.bytes),
             .counter(
                 "regdns_dns_answer_evictions_total",
                 "Cached DNS responses for local names evicted because of the memory limit.",

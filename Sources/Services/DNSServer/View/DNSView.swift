@@ -373,7 +373,7 @@ package final class DNSView: RegistryObserver, Sendable {
     package var dynamicRecordCount: Int { read { $0.tree.dynamic.recordCount } }
 
     /// The size of the cached responses in bytes, and the number evicted.
-    package var answerMemory: (octets: Int, dropped: Int) { (table.answers.usedBytes, table.answers.droppedCount) }
+    package var answerMemory: (bytes: Int, dropped: Int) { (table.answers.usedBytes, table.answers.droppedCount) }
 
     /// Sets whether the registry has been loaded. Until then, registry domains get SERVFAIL instead of a wrong
     /// NXDOMAIN.

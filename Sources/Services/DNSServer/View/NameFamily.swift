@@ -56,7 +56,7 @@ struct NameFamily: Sequence, IteratorProtocol {
             let node = unsafe NameNode(block: block.slice(at: offset, count: layout.size))
             node.fill(hash: layout.suffix.map { UInt64($0.address) } ?? name.hash, number: number, length: name.length)
             node.set(flag: member.flags | layout.flags)
-            let own: ArraySlice<UInt8> = name.octets[..<layout.ownLength]
+            let own: ArraySlice<UInt8> = name.bytes[..<layout.ownLength]
             if layout.sharesLabel {
                 let label: SharedLabel = donor?.label(own) ?? NameFamily(first).label(own) ?? SharedLabel(own, pages)
                 label.users += 1

@@ -151,11 +151,11 @@ package struct NameNode: Equatable {
     }
 
     /// Writes the full name followed by 16 zeros.
-    func write(to octets: UnsafeMutableRawPointer) {
+    func write(to bytes: UnsafeMutableRawPointer) {
         let own = ownLength
-        unsafe octets.copyMemory(from: ownBytes, byteCount: own)
-        if isShort { return unsafe suffix.write(to: octets + own) }
-        unsafe (octets + own).initializeMemory(as: UInt8.self, repeating: 0, count: Self.slack)
+        unsafe bytes.copyMemory(from: ownBytes, byteCount: own)
+        if isShort { return unsafe suffix.write(to: bytes + own) }
+        unsafe (bytes + own).initializeMemory(as: UInt8.self, repeating: 0, count: Self.slack)
     }
 
     /// Whether the node's name equals `name`, which must have the same length and be followed by 16 zeros.
@@ -188,10 +188,10 @@ package struct NameNode: Equatable {
 
     /// Whether this name is the parent of `other`.
     func isParent(of other: NewName) -> Bool {
-        let start = 1 + Int(other.octets[0])
+        let start = 1 + Int(other.bytes[0])
         guard nameLength + start == other.length else { return false }
         // SAFETY: the lengths match, and `other` includes its zero padding.
-        return unsafe other.octets.withUnsafeBytes { unsafe hasName($0.baseAddress.unsafelyUnwrapped + start) }
+        return unsafe other.bytes.withUnsafeBytes { unsafe hasName($0.baseAddress.unsafelyUnwrapped + start) }
     }
 
     // Call these setters only before a reader can see the node.

@@ -108,8 +108,8 @@ package final class NameTable: @unchecked Sendable {
     /// Finds the existing node for a name, if any.
     func find(_ name: NewName) -> NameNode? {
         // SAFETY: `NewName` includes the zero padding.
-        unsafe name.octets.withUnsafeBytes { octets in
-            unsafe find(octets.baseAddress.unsafelyUnwrapped, name.length, name.hash)
+        unsafe name.bytes.withUnsafeBytes { bytes in
+            unsafe find(bytes.baseAddress.unsafelyUnwrapped, name.length, name.hash)
         }
     }
 
@@ -117,9 +117,9 @@ package final class NameTable: @unchecked Sendable {
     private func hash(of node: NameNode) -> UInt64 {
         guard node.isShort else { return node.hash }
         let count = node.nameLength + NameNode.slack
-        return unsafe withUnsafeTemporaryAllocation(byteCount: count, alignment: 16) { octets in
+        return unsafe withUnsafeTemporaryAllocation(byteCount: count, alignment: 16) { bytes in
             // SAFETY: the allocation has room for exactly the name and its padding.
-            let name = unsafe octets.baseAddress.unsafelyUnwrapped
+            let name = unsafe bytes.baseAddress.unsafelyUnwrapped
             unsafe node.write(to: name)
             return unsafe hash(UnsafeRawPointer(name), node.nameLength)
         }
@@ -159,15 +159,14 @@ package final class NameTable: @unchecked Sendable {
 
     // MARK: Writing, under the view's lock
 
-    /// Inserts a node. If live and removed slots would exceed 60% of the table, it is rebuilt first, at twice the size
-    /// if more than 30% are live.
+    /// Inserts a node. If live and removed slots would exceed the table's capacity, it is rebuilt first, at twice the
+    /// size if more than half of them are live.
     ///
     /// - Parameter hash: The hash of the node's name.
     func insert(_ node: NameNode, _ hash: UInt64, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         let slots = slots
-        if (used + removed + 1) * 10 > slots * 6 {
-            move(to: used * 10 > slots * 3 ? slots * 2 : slots, &retired, epochs)
-        }
+        let capacity: Int = Self.capacity(slots: slots)
+        if used + removed >= capacity { move(to: used > capacity / 2 ? slots * 2 : slots, &retired, epochs) }
         unsafe Self.addSlot(node, hash, in: current)
         used += 1
     }
@@ -175,9 +174,12 @@ package final class NameTable: @unchecked Sendable {
     /// Reserves capacity for `count` more names.
     func reserve(_ count: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         var wanted = slots
-        while (used + count) * 10 > wanted * 6 { wanted *= 2 }
+        while used + count > Self.capacity(slots: wanted) { wanted *= 2 }
         if wanted > slots { move(to: wanted, &retired, epochs) }
     }
+
+    /// A table of a megabyte or more is filled further, because cache misses then cost more than neighboring probes.
+    private static func capacity(slots: Int) -> Int { slots < 1 << 17 ? slots * 6 / 10 : slots * 3 / 4 }
 
     private var slots: Int { unsafe Int(current.load(Self.maskOffset, as: UInt64.self)) + 1 }
 

@@ -50,19 +50,19 @@ package struct RegisteredNames: Sendable {
 /// A name with its hash and kind, prepared for insertion into the tree.
 struct NewName: Sendable {
     /// The name followed by the zero padding needed for comparison.
-    let octets: [UInt8]
+    let bytes: [UInt8]
     let hash: UInt64
     let kind: DerivedNames.Kind
 
     private static let slack = [UInt8](repeating: 0, count: NameNode.slack)
 
     init(_ name: [UInt8], hash: UInt64, kind: DerivedNames.Kind) {
-        octets = name + Self.slack
+        bytes = name + Self.slack
         self.hash = hash
         self.kind = kind
     }
 
     /// The length of the name without padding.
-    var length: Int { octets.count - NameNode.slack }
-    var name: [UInt8] { Array(octets[..<length]) }
+    var length: Int { bytes.count - NameNode.slack }
+    var name: [UInt8] { Array(bytes[..<length]) }
 }

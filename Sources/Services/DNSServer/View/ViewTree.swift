@@ -238,7 +238,7 @@ package struct ViewTree {
     private mutating func add(_ name: NewName, below parent: Index, for entry: Entry?) -> Index {
         let index = free.popLast() ?? Index(nodes.count)
         let (members, host) = family(of: name)
-        let repeatedBytes: Int = (entry?.instance?.tags.count ?? 0) * Int(name.octets[0])
+        let repeatedBytes: Int = (entry?.instance?.tags.count ?? 0) * Int(name.bytes[0])
         let published = NameFamily.make(
             members, number: index, below: entry == nil ? nil : self[parent].published,
             sharingWith: repeatedBytes > Self.maxRepeatedBytes ? NameFamily(self[lastLeaf].published) : nil,
