@@ -107,8 +107,8 @@ def spawn_drill(options, name):
 
 
 def compare_dns(options):
-    """Runs the DNS comparison with the old binary (../upgrade/README.md), and returns its row of the table."""
-    command = [sys.executable, "-B", SUITES / "run_unittests.py", "upgrade", "test_dns_comparison"]
+    """Runs the DNS comparisons with the old binary (../upgrade/README.md), and returns their row of the table."""
+    command = [sys.executable, "-B", SUITES / "run_unittests.py", "upgrade"]
     child = subprocess.run(command, env={**os.environ, "REGDNS": options.regdns, "REGDNS_PREVIOUS": options.old})
     return "upgrade: DNS comparison", "FAIL" if child.returncode else "ok", *["-"] * len(COLUMNS[2:])
 
