@@ -11,6 +11,12 @@ extension Registry {
         locked { $0.core.entry(namespace, id: id) }
     }
 
+    /// Returns the first entry whose key starts with `prefix`. O(log n).
+    package func firstEntry(namespace: Namespace, keyPrefix prefix: [UInt8]) -> Entry? {
+        let next: Entry? = locked { $0.core.namespaces[namespace]?.byKey.first(atOrAfter: prefix) }
+        return next?.key.starts(with: prefix) == true ? next : nil
+    }
+
     /// A non-blocking `entry(namespace:id:)`. Also returns nil if the lock is busy.
     package func entryIfUnlocked(namespace: Namespace, id: String) -> Entry? {
         state.withLockIfFree { $0.core.entry(namespace, id: id) } ?? nil

@@ -2,6 +2,12 @@ import JSON
 import Testing
 
 struct JSONWriterTests {
+    @Test(arguments: [0, 7, -7, 10, 1_200, -12_345, Int64.max, .min]) func integers(_ number: Int64) {
+        var json = JSONWriter()
+        json.object { $0.member("n", number) }
+        #expect(String(decoding: json.bytes, as: UTF8.self) == #"{"n":\#(number)}"#)
+    }
+
     @Test func commasAndEscapes() {
         var json = JSONWriter()
         json.beginObject()

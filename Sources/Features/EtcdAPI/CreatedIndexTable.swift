@@ -54,9 +54,10 @@ struct CreatedIndexTable: Sendable {
 
     /// Whether stale records should be pruned to make room for a record on `key`.
     func needsPruning(for key: [UInt8]) -> Bool {
-        guard records[key] == nil else { return false }
-        if records.count >= capacity { return writesUntilPrune <= 0 }
-        return records.count >= max(Self.minPruneCount, 2 * countAfterPrune)
+        let isDue: Bool =
+            records.count >= capacity
+            ? writesUntilPrune <= 0 : records.count >= max(Self.minPruneCount, 2 * countAfterPrune)
+        return isDue && records[key] == nil
     }
 
     /// Replaces the records with those that are still valid, and returns the keys of the dropped ones.
@@ -73,7 +74,7 @@ struct CreatedIndexTable: Sendable {
 
     /// Records a record. Returns false if there is no room.
     mutating func insert(_ record: Record, of key: [UInt8]) -> Bool {
-        guard records[key] != nil || records.count < capacity else {
+        guard records.count < capacity || records[key] != nil else {
             writesUntilPrune -= 1
             forgotten += 1
             return false

@@ -55,7 +55,7 @@ struct DirectoryOperation: Sendable, Hashable {
         guard let value = try? JSONValue.parse(bytes),
             let action = value.member("action")?.stringValue.flatMap({ KeyspaceEvent.Action(rawValue: $0) }),
             let text = value.member("directory")?.stringValue,
-            let path = try? PercentEncoding.decode(Array(text.utf8)[...], plusIsSpace: false),
+            let path = try? Array(PercentEncoding.decode(Array(text.utf8)[...], plusIsSpace: false)),
             EventHistory.isPath(path), let now = value.member("now")
         else { return nil }
         func directory(_ value: JSONValue) -> Directory {

@@ -163,9 +163,16 @@ struct DirectoryTreeNode: Sendable {
     /// Returns the directory at a path relative to this one.
     func directory(at path: ArraySlice<UInt8>) -> DirectoryTreeNode? {
         var current = self
-        for name in path.split(separator: UInt8(ascii: "/")) {
-            guard let next = current.children[Array(name)] else { return nil }
-            current = next
+        var name: [UInt8] = []
+        name.reserveCapacity(path.count)
+        for index in path.startIndex...path.endIndex {
+            if index < path.endIndex, path[index] != UInt8(ascii: "/") {
+                name.append(path[index])
+            } else if !name.isEmpty {
+                guard let next = current.children[name] else { return nil }
+                current = next
+                name.removeAll(keepingCapacity: true)
+            }
         }
         return current
     }

@@ -10,7 +10,7 @@ extension EtcdHTTPHandler: HTTPResponder {
             return .respond(
                 Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.httpResponse)
         }
-        guard let authorizer else { return .read { call in begin(call).map(\.httpResponse) } }
+        guard let authorizer else { return .read { call in respondForDefaultTenant(to: call) } }
         let generation = authorizer.authenticator.openRequests?.generation
         switch authorizer.decision(on: head) {
         case .now(.refused(let denial)): return .respond(logged(denial, of: head))
@@ -44,6 +44,12 @@ extension EtcdHTTPHandler: HTTPResponder {
         }
     }
 
+    private func respondForDefaultTenant(to call: HTTPCall) -> Deferred<HTTPResponse> {
+        let reply: Deferred<EtcdReply> = begin(call)
+        // `map` is not specialized across modules.
+        return if case .now(let reply) = reply { .now(reply.httpResponse) } else { reply.map(\.httpResponse) }
+    }
+
     private func logged(_ denial: EtcdResponse, of call: HTTPCall) -> HTTPResponse {
         keyspace.logRejection(denial, of: call)
         return denial.reply.httpResponse
@@ -56,7 +62,7 @@ extension EtcdHTTPHandler: HTTPResponder {
     }
 
     private func respond(to call: HTTPCall, of namespace: Namespace) -> Deferred<HTTPResponse> {
-        guard !namespace.hasSameTenant(as: .default) else { return begin(call).map(\.httpResponse) }
+        guard !namespace.hasSameTenant(as: .default) else { return respondForDefaultTenant(to: call) }
         // Never fall back to the default tenant's keys when a tenant's handler is unavailable.
         guard let tenants = tenantHandlers?.tenants else { return .now(HTTPAuthorizer.unauthorized.reply.httpResponse) }
         return .longPoll { await tenants.respond(to: call, of: namespace) }

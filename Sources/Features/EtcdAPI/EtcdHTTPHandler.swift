@@ -144,15 +144,15 @@ package struct EtcdHTTPHandler: Sendable {
 
     /// Handles one request, synchronously if it does not have to wait.
     func begin(_ call: HTTPCall) -> Deferred<EtcdReply> {
-        let method = call.method.text
-        return respond(to: call).map { response in
-            keyspace.logRejection(response, of: call)
-            return counted(response, method)
-        }
+        let response: PendingEtcdResponse = respond(to: call)
+        // A closure would copy the whole handler.
+        if case .now(let response) = response { return .now(recorded(response, of: call)) }
+        return response.map { recorded($0, of: call) }
     }
 
-    private func counted(_ response: EtcdResponse, _ method: String) -> EtcdReply {
-        metrics.count(method: method, status: response.status)
+    private func recorded(_ response: EtcdResponse, of call: HTTPCall) -> EtcdReply {
+        keyspace.logRejection(response, of: call)
+        metrics.count(method: call.method.text, status: response.status)
         return response.reply
     }
 

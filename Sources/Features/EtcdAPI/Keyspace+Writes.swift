@@ -255,9 +255,11 @@ extension Keyspace {
     private func put(
         _ path: [UInt8], _ write: KeyspaceWrite, _ writeContext: V2WriteContext, preconditions: [Precondition]
     ) throws(V2Error) -> PlannedKeyspaceWrite {
-        try checkDirectories(above: path)
+        if writeContext.existing == nil { try checkDirectories(above: path) }
         let parent = path[..<(path.lastIndex(of: UInt8(ascii: "/")) ?? 0)]
-        let knownIndices = createdIndices(above: parent)
+        // An existing key prevents its directory from being pruned meanwhile.
+        let isRecorded: Bool = writeContext.existing != nil && withDirectoryTree { $0.directory(at: parent) != nil }
+        let knownIndices: [[UInt8]: Int64]? = isRecorded ? nil : createdIndices(above: parent)
         let intent = Intent.put(
             namespace: namespace, key: path, value: value(of: write, over: writeContext.existing), lease: write.lease,
             preconditions: preconditions)
@@ -272,14 +274,16 @@ extension Keyspace {
                     .internalError, cause: "the key is missing after the write", index: index(of: receipt.revision))
             }
             let index = index(of: receipt.revision)
-            recordDirectories(parent, knownIndices, index)
+            if knownIndices != nil || change.previous == nil { recordDirectories(parent, knownIndices ?? [:], index) }
             if let createdIndex = writeContext.preservedCreatedIndex {
                 save(createdIndex: createdIndex, of: path, modifiedIndex: index)
             } else {
                 dropCreatedIndex(of: path)
             }
-            var node = node(entry)
-            node.createdIndex = writeContext.preservedCreatedIndex ?? index
+            let node = KeyspaceNode(
+                key: entry.key, kind: .file(value: registry.value(of: entry)), expiry: expiry(of: entry),
+                modifiedIndex: self.index(of: entry.modRevision),
+                createdIndex: writeContext.preservedCreatedIndex ?? index)
             let previous = change.previous.map {
                 $0 === writeContext.existing ? writeContext.previous ?? self.node($0) : self.node($0)
             }

@@ -31,6 +31,8 @@ package final class Keyspace: Sendable {
     /// The cluster ID that this node reports. Each node is its own cluster, so a client that switches nodes sees a
     /// different ID.
     let clusterID: UInt64
+    /// The cluster ID in v2's hexadecimal format.
+    let clusterIDText: String
     /// The recent v2 events and the v2 watches.
     let history: EventHistory
     /// The limits on memory and watches that this key space shares with those of other tenants.
@@ -101,6 +103,7 @@ package final class Keyspace: Sendable {
         self.numbers = numbers
         self.clock = clock
         self.clusterID = Self.identifier(of: registry.node)
+        clusterIDText = String(clusterID, radix: 16)
         self.tree = Mutex(DirectoryTree(capacity: rememberedDirectories))
         self.createdIndexTable = createdIndexTable
         self.shared = shared
@@ -113,9 +116,6 @@ package final class Keyspace: Sendable {
         history.rebuild(from: registry)
         registry.addObserver(directoryChanges, of: namespace)
     }
-
-    /// The cluster ID in v2's hexadecimal format.
-    var clusterIDText: String { String(clusterID, radix: 16) }
 
     /// The store's current index, which is at least that of any node in the tree.
     var index: Int64 { index(of: registry.revision) }
@@ -241,8 +241,11 @@ package final class Keyspace: Sendable {
     func hasKeys(below path: [UInt8]) -> Bool { firstEntry(below: path) != nil }
 
     func firstEntry(below path: [UInt8]) -> Entry? {
-        let bounds = Self.bounds(below: path)
-        return registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper, limit: 1).entries.first
+        var prefix: [UInt8] = []
+        prefix.reserveCapacity(path.count + 1)
+        prefix += path
+        prefix.append(UInt8(ascii: "/"))
+        return registry.firstEntry(namespace: namespace, keyPrefix: prefix)
     }
 
     /// The range of the keys below a directory.

@@ -33,9 +33,12 @@ extension JSONWriter {
         while index < text.count {
             let start = index
             while index < text.count, Self.isPlainASCII(text[index]) { index += 1 }
-            bytes.append(contentsOf: text[start..<index])
+            // SAFETY: as in `append`. An `ArraySlice` for each run would cost more than copying it.
+            unsafe text.withUnsafeBufferPointer {
+                unsafe bytes.append(contentsOf: UnsafeBufferPointer(rebasing: $0[start..<index]))
+            }
             guard index < text.count else { break }
-            let length = UTF8Text.sequenceLength(in: text, at: index)
+            let length = text[index] < 0x80 ? 1 : UTF8Text.sequenceLength(in: text, at: index)
             if length == 0 { append("\\ufffd") }
             for offset in index..<index + length { appendEscaped(text[offset]) }
             index += max(length, 1)

@@ -71,7 +71,18 @@ package struct JSONWriter {
         appendQuoted(bytes: value)
     }
 
-    package mutating func integer(_ value: Int64) { literal(String(value)) }
+    package mutating func integer(_ value: Int64) {
+        separate()
+        if value < 0 { bytes.append(UInt8(ascii: "-")) }
+        // `String(value)` would allocate for the 16 digits of an etcd index.
+        let start: Int = bytes.count
+        var rest: UInt64 = value.magnitude
+        repeat {
+            bytes.append(UInt8(ascii: "0") + UInt8(rest % 10))
+            rest /= 10
+        } while rest > 0
+        for offset in 0..<(bytes.count - start) / 2 { bytes.swapAt(start + offset, bytes.count - 1 - offset) }
+    }
 
     package mutating func bool(_ value: Bool) { literal(value ? "true" : "false") }
 

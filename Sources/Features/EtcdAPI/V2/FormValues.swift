@@ -4,7 +4,9 @@ import Basics
 ///
 /// Names and values are raw bytes after `+` and `%XX` are decoded. They are not validated as text.
 struct FormValues {
-    private var fields: [(name: [UInt8], value: [UInt8])] = []
+    private static let formType: String = "application/x-www-form-urlencoded"
+
+    private var fields: [(name: ArraySlice<UInt8>, value: ArraySlice<UInt8>)] = []
 
     /// Parses a request's parameters. Form values take precedence over query values.
     ///
@@ -12,20 +14,28 @@ struct FormValues {
     ///   - form: The body if it is a URL-encoded form, otherwise empty.
     ///   - query: The raw query string, without the `?`.
     init(form: ArraySlice<UInt8>, query: ArraySlice<UInt8>) throws(V2Error) {
+        fields.reserveCapacity(4)
         if let failure = append(form) ?? append(query) {
             throw V2Error(.invalidForm, cause: failure)
         }
     }
 
     /// Returns the first value of a parameter, or nil if it is absent.
-    subscript(name: String) -> [UInt8]? {
-        fields.first { $0.name.elementsEqual(name.utf8) }?.value
+    subscript(name: String) -> ArraySlice<UInt8>? {
+        for index in fields.indices where fields[index].name.count == name.utf8.count {
+            if fields[index].name.elementsEqual(name.utf8) { return fields[index].value }
+        }
+        return nil
     }
 
     /// Appends the fields of `text`. Returns Go's error message if it is malformed.
     private mutating func append(_ text: ArraySlice<UInt8>) -> String? {
         var failure: String?
-        for field in text.split(separator: UInt8(ascii: "&")) {
+        var start: Int = text.startIndex
+        while start < text.endIndex {
+            let field: ArraySlice<UInt8> = text[start...].prefix { $0 != UInt8(ascii: "&") }
+            start = field.endIndex + 1
+            if field.isEmpty { continue }
             if field.contains(UInt8(ascii: ";")) {
                 failure = "invalid semicolon separator in query"
                 continue
@@ -54,11 +64,12 @@ struct FormValues {
     ///
     /// - Parameter contentType: The `Content-Type` header, or an empty string if there is none.
     static func isForm(contentType: String) throws(V2Error) -> Bool {
+        if contentType == formType { return true }
+        if contentType.isEmpty { return false }
         let type = contentType.split(separator: ";", maxSplits: 1, omittingEmptySubsequences: false).first ?? ""
         // Trim spaces and tabs from both ends.
         let trimmed = type.utf8.drop { $0 == 0x20 || $0 == 0x09 }.reversed().drop { $0 == 0x20 || $0 == 0x09 }
             .reversed()
-        if contentType.isEmpty { return false }
         let parts = trimmed.split(separator: UInt8(ascii: "/"), maxSplits: 1, omittingEmptySubsequences: false)
         guard let first = parts.first, !first.isEmpty else {
             throw V2Error(.invalidForm, cause: "mime: no media type")
@@ -74,8 +85,7 @@ struct FormValues {
             throw V2Error(.invalidForm, cause: "mime: unexpected content after media subtype")
         }
         // Compare in ASCII lowercase.
-        return trimmed.map { $0 >= 0x41 && $0 <= 0x5A ? $0 | 0x20 : $0 }
-            .elementsEqual("application/x-www-form-urlencoded".utf8)
+        return trimmed.map { $0 >= 0x41 && $0 <= 0x5A ? $0 | 0x20 : $0 }.elementsEqual(formType.utf8)
     }
 
     /// Whether `byte` is allowed in a token (RFC 2045 §5.1).
@@ -104,10 +114,11 @@ enum PercentEncoding {
         }
     }
 
-    static func decode(_ text: ArraySlice<UInt8>, plusIsSpace: Bool) throws(EscapeError) -> [UInt8] {
-        try PercentText.decode(text, plusIsSpace: plusIsSpace) { (offset) throws(EscapeError) in
+    static func decode(_ text: ArraySlice<UInt8>, plusIsSpace: Bool) throws(EscapeError) -> ArraySlice<UInt8> {
+        guard text.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else { return text }
+        return try PercentText.decode(text, plusIsSpace: plusIsSpace) { (offset) throws(EscapeError) in
             throw EscapeError(text: Array(text[offset..<min(offset + 3, text.endIndex)]))
-        }
+        }[...]
     }
 
     /// Encodes a path as Go's `url.URL` does.

@@ -43,7 +43,7 @@ struct KeysParameters {
             guard !compared.isEmpty else {
                 throw V2Error(.previousValueRequired, cause: "\"prevValue\" cannot be empty")
             }
-            previousValue = compared
+            previousValue = Array(compared)
         }
         noValueOnSuccess = try Self.boolean("noValueOnSuccess", in: form)
         if let text = form["ttl"], !text.isEmpty {
@@ -55,7 +55,7 @@ struct KeysParameters {
             previousExists = try Self.boolean("prevExist", in: form, quoted: false)
         }
         refresh = try Self.boolean("refresh", in: form, quoted: false)
-        value = form["value"] ?? []
+        value = Array(form["value"] ?? [])
         if refresh {
             guard value.isEmpty else {
                 throw V2Error(.refreshWithValue, cause: "A value was provided on a refresh")
@@ -77,7 +77,7 @@ struct KeysParameters {
     private static func boolean(_ name: String, in form: FormValues, quoted: Bool = true) throws(V2Error) -> Bool {
         guard let text = form[name] else { return false }
         switch String(decoding: text, as: UTF8.self) {
-        case "1", "t", "T", "true", "TRUE", "True": return true
+        case "true", "1", "t", "T", "TRUE", "True": return true
         case "0", "f", "F", "false", "FALSE", "False": return false
         default: throw V2Error(.invalidField, cause: "invalid value for " + (quoted ? "\"\(name)\"" : name))
         }

@@ -192,7 +192,8 @@ struct KeysRequest {
 
     /// Returns the headers of a successful response. regdns does not use Raft, so the Raft values are placeholders.
     private func fields(index: Int64) -> [(HeaderName, String)] {
-        [clusterID, (.etcdIndex, String(index)), (.raftIndex, String(index)), (.raftTerm, "1")]
+        let text = String(index)
+        return [clusterID, (.etcdIndex, text), (.raftIndex, text), (.raftTerm, "1")]
     }
 
     private var clusterID: (HeaderName, String) { (.etcdClusterID, keyspace.clusterIDText) }

@@ -16,7 +16,7 @@ struct RequestTarget {
         let mark = bytes.firstIndex(of: UInt8(ascii: "?")) ?? bytes.endIndex
         query = bytes[min(mark + 1, bytes.endIndex)...]
         guard let decoded = try? PercentEncoding.decode(bytes[..<mark], plusIsSpace: false) else { return nil }
-        path = decoded.isEmpty ? [UInt8(ascii: "/")] : decoded
+        path = decoded.isEmpty ? [UInt8(ascii: "/")] : Array(decoded)
     }
 
     private static func afterAuthority(_ target: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
@@ -30,6 +30,7 @@ struct RequestTarget {
     /// The path without empty, `.` and `..` segments, keeping a trailing `/`. etcd's mux redirects other paths to this
     /// one.
     var cleanPath: [UInt8] {
+        if EventHistory.isPath(path) { return path }
         let slash = UInt8(ascii: "/")
         var segments: [ArraySlice<UInt8>] = []
         for segment in path.split(separator: slash) {
