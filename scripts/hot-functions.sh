@@ -23,7 +23,7 @@ END
 chmod +x "$work/counted"
 REGDNS=$work/counted
 gcc -O2 -o "$work/httpload" Benchmarks/load/httpload.c -lssl -lcrypto
-start_server hot --dns 127.0.0.1:0 --http 127.0.0.1:0 --etcd off --forward off
+start_server hot --dns 127.0.0.1:0 --http 127.0.0.1:0 --etcd 127.0.0.1:0 --forward off
 python3 - "$server_http" >"$work/heartbeats" <<'END'
 import http.client, json, sys
 connection = http.client.HTTPConnection(sys.argv[1])
@@ -38,6 +38,29 @@ beat() { "$work/httpload" -p "${server_http##*:}" -q "$work/heartbeats" -c 1 -d 
 beat # the first ones make what all others use
 callgrind_control --instr=on "$server_pid" >"$work/control" 2>&1
 beat
+callgrind_control --instr=off "$server_pid" >>"$work/control" 2>&1
+callgrind_control --dump "$server_pid" >>"$work/control" 2>&1
+# The renewals of the other APIs, and calls over HTTP/2.
+callgrind_control --instr=on "$server_pid" >>"$work/control" 2>&1
+PYTHONPATH=Tests/Conformance:Benchmarks python3 -B - "$server_http" "$server_etcd" <<'END'
+import http.client, sys
+import fleet
+from harness import etcd, h2
+for address, kind, register, renew in [
+    (sys.argv[1], "json", fleet.spring_consul_registration, fleet.spring_consul_report),
+    (sys.argv[1], "json", fleet.spring_eureka_registration, fleet.spring_eureka_renewal),
+    (sys.argv[2], "x-www-form-urlencoded", fleet.registrator_registration, fleet.etcd_refresh),
+]:
+    connection = http.client.HTTPConnection(address)
+    for request in [register(0)] + [renew(0)] * 300:
+        connection.request(*request, {"Content-Type": "application/" + kind})
+        response = connection.getresponse()
+        assert response.status < 300, request
+        response.read()
+connection = h2.Connection(int(sys.argv[2].rpartition(":")[2]))
+for number in range(300):
+    connection.unary(etcd.PUT, etcd.put(number, "v3"))
+END
 callgrind_control --instr=off "$server_pid" >>"$work/control" 2>&1
 callgrind_control --dump "$server_pid" >>"$work/control" 2>&1
 # Registrations on new connections, each followed by an uncached and a cached read.
@@ -63,7 +86,7 @@ callgrind_control --instr=off "$server_pid" >>"$work/control" 2>&1
 callgrind_control --dump "$server_pid" >>"$work/control" 2>&1
 python3 - "$work"/counts.* >"$work/functions" <<'END'
 import collections, re, sys
-print("# Functions that answer heartbeats, and then those of registrations and reads: scripts/hot-functions.sh writes this file.")
+print("# Functions that answer heartbeats, and then those of other renewals, writes and reads: scripts/hot-functions.sh writes this file.")
 listed = set()
 def name(text):
     """Names are written out once, and then their numbers stand for them."""

@@ -164,6 +164,11 @@ extension ConsulAPI {
     }
 
     func updateCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
+        let (status, output) = try Self.checkUpdate(in: request)
+        return try await set(status, output, ofCheck: request.name, request)
+    }
+
+    static func checkUpdate(in request: ConsulRequest) throws(APIError) -> (status: Check.Status, output: String) {
         let body = try ServiceRecord.members(of: request.body)
         try BodyFields.checkUpdate.validate(body)
         let text = try body.string("Status") ?? ""
@@ -172,7 +177,14 @@ extension ConsulAPI {
                 .badRequest, "Invalid check status: '\(text.prefix(60))'",
                 detail: "expected passing, warning or critical")
         }
-        return try await set(status, try body.string("Output") ?? "", ofCheck: request.name, request)
+        return (status, try body.string("Output") ?? "")
+    }
+
+    /// The TTL check of a discovered container has the ID that Registrator would give it in Consul. Returns the
+    /// instance that such an ID names.
+    static func containerID(ofCheck id: String) -> String? {
+        let prefix = "service:"
+        return id.hasPrefix(prefix) ? String(Substring(id.utf8.dropFirst(prefix.utf8.count))) : nil
     }
 
     /// Handles a TTL check's heartbeat.
@@ -182,13 +194,11 @@ extension ConsulAPI {
         try ScopedAccess.require { access throws(RegistryError) in
             // A heartbeat may need no write, and that of a discovered container does not pass through the writer.
             if let holder = inventory.holder(ofCheck: id, in: request.namespace) { try Self.check(holder, access) }
-            if id.hasPrefix("service:") { try access.check(instanceID: String(id.trimmingPrefix("service:"))) }
+            if let containerID = Self.containerID(ofCheck: id) { try access.check(instanceID: containerID) }
         }
         let output: String = changes.registry.affordable(output: output, in: request.namespace)
-        // The TTL check of a discovered container has the ID that Registrator would give it in Consul.
-        if id.hasPrefix("service:"), let state = HealthState(rawValue: status.rawValue),
-            checks.running.report(
-                state, output: output, of: String(id.trimmingPrefix("service:")), in: request.namespace)
+        if let containerID = Self.containerID(ofCheck: id), let state = HealthState(rawValue: status.rawValue),
+            checks.running.report(state, output: output, of: containerID, in: request.namespace)
         {
             return Self.done
         }

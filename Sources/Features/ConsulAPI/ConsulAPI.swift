@@ -81,6 +81,8 @@ package struct ConsulAPI: Sendable {
     }
 
     typealias Handler = @Sendable (ConsulRequest) async throws(APIError) -> HTTPResponse
+    /// Responds on the event loop without waiting for a lock, or returns nil to let the handler run.
+    typealias FastPath = @Sendable (ConsulRequest) -> HTTPResponse?
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         addCatalogRoutes(to: &routes)
@@ -109,8 +111,7 @@ package struct ConsulAPI: Sendable {
     /// - Parameter isCached: Whether `ChangeIndex.cachedResponse` may replace `handle`.
     func add(
         _ method: RequestMethod, _ pattern: String, _ name: String, isCached: Bool = false,
-        to routes: inout RouteTable<Operation>,
-        _ handle: @escaping Handler
+        to routes: inout RouteTable<Operation>, _ handle: @escaping Handler, fastPath: FastPath? = nil
     ) {
         let operation = Operation("Consul\(name)", access: .tenant, dialect: dialect) { invocation in
             agent.members.markInUse()
@@ -121,6 +122,7 @@ package struct ConsulAPI: Sendable {
                 return .now(.failure(error))
             }
             if isCached, let response = index.cachedResponse(to: request) { return .now(.success(response)) }
+            if let response = fastPath?(request) { return .now(.success(response)) }
             let work: @Sendable () async -> Operation.Outcome = {
                 do throws(APIError) {
                     try writer.checkContent(failing: "The registry is not ready")

@@ -69,16 +69,19 @@ package struct EurekaAPI: Sendable {
         routes.declare("EurekaRegister", registering: .lastPathSegment)
     }
 
-    /// - Parameter cached: The kind of the operation's responses in the response cache, if they are cached.
+    /// - Parameters:
+    ///   - cached: The kind of the operation's responses in the response cache, if they are cached.
+    ///   - fastPath: Responds on the event loop without waiting for a lock, or returns nil to let `handle` run.
     private func add(
         _ method: RequestMethod, _ path: String, _ name: String, _ mount: Mount,
         isList: Bool = false, cached: EurekaRequest.CachedList? = nil, to routes: inout RouteTable<Operation>,
-        _ handle: @escaping Handler
+        _ handle: @escaping Handler, fastPath: (@Sendable (EurekaRequest) -> HTTPResponse?)? = nil
     ) {
         let (dialect, prefixParameterCount) = (mount.dialect, mount.prefixParameterCount)
         let operation = Operation("Eureka\(name)", access: .tenant, dialect: mount.httpDialect) { invocation in
             let request = EurekaRequest(invocation, dialect, skipping: prefixParameterCount)
             if let cached, let response = lists.immediateResponse(cached, request) { return .now(.success(response)) }
+            if let response = fastPath?(request) { return .now(.success(response)) }
             return .later {
                 do throws(APIError) {
                     try changes.writer.checkContent(failing: Self.notReady)
@@ -114,6 +117,8 @@ package struct EurekaAPI: Sendable {
         add(.put, "/apps/{app}/{id}", "Renew", mount, to: &routes) { request throws(APIError) in
             try await changes.renew(request)
             return HTTPResponse(status: .ok)
+        } fastPath: {
+            changes.tryRenew($0) ? HTTPResponse(status: .ok) : nil
         }
         add(.delete, "/apps/{app}/{id}", "Deregister", mount, to: &routes) { request throws(APIError) in
             try await changes.cancel(request)

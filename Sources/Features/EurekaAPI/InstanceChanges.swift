@@ -140,12 +140,35 @@ struct InstanceChanges: Sendable {
         } catch {
             throw APIError(error, failing: failure)
         }
-        // The client has changes that this server does not know, so it must register again.
-        if let lastDirty, let instance, let existing = StoredFields(of: instance).number(.lastDirty),
-            lastDirty > existing
-        {
-            throw Self.gone(request)
+        if Self.lacksChanges(instance, until: lastDirty) { throw Self.gone(request) }
+    }
+
+    /// A non-blocking `renew` for an instance of a Eureka client. Returns false and does nothing if it would have to
+    /// wait, or if the renewal might fail.
+    func tryRenew(_ request: EurekaRequest) -> Bool {
+        let (namespace, name, isNetflix) = (request.namespace, request.name, request.dialect == .netflix)
+        let (lower, suffix) = (isNetflix ? name.lowercased() : name, ":" + request.id)
+        let found: Entry? = registry.lookUpForRenewal { store in
+            var service: String = name
+            if !lower.isExactly(name), store.hasInstance(namespace: namespace, service: lower) {
+                // An instance that has not joined that service yet must register again.
+                guard store.entry(namespace: namespace, id: name + suffix) == nil else { return nil }
+                service = lower
+            }
+            let entry: Entry? = store.entry(namespace: namespace, id: service + suffix)
+            return entry?.indexedService?.isExactly(service) == true ? entry : nil
         }
+        guard let entry = found, let instance = entry.instance, instance.ownerStatus != "UNKNOWN",
+            ScopedAccess.current?.scope.includes(entry) != false,
+            (try? Self.lacksChanges(instance, until: request.lastDirty())) == false
+        else { return false }
+        return registry.tryRenew(entry)
+    }
+
+    /// Whether the client has changes that this server does not know, so that it must register again.
+    private static func lacksChanges(_ instance: InstanceAttributes?, until lastDirty: Int64?) -> Bool {
+        guard let lastDirty, let stored = StoredFields.lastDirty(of: instance) else { return false }
+        return lastDirty > stored
     }
 
     func cancel(_ request: EurekaRequest) async throws(APIError) {

@@ -33,9 +33,12 @@ package struct HealthAPI: Sendable {
         ) {
             routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
         }
-        add(.put, "/api/v1/instances/{id}/checks/{check}", "ReportCheck") { invocation throws(APIError) in
+        let reporting = Operation("ReportCheck", access: .tenant) { invocation throws(APIError) in
+            try tryRepeatReport(invocation)
+        } handle: { invocation throws(APIError) in
             try await report(invocation)
         }
+        routes.add(.put, "/api/v1/instances/{id}/checks/{check}", reporting)
         add(.put, "/api/v1/instances/{id}/drain", "DrainInstance") { invocation throws(APIError) in
             try await drain(.instance(id: invocation.parameters[0]), invocation)
         }
@@ -53,15 +56,35 @@ package struct HealthAPI: Sendable {
         routes.declare(["ReportCheck", "DrainInstance", "UndrainInstance", "ListDrains"], scopedTokens: .admitted)
     }
 
-    private func report(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        let failure = "Failed to report the check"
-        let body = try Self.optionalBody(of: invocation, failing: failure)
+    private static let reportFailure: String = "Failed to report the check"
+    /// A larger report is not parsed on the event loop.
+    private static let maxRepeatedReportBytes: Int = 4_096
+
+    private static func reported(in invocation: Invocation) throws(APIError) -> (state: HealthState, output: String) {
+        let body = try optionalBody(of: invocation, failing: reportFailure)
         let output = try body?.string("output") ?? ""
         let text = try body?.string("state") ?? HealthState.passing.rawValue
         guard let state = HealthState(rawValue: text), state != .maintenance else {
             throw APIError(
-                .badRequest, failure, detail: "state: \"\(text.prefix(64))\", expected passing, warning or critical")
+                .badRequest, reportFailure,
+                detail: "state: \"\(text.prefix(64))\", expected passing, warning or critical")
         }
+        return (state, output)
+    }
+
+    /// The fast path for a report that changes nothing. Returns nil for any other.
+    private func tryRepeatReport(_ invocation: Invocation) throws(APIError) -> HTTPResponse? {
+        guard invocation.call.body.count <= Self.maxRepeatedReportBytes else { return nil }
+        let (state, output) = try Self.reported(in: invocation)
+        let isDone: Bool = health.tryRepeatReport(
+            check: invocation.parameters[1], of: invocation.parameters[0], in: invocation.namespace, state: state,
+            output: output, if: { ScopedAccess.current?.scope.includes($0) != false })
+        return isDone ? HTTPResponse(status: .ok) : nil
+    }
+
+    private func report(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let failure: String = Self.reportFailure
+        let (state, output) = try Self.reported(in: invocation)
         try writer.checkContent(failing: failure)
         do throws(RegistryError) {
             // A report does not always pass through the writer.

@@ -56,6 +56,9 @@ struct BatchHeartbeatHandler: Sendable {
             if position % Self.idsPerYield == Self.idsPerYield - 1 { await Task.yield() }
             do throws(RegistryError) {
                 if holders[position] == nil, try writer.tryRenew(namespace: namespace, id: ids[position]) { continue }
+                if let name = holders[position], registrar.tryRenew(ids[position], holder: name, in: namespace) {
+                    continue
+                }
                 waiting.append(position)
             } catch .notFound {
                 unknown.append(position)

@@ -37,6 +37,9 @@ struct InstanceHolders: Equatable, Sendable {
         }
     }
 
+    /// Whether this is the sole holder, and its heartbeat would change nothing.
+    func isOnly(_ name: String) -> Bool { holders == [Holder(name: name)] }
+
     /// Removes a holder, and those whose deadlines have passed.
     mutating func remove(_ name: String, now: Int64) {
         holders.removeAll { $0.name == name || $0.deadline ?? .max <= now }

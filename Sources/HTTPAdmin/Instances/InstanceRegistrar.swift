@@ -153,6 +153,14 @@ struct InstanceRegistrar: Sendable {
         try await writer.renew(namespace: namespace, id: id)
     }
 
+    /// A non-blocking `renew` for a sole holder. Returns false and does nothing in any other case.
+    func tryRenew(_ id: String, holder name: String, in namespace: Namespace) -> Bool {
+        guard let entry = registry.lookUpForRenewal({ $0.entry(namespace: namespace, id: id) }),
+            ScopedAccess.current?.scope.includes(entry) != false, InstanceHolders(of: entry).isOnly(name)
+        else { return false }
+        return registry.tryRenew(entry)
+    }
+
     /// Removes a holder, and deregisters the instance if it was the last. Throws `notFound` if it is not a holder.
     ///
     /// - Returns: The names of the remaining holders.

@@ -166,8 +166,10 @@ package struct InstancesAPI: Sendable {
     /// The fast path for heartbeats, which usually find the store unlocked. Returns nil if the renewal would have to
     /// wait.
     private func tryRenew(_ invocation: Invocation) throws(APIError) -> HTTPResponse? {
-        // Checking a holder takes the store's lock.
-        guard invocation.call.query == nil else { return nil }
+        if let holder = try Self.holder(of: invocation, failing: Self.renewalFailure) {
+            let isDone: Bool = registrar.tryRenew(invocation.parameters[0], holder: holder, in: invocation.namespace)
+            return isDone ? HTTPResponse(status: .ok) : nil
+        }
         do throws(RegistryError) {
             let isDone = try writer.tryRenew(namespace: invocation.namespace, id: invocation.parameters[0])
             return isDone ? HTTPResponse(status: .ok) : nil

@@ -16,7 +16,11 @@ extension StoreCore {
         _ namespace: Namespace, id: String, now: Moment, if isAllowed: (Entry) -> Bool = { _ in true }
     ) throws(RegistryError) -> Bool {
         let entry = try renewableEntry(namespace, id: id)
-        guard isAllowed(entry) else { return false }
+        return isAllowed(entry) && renewOwnedLease(of: entry, now: now)
+    }
+
+    /// The same for an entry that is in the store.
+    mutating func renewOwnedLease(of entry: Entry, now: Moment) -> Bool {
         guard entry.lease != nil else { return true }
         guard leases.isOwnedLocally(entry.deadlineSlot) else { return false }
         counters.renewals += 1

@@ -21,7 +21,14 @@ struct CheckHeartbeat: Sendable {
     static func isHeartbeat(key: [UInt8]) -> Bool { key.starts(with: keyStart) }
 
     static func key(node: String, check: String) -> [UInt8] {
-        keyStart + KeyLayout.encode(node.utf8) + [UInt8(ascii: "/")] + KeyLayout.encode(check.utf8)
+        let (node, check) = (KeyLayout.encode(node.utf8), KeyLayout.encode(check.utf8))
+        var key: [UInt8] = []
+        key.reserveCapacity(keyStart.count + node.count + 1 + check.count)
+        key += keyStart
+        key += node
+        key.append(UInt8(ascii: "/"))
+        key += check
+        return key
     }
 
     init(node: String, check: String, service: String) {

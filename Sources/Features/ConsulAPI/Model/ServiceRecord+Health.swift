@@ -1,3 +1,4 @@
+import Basics
 import JSON
 import RegistryStore
 
@@ -37,6 +38,18 @@ extension ServiceRecord {
     /// Returns `agentFailedSince` without parsing `extra`.
     static func agentFailedSince(_ health: InstanceHealth?) -> Int64? {
         health?.results.first { $0.type == CheckResult.nodeType && $0.id == Check.agentFailure.id }?.since
+    }
+
+    /// Returns true if the typed health proves that `settledChecks` has a TTL check with this status and output, which
+    /// spares parsing `extra`. It cannot prove that for an output that it may have truncated.
+    static func isSettled(_ entry: Entry, check id: String, status: Check.Status, shortOutput output: String) -> Bool {
+        // Truncation drops up to three bytes of an incomplete character.
+        guard output.utf8.count < shortOutputBytes - 3, entry.storedValue == nil, entry.lease == nil,
+            let instance = entry.instance, instance.origin == origin, let results = instance.health?.results,
+            results.allSatisfy(\.state.isHealthy), let result = results.first(where: { $0.id == id })
+        else { return false }
+        return result.type == "ttl" && Check.Status(result.state) == status
+            && result.output == output && instance.extra?.contains(text: #"Adopted":true"#) == false
     }
 
     /// Sets the properties that depend on the instance's status and typed health. The checks must have been read.

@@ -130,6 +130,16 @@ struct ServiceRecord: Sendable {
         return entry.instance?.extra?.suffix(field.count).elementsEqual(field) ?? false
     }
 
+    /// Returns the checks of a Consul service, or nil if a client's next write may also change something else: end its
+    /// adoption, its lease, or the mark of a failed node.
+    static func settledChecks(of entry: Entry) -> [Check]? {
+        guard entry.storedValue == nil, entry.lease == nil, let instance = entry.instance, instance.origin == origin,
+            agentFailedSince(instance.health) == nil, let extra = instance.extra.flatMap(JSONSlice.init)?.fields,
+            !extra.isTrue(Member.isAdopted.rawValue), !extra.isTrue(Member.isNodeCritical.rawValue)
+        else { return nil }
+        return Check.list(in: extra)
+    }
+
     /// The field names in `extra`.
     private enum Member: String {
         case node = "Node"

@@ -6,15 +6,16 @@ struct EndpointTraits {
     /// The path after `/v1/`.
     private let path: String
     private let isRead: Bool
+    private let isAgent: Bool
 
     init(_ call: HTTPCall) {
         path = String(Substring(call.path.utf8.dropFirst("/v1/".utf8.count)))
         isRead = call.method == .get
+        isAgent = path.hasPrefix("agent/")
     }
 
-    private func starts(with prefix: String) -> Bool { path.utf8.starts(with: prefix.utf8) }
+    private func starts(with prefix: String) -> Bool { path.hasPrefix(prefix) }
 
-    private var isAgent: Bool { starts(with: "agent/") }
     private var isDatacenterList: Bool { path == "catalog/datacenters" }
 
     /// Whether it redirects a path with empty or dot segments. The agent does not, so that IDs can contain URLs.

@@ -4,10 +4,15 @@ import RegistryStore
 
 extension ConsulAPI {
     func addAgentRoutes(to routes: inout RouteTable<Operation>) {
-        func add(_ method: RequestMethod, _ pattern: String, _ name: String, _ handle: @escaping Handler) {
+        func add(
+            _ method: RequestMethod, _ pattern: String, _ name: String, _ handle: @escaping Handler,
+            fastPath: FastPath? = nil
+        ) {
             self.add(method, pattern, name, to: &routes) { request throws(APIError) in
                 if method != .get { await recoverBeforeWrite() }
                 return try await handle(request)
+            } fastPath: {
+                fastPath?($0)
             }
         }
         func list(
@@ -47,10 +52,14 @@ extension ConsulAPI {
             let word = [Check.Status.passing: "pass", .warning: "warn", .critical: "fail"][status] ?? ""
             add(.put, "/v1/agent/check/\(word)/{id...}", "AgentCheck") { request throws(APIError) in
                 try await set(status, request.value("note") ?? "", ofCheck: request.name, request)
+            } fastPath: {
+                tryRepeat(status, $0.value("note") ?? "", $0)
             }
         }
         add(.put, "/v1/agent/check/update/{id...}", "AgentCheck") { request throws(APIError) in
             try await updateCheck(request)
+        } fastPath: {
+            tryRepeatUpdate($0)
         }
         add(.get, "/v1/agent/health/service/id/{id...}", "AgentHealth") { request throws(APIError) in
             try healthByID(request)

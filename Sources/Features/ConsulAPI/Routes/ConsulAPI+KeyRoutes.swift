@@ -29,8 +29,11 @@ extension ConsulAPI {
         add(.put, "/v1/session/create", "CreateSession", to: &routes) { request throws(APIError) in
             try await keys.createSession(request, agent: agent)
         }
-        addSettled(.put, "/v1/session/renew/{id...}", "RenewSession", to: &routes) { request throws(APIError) in
-            try await keys.renewSession(request)
+        add(.put, "/v1/session/renew/{id...}", "RenewSession", to: &routes) { request throws(APIError) in
+            await sessions.settle()
+            return try await keys.renewSession(request)
+        } fastPath: {
+            sessions.isKnownToBeSettled ? keys.tryRenewSession($0) : nil
         }
         add(.put, "/v1/session/destroy/{id...}", "DestroySession", to: &routes) { request throws(APIError) in
             try await keys.destroySession(request)

@@ -72,6 +72,17 @@ extension KeyValues {
         return try .consul(.array([found.rendered]), request)
     }
 
+    /// A non-blocking `renewSession`. Returns nil unless it has renewed the session.
+    func tryRenewSession(_ request: ConsulRequest) -> HTTPResponse? {
+        let (records, key) = (request.namespace.with(.consul), Session.key(of: request.name))
+        guard let entry = registry.lookUpForRenewal({ $0.entry(namespace: records, key: key) }),
+            let session = Session(entry), session.ttl != nil,
+            (try? ScopedAccess.require { access throws(RegistryError) in try session.checkOwner(access) }) != nil,
+            registry.tryRenew(entry)
+        else { return nil }
+        return try? .consul(.array([session.rendered]), request)
+    }
+
     func destroySession(_ request: ConsulRequest) async throws(APIError) {
         try checkID(request)
         try await endSessions([request.name], in: request.namespace)

@@ -88,6 +88,12 @@ final class SessionMonitor: Sendable {
 
     // MARK: Finding work
 
+    /// Whether `settle` has nothing to do. False if finding that out would mean waiting for a lock.
+    var isKnownToBeSettled: Bool {
+        guard let revision = keys.registry.revision(mayWait: false) else { return false }
+        return state.withLockIfAvailable { $0.position == revision && !$0.table.hasWork && !$0.isWorking } ?? false
+    }
+
     /// Reads the store's new changes. Returns whether any work is pending or in progress.
     @discardableResult
     private func follow() -> Bool {

@@ -56,3 +56,8 @@ extension StringProtocol {
     /// Compares the UTF-8 bytes, as Go does. `==` would treat canonically equivalent strings as equal.
     package func isExactly(_ other: some StringProtocol) -> Bool { utf8.elementsEqual(other.utf8) }
 }
+
+extension String {
+    /// The same for two strings. Other modules cannot specialize the generic form, which is many times slower.
+    package func isExactly(_ other: String) -> Bool { utf8.count == other.utf8.count && utf8.elementsEqual(other.utf8) }
+}

@@ -39,6 +39,8 @@ package enum URLText {
 
     private static func decode(_ bytes: ArraySlice<UInt8>, plusIsSpace: Bool) -> String? {
         guard bytes.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
+            // `String(validating:as:)` is several times slower.
+            if bytes.allSatisfy({ $0 < 0x80 }) { return String(decoding: bytes, as: UTF8.self) }
             return String(validating: bytes, as: UTF8.self)
         }
         let out = try? PercentText.decode(bytes, plusIsSpace: plusIsSpace) { (_) throws(Malformed) in

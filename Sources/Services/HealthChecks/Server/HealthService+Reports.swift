@@ -53,4 +53,26 @@ extension HealthService {
             }
         }
     }
+
+    /// A non-blocking `report` that only restarts the TTL. Returns false and does nothing unless the report repeats
+    /// both the last one and the check's result.
+    ///
+    /// In a gossip cluster every report is a write, which must override one that is on its way from another node.
+    package func tryRepeatReport(
+        check checkID: String, of instanceID: String, in namespace: Namespace, state: HealthState, output: String,
+        if isAllowed: (Entry) -> Bool
+    ) -> Bool {
+        let (records, key) = (namespace.with(.health), CheckReport.key(instance: instanceID, check: checkID))
+        let found: (Entry, Entry)? = registry.lookUpForRenewal { store in
+            guard !store.isReplicating, let record = store.entry(namespace: records, key: key) else { return nil }
+            return store.entry(namespace: namespace, id: instanceID).map { ($0, record) }
+        }
+        guard let (entry, record) = found, isAllowed(entry), entry.storedValue == nil, !entry.isFromSource,
+            let health = entry.health, let check = health.checks.first(where: { $0.id == checkID && !$0.isActive }),
+            let result = health.result(of: check), !result.isPending,
+            result.reporting(state, output: output, now: result.since) == result,
+            record.storedValue == CheckReport(state: state, output: output).value
+        else { return false }
+        return registry.tryRenew(record, ifLasting: check.ttl.wholeMilliseconds)
+    }
 }
