@@ -12,8 +12,8 @@ package struct LockedEntries: ~Copyable {
     }
 }
 
-/// Lets an API handle a renewal that changes nothing on an event loop, which must not wait for the lock. It looks up
-/// the entries, compares them with the request, and renews. If any step fails, it handles the request as a write.
+/// Lets an API renew a lease on an event loop, which must not wait for the lock. The API looks up the entries,
+/// compares them with the request, and renews. If any step fails, it handles the request as a write.
 extension Registry {
     /// Returns the result of `body`, or nil if the lock is busy or the leases are in an external store. `body` must be
     /// short, and must not call the registry.

@@ -24,7 +24,7 @@ extension HTTP2Connection {
         if header.type == .settings, header.length > Self.maxSettings * FrameHeader.settingSize {
             return .connectionError(.enhanceYourCalm, "too many settings")
         }
-        // The session rejects anything but SETTINGS before the handshake, and CONTINUATION within a header block.
+        // The session accepts only SETTINGS before the handshake, and only CONTINUATION within a header block.
         guard isHandshakeComplete else { return nil }
         guard incompleteHeaders == nil else { return screen(continuation: header) }
         switch header.type {
