@@ -5,12 +5,12 @@ import DNSWire
 /// invariants documented on `AnswerEngine` apply.
 extension AnswerEngine {
     /// The size of one scratch slot. It holds the zero-padded lowercased name, its hash, the parsed query and the
-    /// likely address of the name's first response.
+    /// likely address of the name's node, which `lookAhead` replaces with that of its first response.
     static let slotStride = 320
     /// The offsets within a slot. The name comes first, and takes up to 255 bytes plus padding.
     private static let hashOffset = 272
     static let parsedOffset = 280
-    private static let answersOffset = 304
+    private static let addressOffset = 304
     /// The number of scratch slots, which is the largest batch.
     static let slots = 64
     static var selectionOffset: Int { slotStride * slots + 64 }
@@ -47,22 +47,21 @@ extension AnswerEngine {
     func lookAhead(_ count: Int) {
         guard count > 1 else { return }
         for slot in 0..<count {
-            prefetch(table.firstCandidate(hash(slot)))
+            let candidate: UInt = table.firstCandidate(hash(slot))
+            unsafe scratch.store(candidate, at: slot &* Self.slotStride &+ Self.addressOffset)
+            prefetch(candidate)
         }
         for slot in 0..<count {
-            let candidate = table.firstCandidate(hash(slot))
-            guard candidate != 0 else {
-                unsafe scratch.store(UInt(0), at: slot &* Self.slotStride &+ Self.answersOffset)
-                continue
-            }
+            let candidate: UInt = unsafe scratch.load(slot &* Self.slotStride &+ Self.addressOffset, as: UInt.self)
+            guard candidate != 0 else { continue }
             let node = unsafe NameNode(address: candidate)
             let answers: UInt = node.answers
-            unsafe scratch.store(answers, at: slot &* Self.slotStride &+ Self.answersOffset)
+            unsafe scratch.store(answers, at: slot &* Self.slotStride &+ Self.addressOffset)
             prefetch(answers)
             if node.isShort { prefetchLines(at: node.suffix.address) }
         }
         for slot in 0..<count {
-            let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
+            let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.addressOffset, as: UInt.self)
             guard answers != 0 else { continue }
             // If the first block is for another type, prefetch the next one.
             let first = unsafe AnswerBlock(address: answers)

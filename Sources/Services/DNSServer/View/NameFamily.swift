@@ -2,7 +2,7 @@
 /// derived node is in the table only while no other node has a better claim on its name.
 ///
 /// A leaf's names store neither their suffixes, which are in the parent's family, nor, with tags, their first labels.
-/// Each therefore takes 32 bytes, however long the ID and the tag are.
+/// Each therefore takes 24 or 32 bytes, however long the ID and the tag are.
 ///
 /// SAFETY: a family is immutable once readers can see it, and is retired as a whole, after all its nodes left the
 /// table.
@@ -26,10 +26,8 @@ struct NameFamily: Sequence, IteratorProtocol {
     }
 
     mutating func next() -> NameNode? {
-        guard let current = node else { return nil }
-        let hasNext: Bool = current.flags & NameNode.Flag.hasNext != 0
-        node = unsafe hasNext ? NameNode(address: current.address + UInt(current.size)) : nil
-        return current
+        defer { node = node?.next }
+        return node
     }
 
     /// Allocates the nodes, and returns the first.
@@ -47,10 +45,10 @@ struct NameFamily: Sequence, IteratorProtocol {
                 position == 0
                 ? parent.map { $0.isShort ? $0.suffix : $0 }
                 : NameFamily(parent).first { !$0.isShort && $0.isParent(of: name) }
-            return Layout(name, suffix: suffix, mayShare: donor != nil)
+            return Layout(name, suffix: suffix, mayShare: donor != nil, hasNext: position + 1 < members.count)
         }
         let block: RawBlock = unsafe pages.allocate(members.indices.reduce(0) { $0 + layout($1).size })
-        var (offset, first, previous): (Int, NameNode?, NameNode?) = (0, nil, nil)
+        var (offset, first): (Int, NameNode?) = (0, nil)
         for (position, member) in members.enumerated() {
             let (name, layout): (NewName, Layout) = (member.name, layout(position))
             let node = unsafe NameNode(block: block.slice(at: offset, count: layout.size))
@@ -58,14 +56,14 @@ struct NameFamily: Sequence, IteratorProtocol {
             node.set(flag: member.flags | layout.flags)
             let own: ArraySlice<UInt8> = name.bytes[..<layout.ownLength]
             if layout.sharesLabel {
-                let label: SharedLabel = donor?.label(own) ?? NameFamily(first).label(own) ?? SharedLabel(own, pages)
+                let known: SharedLabel? = donor?.label(own) ?? NameFamily(first).label(own, amongFirst: position)
+                let label: SharedLabel = known ?? SharedLabel(own, pages)
                 label.users += 1
-                unsafe node.block.store(label.address, at: NameNode.Offset.name)
+                node.set(label)
             } else {
                 unsafe node.block.copy(own, at: NameNode.Offset.name)
             }
-            previous?.set(flag: NameNode.Flag.hasNext)
-            (offset, first, previous) = (offset + layout.size, first ?? node, node)
+            (offset, first) = (offset + layout.size, first ?? node)
         }
         return unsafe NameNode(address: block.address)
     }
@@ -80,26 +78,30 @@ struct NameFamily: Sequence, IteratorProtocol {
         if let node { retired.retire(pageBlock: node.address, epochs) }
     }
 
-    private func label(_ text: ArraySlice<UInt8>) -> SharedLabel? {
-        first { $0.sharesLabel && $0.sharedLabel.equals(text) }?.sharedLabel
+    private func label(_ text: ArraySlice<UInt8>, amongFirst count: Int = .max) -> SharedLabel? {
+        prefix(count).first { $0.sharesLabel && $0.sharedLabel.equals(text) }?.sharedLabel
     }
 
     private struct Layout {
         let suffix: NameNode?
         let ownLength: Int
         let sharesLabel: Bool
+        let hasNext: Bool
 
-        init(_ name: NewName, suffix: NameNode?, mayShare: Bool) {
-            self.suffix = suffix
+        init(_ name: NewName, suffix: NameNode?, mayShare: Bool, hasNext: Bool) {
+            (self.suffix, self.hasNext) = (suffix, hasNext)
             ownLength = name.length - (suffix?.nameLength ?? 0)
             sharesLabel = mayShare && suffix != nil && ownLength > MemoryLayout<UInt>.size
         }
 
-        var flags: UInt16 { (suffix == nil ? 0 : NameNode.Flag.short) | (sharesLabel ? NameNode.Flag.sharesLabel : 0) }
+        var flags: UInt16 {
+            let form: UInt16 = (suffix == nil ? 0 : NameNode.Flag.short) | (sharesLabel ? NameNode.Flag.sharesLabel : 0)
+            return hasNext ? form | NameNode.Flag.hasNext : form
+        }
 
         var size: Int {
             guard suffix != nil else { return NameNode.size(ownLength) }
-            return NameNode.shortSize(sharesLabel ? MemoryLayout<UInt>.size : ownLength)
+            return sharesLabel ? NameNode.sharingSize(hasNext: hasNext) : NameNode.shortSize(ownLength)
         }
     }
 }

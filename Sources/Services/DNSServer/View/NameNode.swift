@@ -8,6 +8,9 @@ import Synchronization
 /// Most registered names are *short* (`Flag.short`): they store the address of a node that holds their suffix, and only
 /// the labels before it, padded to a multiple of 8 bytes. Such a node usually takes 32 bytes. `NameFamily` allocates
 /// them.
+///
+/// In a node with `Flag.sharesLabel`, the addresses of the suffix and the label take six bytes each, and the second
+/// displaces the number. All nodes of a family have the same number, so only the last stores it, in place of a name.
 /// SAFETY: a short node's suffix is in an ancestor's family, and is not short itself. The ancestor is removed and
 /// retired later, so any reader that can see the short node can also read its suffix.
 /// SAFETY: a published response is owned by the list of its name, then by the retired blocks, and is then freed. Every
@@ -22,6 +25,8 @@ package struct NameNode: Equatable {
         static var answers: Int { 0 }
         /// `UInt64`: the name's hash or, for a short name, the address of its suffix.
         static var hashOrSuffix: Int { 8 }
+        /// The address of the `SharedLabel`.
+        static var sharedLabel: Int { 14 }
         /// `UInt32`.
         static var number: Int { 16 }
         /// `UInt16` each.
@@ -55,12 +60,16 @@ package struct NameNode: Equatable {
     }
     /// The number of zero bytes that must follow a name so that `NameHash` can read it 16 bytes at a time.
     static let slack = 16
+    private static var addressMask: UInt { 1 << 48 - 1 }
 
     /// Returns the size of a node, including its header and padding, for a name of `length` bytes.
     static func size(_ length: Int) -> Int { Offset.name + (length + 15) & ~15 }
 
     /// The size of a short node that stores `length` bytes of its name.
     static func shortSize(_ length: Int) -> Int { Offset.name + (length + 7) & ~7 }
+
+    /// The size of a node that shares its label.
+    static func sharingSize(hasNext: Bool) -> Int { shortSize(hasNext ? 0 : MemoryLayout<UInt32>.size) }
 
     @inline(__always)
     init(block: RawBlock) { unsafe self.block = block }
@@ -75,8 +84,14 @@ package struct NameNode: Equatable {
     }
 
     var size: Int {
-        isShort ? Self.shortSize(sharesLabel ? MemoryLayout<UInt>.size : ownLength) : Self.size(nameLength)
+        if sharesLabel { return Self.sharingSize(hasNext: hasNext) }
+        return isShort ? Self.shortSize(ownLength) : Self.size(nameLength)
     }
+
+    private var hasNext: Bool { flags & Flag.hasNext != 0 }
+
+    /// The next node of the `NameFamily`.
+    var next: NameNode? { unsafe hasNext ? NameNode(address: address + UInt(size)) : nil }
 
     @inline(__always) var address: UInt { unsafe block.address }
 
@@ -115,15 +130,20 @@ package struct NameNode: Equatable {
     @inline(__always) var hash: UInt64 { unsafe block.load(Offset.hashOrSuffix, as: UInt64.self) }
     @inline(__always) var isShort: Bool { flags & Flag.short != 0 }
     /// The node that holds a short name's suffix.
-    @inline(__always) var suffix: NameNode { unsafe NameNode(address: block.load(Offset.hashOrSuffix, as: UInt.self)) }
+    @inline(__always) var suffix: NameNode { unsafe NameNode(address: suffixWord & Self.addressMask) }
+    /// The address of `suffix`, unless the node shares its label.
+    @inline(__always) private var suffixWord: UInt { unsafe block.load(Offset.hashOrSuffix, as: UInt.self) }
     /// The name's index in its owner: the tree or the zone.
-    @inline(__always) var number: UInt32 { unsafe block.load(Offset.number, as: UInt32.self) }
+    @inline(__always) var number: UInt32 {
+        unsafe sharesLabel ? familyNumber : block.load(Offset.number, as: UInt32.self)
+    }
+    @inline(never) private var familyNumber: UInt32 { unsafe next?.number ?? block.load(Offset.name, as: UInt32.self) }
     @inline(__always) var flags: UInt16 { unsafe block.load(Offset.flags, as: UInt16.self) }
     @inline(__always) package var nameLength: Int { unsafe Int(block.load(Offset.nameLength, as: UInt16.self)) }
     @inline(__always) var sharesLabel: Bool { flags & Flag.sharesLabel != 0 }
     /// Valid only with `sharesLabel`.
     @inline(__always) var sharedLabel: SharedLabel {
-        unsafe SharedLabel(address: block.load(Offset.name, as: UInt.self), length: ownLength)
+        unsafe SharedLabel(address: block.load(Offset.sharedLabel, as: UInt.self) & Self.addressMask, length: ownLength)
     }
     /// The number of name bytes that are not in the suffix.
     @inline(__always) var ownLength: Int { isShort ? nameLength &- suffix.nameLength : nameLength }
@@ -162,14 +182,16 @@ package struct NameNode: Equatable {
     @inline(__always)
     func hasName(_ name: UnsafeRawPointer) -> Bool {
         // The most common kind of node takes one test.
-        if flags & (Flag.short | Flag.sharesLabel) == Flag.short { return unsafe hasName(name, start: inlineBytes) }
-        return unsafe isShort ? hasName(name, start: sharedLabel.bytes) : NameHash.same(name, inlineBytes, nameLength)
+        if flags & (Flag.short | Flag.sharesLabel) == Flag.short {
+            return unsafe hasName(name, start: inlineBytes, suffix: NameNode(address: suffixWord))
+        }
+        guard isShort else { return unsafe NameHash.same(name, inlineBytes, nameLength) }
+        return unsafe hasName(name, start: sharedLabel.bytes, suffix: suffix)
     }
 
     /// The same for a short node, given its own bytes.
     @inline(__always)
-    private func hasName(_ name: UnsafeRawPointer, start: UnsafeRawPointer) -> Bool {
-        let suffix: NameNode = suffix
+    private func hasName(_ name: UnsafeRawPointer, start: UnsafeRawPointer, suffix: NameNode) -> Bool {
         let own: Int = nameLength &- suffix.nameLength
         return unsafe NameHash.sameStart(name, start, own)
             && NameHash.same(name + own, suffix.inlineBytes, suffix.nameLength)
@@ -196,8 +218,14 @@ package struct NameNode: Equatable {
 
     // Call these setters only before a reader can see the node.
 
-    func set(number: UInt32) { unsafe block.store(number, at: Offset.number) }
     func set(flag: UInt16) { unsafe block.store(flags | flag, at: Offset.flags) }
+
+    /// Completes a node whose header and flags have been written.
+    func set(_ label: SharedLabel) {
+        if !hasNext { unsafe block.store(block.load(Offset.number, as: UInt32.self), at: Offset.name) }
+        // The platforms are little-endian, so the word ends with the flags.
+        unsafe block.store(label.address | UInt(flags) << 48, at: Offset.sharedLabel)
+    }
 
     // MARK: Writing, under the view's lock
 

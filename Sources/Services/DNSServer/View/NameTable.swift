@@ -1,14 +1,15 @@
+import CDatagram
 import Synchronization
 
 /// A concurrent hash table from owner name (exact wire form) to `NameNode`: one writer, readers without locks.
 ///
 /// Open addressing with linear probing over atomic words: 0 empty, 1 removed, else 16 bits of hash and 48 bits of
-/// address.
+/// address. A removed slot is not reused, so a name's new node always follows its old one and no reader misses both.
 /// SAFETY: growing publishes a new slot array and retires the old one through the epochs; nodes are retired likewise.
 /// User-space addresses fit in 48 bits on the platforms regdns supports (x86-64 and AArch64 Linux without LVA hints).
 @safe
 package final class NameTable: @unchecked Sendable {
-    /// The address of the slot array. Its first word is the mask, followed by the slots.
+    /// The address of the slot array. Its first word is the number of slots, which follow.
     private let array: Atomic<UInt>
     package let seed: UInt64
     /// The memory accounting for responses in this table and in the zones that share its hashes.
@@ -17,7 +18,7 @@ package final class NameTable: @unchecked Sendable {
     private var used = 0
     private var removed = 0
 
-    private static var maskOffset: Int { 0 }
+    private static var countOffset: Int { 0 }
     private static var slotsOffset: Int { 8 }
     private static var slotSize: Int { 8 }
 
@@ -37,18 +38,32 @@ package final class NameTable: @unchecked Sendable {
     @inline(__always)
     private var current: RawBlock { unsafe RawBlock(allocatedAt: array.load(ordering: .acquiring)) }
 
-    /// Allocates an empty array. `slots` must be a power of two.
+    /// Allocates an empty array of fewer than 2^32 slots.
     static func makeArray(slots: Int) -> RawBlock {
         let block = unsafe RawBlock.allocate(slotsOffset + slots * slotSize)
-        unsafe block.store(UInt64(slots - 1), at: maskOffset)
+        unsafe block.store(UInt64(slots), at: countOffset)
         return unsafe block
     }
 
     @inline(__always)
     private static func slot(_ array: RawBlock, _ index: UInt64) -> UnsafeMutablePointer<Atomic<UInt64>> {
-        // SAFETY: index is masked by the array's own mask; zeroed words are valid atomics.
+        // SAFETY: indexes come from `home` and `next`, which stay within the array; zeroed words are valid atomics.
         let offset = slotsOffset &+ slotSize &* Int(truncatingIfNeeded: index)
         return unsafe array.pointer(at: offset, count: slotSize).assumingMemoryBound(to: Atomic<UInt64>.self)
+    }
+
+    @inline(__always)
+    private static func count(_ array: RawBlock) -> UInt64 { unsafe array.load(countOffset, as: UInt64.self) }
+
+    /// Returns the first slot to probe: the low half of the hash, scaled to the size of the array.
+    @inline(__always)
+    private static func home(_ hash: UInt64, in array: RawBlock) -> UInt64 {
+        unsafe ((hash & 0xffff_ffff) &* count(array)) >> 32
+    }
+
+    @inline(__always)
+    private static func next(_ index: UInt64, in array: RawBlock) -> UInt64 {
+        unsafe index &+ 1 == count(array) ? 0 : index &+ 1
     }
 
     /// Hash of a name in exact wire form.
@@ -92,16 +107,16 @@ package final class NameTable: @unchecked Sendable {
 
     @inline(__always)
     private static func find(_ hash: UInt64, in array: RawBlock, where matches: (NameNode) -> Bool) -> NameNode? {
-        let mask = unsafe array.load(Self.maskOffset, as: UInt64.self)
-        var index = hash & mask
+        var index: UInt64 = unsafe home(hash, in: array)
         while true {
             let word = unsafe slot(array, index).pointee.load(ordering: .acquiring)
-            if word == empty { return nil }
-            if word >> 48 == hash >> 48 && word != tombstone {
+            if word <= tombstone {
+                if word == empty { return nil }
+            } else if word >> 48 == hash >> 48 {
                 let node = unsafe NameNode(address: UInt(word & addressMask))
                 if matches(node) { return node }
             }
-            index = (index &+ 1) & mask
+            index = unsafe next(index, in: array)
         }
     }
 
@@ -136,22 +151,25 @@ package final class NameTable: @unchecked Sendable {
     @inline(__always)
     func prefetchAddress(_ hash: UInt64) -> UnsafeRawPointer {
         let array = unsafe current
-        return unsafe UnsafeRawPointer(Self.slot(array, hash & array.load(Self.maskOffset, as: UInt64.self)))
+        return unsafe UnsafeRawPointer(Self.slot(array, Self.home(hash, in: array)))
     }
 
     /// Returns the node address in a hash's first slot, or 0 if it has none. This is the second prefetching step.
     @inline(__always)
     func firstCandidate(_ hash: UInt64) -> UInt {
         let array = unsafe current
-        let word = unsafe Self.slot(array, hash & array.load(Self.maskOffset, as: UInt64.self)).pointee.load(
-            ordering: .relaxed)
+        let word = unsafe Self.slot(array, Self.home(hash, in: array)).pointee.load(ordering: .relaxed)
         return word > Self.tombstone ? UInt(word & Self.addressMask) : 0
     }
 
     /// Calls `body` for each name. The table must not change meanwhile.
     func forEach(_ body: (NameNode) -> Void) {
         let block = unsafe current
-        for index in unsafe 0...block.load(Self.maskOffset, as: UInt64.self) {
+        let count: UInt64 = unsafe Self.count(block)
+        for index in 0..<count {
+            // The nodes are scattered in memory.
+            let later: UInt64 = unsafe Self.slot(block, min(index + 8, count - 1)).pointee.load(ordering: .relaxed)
+            unsafe cdatagram_prefetch(UnsafeRawPointer(bitPattern: UInt(later & Self.addressMask)))
             let word = unsafe Self.slot(block, index).pointee.load(ordering: .relaxed)
             if word > Self.tombstone { unsafe body(NameNode(address: UInt(word & Self.addressMask))) }
         }
@@ -159,29 +177,34 @@ package final class NameTable: @unchecked Sendable {
 
     // MARK: Writing, under the view's lock
 
-    /// Inserts a node. If live and removed slots would exceed the table's capacity, it is rebuilt first, at twice the
-    /// size if more than half of them are live.
+    /// Inserts a node. If live and removed slots would exceed the table's capacity, it is rebuilt first, with at least
+    /// a quarter of its capacity free.
     ///
     /// - Parameter hash: The hash of the node's name.
     func insert(_ node: NameNode, _ hash: UInt64, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        let slots = slots
-        let capacity: Int = Self.capacity(slots: slots)
-        if used + removed >= capacity { move(to: used > capacity / 2 ? slots * 2 : slots, &retired, epochs) }
+        if used + removed >= Self.capacity(slots: slots) { move(to: slots(for: used + used / 3), &retired, epochs) }
         unsafe Self.addSlot(node, hash, in: current)
         used += 1
     }
 
     /// Reserves capacity for `count` more names.
     func reserve(_ count: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        var wanted = slots
-        while used + count > Self.capacity(slots: wanted) { wanted *= 2 }
+        let wanted: Int = slots(for: used + count)
         if wanted > slots { move(to: wanted, &retired, epochs) }
+    }
+
+    /// Returns the first size, from the current one on, that holds `count` names. A size is two or three times a power
+    /// of two, because a tagged instance has up to twenty names and doubling would waste much memory.
+    private func slots(for count: Int) -> Int {
+        var wanted: Int = slots
+        while count > Self.capacity(slots: wanted) { wanted += wanted / (wanted.isMultiple(of: 3) ? 3 : 2) }
+        return wanted
     }
 
     /// A table of a megabyte or more is filled further, because cache misses then cost more than neighboring probes.
     private static func capacity(slots: Int) -> Int { slots < 1 << 17 ? slots * 6 / 10 : slots * 3 / 4 }
 
-    private var slots: Int { unsafe Int(current.load(Self.maskOffset, as: UInt64.self)) + 1 }
+    var slots: Int { unsafe Int(Self.count(current)) }
 
     /// Rehashes all names into a new array of `slots` slots, which drops the tombstones.
     private func move(to slots: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
@@ -194,9 +217,10 @@ package final class NameTable: @unchecked Sendable {
     }
 
     private static func addSlot(_ word: UInt64, _ hash: UInt64, _ block: RawBlock) {
-        let mask = unsafe block.load(Self.maskOffset, as: UInt64.self)
-        var index = hash & mask
-        while unsafe slot(block, index).pointee.load(ordering: .relaxed) != empty { index = (index &+ 1) & mask }
+        var index: UInt64 = unsafe home(hash, in: block)
+        while unsafe slot(block, index).pointee.load(ordering: .relaxed) != empty {
+            index = unsafe next(index, in: block)
+        }
         unsafe slot(block, index).pointee.store(word, ordering: .releasing)
     }
 
@@ -208,8 +232,7 @@ package final class NameTable: @unchecked Sendable {
     /// Unlinks a node; the caller retires it.
     func remove(_ node: NameNode) {
         let block = unsafe current
-        let mask = unsafe block.load(Self.maskOffset, as: UInt64.self)
-        var index = hash(of: node) & mask
+        var index: UInt64 = unsafe Self.home(hash(of: node), in: block)
         while true {
             let word = unsafe Self.slot(block, index).pointee.load(ordering: .relaxed)
             if word == Self.empty { return }
@@ -219,7 +242,7 @@ package final class NameTable: @unchecked Sendable {
                 removed += 1
                 return
             }
-            index = (index &+ 1) & mask
+            index = unsafe Self.next(index, in: block)
         }
     }
 }
