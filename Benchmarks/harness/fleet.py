@@ -19,6 +19,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests" / "Conformance
 clients = importlib.import_module("fleet")
 
 MEMORY_INSTANCES = 20_000
+REDEPLOYMENTS = 4
 # Consul's cost per report grows with the checks on its agent, so this is the size of one machine and not of the fleet.
 RENEWED_INSTANCES = 20
 RENEWALS_PER_INSTANCE = 500
@@ -101,6 +102,31 @@ def memory(context: Context) -> None:
     context.report.table(f"Resident memory per instance ({count:,} instances)", ["", "bytes", "must"], rows)
 
 
+def redeployment_call(deployment: int) -> Call:
+    """Has two requests for each instance: one removes it, and the other registers it with a new ID."""
+    return Call(lambda n: clients.nomad_catalog_registration(n // 2, deployment=deployment) if n % 2
+                else clients.nomad_catalog_deregistration(n // 2, deployment - 1))
+
+
+def redeployments(context: Context) -> None:
+    count = 1_000 if context.quick else MEMORY_INSTANCES
+    rows = []
+    with context.starter.regdns() as server:
+        at_rest(server)
+        empty_kib = server.rss_kib("RssAnon")
+        Call(clients.nomad_catalog_registration).send(context, server, count)
+        for deployment in range(1, REDEPLOYMENTS + 1):
+            redeployment_call(deployment).send(context, server, 2 * count)
+            at_rest(server)
+            size = (server.rss_kib("RssAnon") - empty_kib) * 1024 / count
+            parts = [server.metric(f"regdns_registry_{part}_bytes") / count for part in ("feed", "tombstone")]
+            context.report.line("fleet", workload=f"redeployment {deployment}", count=count, bytes=size)
+            rows.append([str(deployment), *(f"{value:,.0f}" for value in (size, *parts))])
+        check_resolves(server, count - 1)
+    context.report.table(f"Resident memory per Nomad instance after redeployments ({count:,} instances)",
+                         ["redeployment", "bytes", "of which change history", "and tombstones"], rows)
+
+
 def renewals(context: Context) -> None:
     count, repeats = RENEWED_INSTANCES, 50 if context.quick else RENEWALS_PER_INSTANCE
     with contextlib.ExitStack() as stack:
@@ -140,4 +166,4 @@ def check_resolves(server: Server, n: int) -> None:
         raise BenchError(f"{name} has {found} addresses, expected {clients.INSTANCES_PER_SERVICE}")
 
 
-WORKLOADS = {"memory": memory, "renewals": renewals}
+WORKLOADS = {"memory": memory, "redeployments": redeployments, "renewals": renewals}

@@ -8,6 +8,7 @@ import signal
 import socket
 import subprocess
 import time
+import urllib.request
 from pathlib import Path
 
 from . import wire
@@ -144,6 +145,12 @@ class Server:
             found = re.search(rf"^{field}:\s+(\d+) kB", Path(f"/proc/{pid}/status").read_text(), re.MULTILINE)
             total += int(found.group(1)) if found else 0
         return total
+
+    def metric(self, name: str) -> float:
+        """The sum of a regdns metric over its labels."""
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.http}/metrics", timeout=10) as response:
+            lines = response.read().decode().splitlines()
+        return sum(float(line.split()[-1]) for line in lines if line.startswith((f"{name} ", f"{name}{{")))
 
     def ask(self, name: str, rrtype: str, edns: int = 1232, tcp: bool = False) -> wire.Answer:
         """One question, asked up to three times."""

@@ -8,7 +8,6 @@ import re
 import resource
 import subprocess
 import sys
-import urllib.request
 from pathlib import Path
 
 from . import data
@@ -112,9 +111,7 @@ def verifier_error(log: str) -> str | None:
 
 
 def xdp_queries(server: Server) -> float:
-    with urllib.request.urlopen(f"http://127.0.0.1:{server.http}/metrics", timeout=10) as response:
-        lines = response.read().decode().splitlines()
-    return sum(float(line.split()[-1]) for line in lines if line.startswith("regdns_dns_xdp_queries_total"))
+    return server.metric("regdns_dns_xdp_queries_total")
 
 
 def measure(context: Context, tools: Tools, servers: dict, questions: Path) -> None:

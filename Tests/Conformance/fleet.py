@@ -6,6 +6,7 @@ Each function takes the number of an instance. All checks are TTL checks, so no 
 import hashlib
 import json
 import uuid
+from collections.abc import Callable
 from urllib.parse import urlencode
 
 Request = tuple[str, str, str]  # The method, the path and the body, which is a form for etcd v2 and otherwise JSON.
@@ -35,13 +36,17 @@ def tags(n: int) -> list[str]:
     return ["traefik.enable=true", rule, f"{router}.tls=true", "prod", "v2"]
 
 
-def nomad_id(n: int) -> str:
-    allocation = uuid.UUID(bytes=hashlib.sha256(str(n).encode()).digest()[:16])
+def many_tags(_: int) -> list[str]:
+    return [f"k{k}=v" for k in range(60)]
+
+
+def nomad_id(n: int, deployment: int = 0) -> str:
+    allocation = uuid.UUID(bytes=hashlib.sha256(str(deployment << 32 | n).encode()).digest()[:16])
     return f"_nomad-task-{allocation}-server-{service(n)}-http"
 
 
-def nomad_registration(n: int) -> Request:
-    body = {"ID": nomad_id(n), "Name": service(n), "Address": address(n), "Port": 8080, "Tags": tags(n)}
+def nomad_registration(n: int, tags_of: Callable[[int], list[str]] = tags) -> Request:
+    body = {"ID": nomad_id(n), "Name": service(n), "Address": address(n), "Port": 8080, "Tags": tags_of(n)}
     return "PUT", "/v1/agent/service/register", json.dumps(body)
 
 
@@ -49,11 +54,15 @@ def nomad_deregistration(n: int) -> Request:
     return "PUT", f"/v1/agent/service/deregister/{nomad_id(n)}", ""
 
 
-def nomad_catalog_registration(n: int, tagged: bool = True) -> Request:
+def nomad_catalog_registration(n: int, tagged: bool = True, deployment: int = 0) -> Request:
     """The same instance on one of `NODES` nodes, which a single server can only get through the catalog."""
-    fields = {"ID": nomad_id(n), "Service": service(n), "Address": address(n), "Port": 8080}
+    fields = {"ID": nomad_id(n, deployment), "Service": service(n), "Address": address(n), "Port": 8080}
     body = {"Node": node(n), "Address": address(n % NODES), "Service": {**fields, "Tags": tags(n) if tagged else []}}
     return "PUT", "/v1/catalog/register", json.dumps(body)
+
+
+def nomad_catalog_deregistration(n: int, deployment: int = 0) -> Request:
+    return "PUT", "/v1/catalog/deregister", json.dumps({"Node": node(n), "ServiceID": nomad_id(n, deployment)})
 
 
 def native_registration(n: int, instance_id: str | None = None) -> Request:
