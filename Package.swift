@@ -202,7 +202,7 @@ let features: [Target] = [
     module(
         "Features/DNSTransfer",
         [
-            "Basics", "DNSClient", "DNSServer", "DNSWire", "FeatureAPI", "Files", "Metrics", "RegistryService",
+            "Basics", "CZlib", "DNSClient", "DNSServer", "DNSWire", "FeatureAPI", "Files", "Metrics", "RegistryService",
             "RegistryStore", "ServerRuntime", "Settings", "TSIG", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ]),
     module(

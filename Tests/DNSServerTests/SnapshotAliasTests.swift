@@ -29,8 +29,8 @@ struct SnapshotAliasTests {
         graph.set(.names(try names("c.blue.test")), of: try OwnerName("b.blue.test").wire)
         graph.set(.everything, of: try OwnerName("any.blue.test").wire)
         let unrelated = try names("web.skydns.local")
-        #expect(graph.removeAffected(by: unrelated, source.resolver) == unrelated)
-        let affected = graph.removeAffected(by: try names("c.blue.test"), source.resolver)
+        #expect(Set(graph.removeAffected(by: NameSet(Array(unrelated)), source.resolver)) == unrelated)
+        let affected = Set(graph.removeAffected(by: NameSet(Array(try names("c.blue.test"))), source.resolver))
         #expect(try affected == names("a.blue.test", "b.blue.test", "c.blue.test", "any.blue.test"))
         #expect(graph.isEmpty)
     }

@@ -25,6 +25,20 @@ import Testing
         }
     }
 
+    @Test func theKeysOfASetOfNamesAreSortedAndDistinct() {
+        var random = SeededRandom(test: "theKeysOfASetOfNamesAreSortedAndDistinct")
+        let labels: [[UInt8]] = [[0], [1], [2], [1, 1], [1, 2], [255]]
+        for _ in 0..<50 {
+            let names = (0..<random.below(80)).map { _ in
+                TreeName.join(
+                    (0..<random.below(4)).map { _ in labels[random.below(labels.count)] }, under: TreeName.root)
+            }
+            let expected = Set(names).map(PackedName.key(of:)).sorted { $0.lexicographicallyPrecedes($1) }
+            #expect(Array(SortedKeys(NameSet(names))) == expected, "seed \(random.seed)")
+            #expect(Set(NameSet(names)) == Set(names), "seed \(random.seed)")
+        }
+    }
+
     @Test func tablesMatchADictionary() {
         var random = SeededRandom(test: "tablesMatchADictionary")
         var (table, model) = (RecordTable(), [[UInt8]: PackedName]())
@@ -33,7 +47,7 @@ import Testing
             let keys = Set((0..<1 + random.below(150)).map { _ in [2, UInt8(random.below(3)), random.bytes(1)[0]] })
             for key in keys {
                 let set = SnapshotRRset(
-                    type: .txt, ttl: 1, rdata: [[UInt8](repeating: 1, count: 1 + random.below(600))])
+                    type: .txt, ttl: 1, rdata: [[UInt8](repeating: 1, count: 1 + random.below(1_200))])
                 model[key] = round / 5 % 2 == 1 || random.oneIn(5) ? nil : PackedName(key: key, rrsets: [set])
             }
             table.update(keys.sorted { $0.lexicographicallyPrecedes($1) }) { model[$0] }

@@ -22,6 +22,7 @@ struct UnsafeCodeTests {
         "ByteOrder.swift",
         "Certificate.swift",
         "ChildProgram.swift",
+        "CompressedBytes.swift",
         "DNSView.swift",
         "DatagramTransport.swift",
         "DurableFile.swift",

@@ -6,38 +6,29 @@ struct AffectedNames {
     private let resolver: Resolver
     /// Whether any zone can hold the PTR records of instances.
     private let hasReverseZones: Bool
-    /// The sort keys (`PackedName.key`) by zone number. They may contain duplicates.
-    private var keys: [[[UInt8]]]
+    /// By zone number.
+    private var names: [NameSet]
 
     init(resolver: Resolver) {
         self.resolver = resolver
         hasReverseZones = resolver.zones.zones.contains { $0.map { ReverseName.mayEnclose($0.authority.apex) } == true }
-        keys = Array(repeating: [], count: resolver.zones.zones.count)
+        names = Array(repeating: NameSet(), count: resolver.zones.zones.count)
     }
 
-    /// Removes and returns the keys of a zone, sorted and distinct.
-    mutating func takeKeys(ofZone apex: [UInt8]) -> [[UInt8]] {
-        guard let number = resolver.zone(of: apex) else { return [] }
-        var sorted: [[UInt8]] = []
-        swap(&sorted, &keys[number])
-        sorted.sort { $0.lexicographicallyPrecedes($1) }
-        var previous: [UInt8]?
-        sorted.removeAll { key in
-            defer { previous = key }
-            return key == previous
-        }
-        return sorted
+    /// Removes and returns the keys of a zone.
+    mutating func takeKeys(ofZone apex: [UInt8]) -> SortedKeys {
+        SortedKeys(resolver.zone(of: apex).map { exchange(&names[$0], with: NameSet()) } ?? NameSet())
     }
 
     /// Adds a name to the zone that contains it, unless no query can match it.
     mutating func add(_ name: [UInt8]) {
         guard Self.isQueryable(name), let number = resolver.zone(of: name) else { return }
-        keys[number].append(PackedName.key(of: name))
+        names[number].insert(name)
     }
 
     /// Adds a name of an inner zone to the zone that delegates it.
     mutating func add(_ name: [UInt8], toZone apex: [UInt8]) {
-        if let number = resolver.zone(of: apex) { keys[number].append(PackedName.key(of: name)) }
+        if let number = resolver.zone(of: apex) { names[number].insert(name) }
     }
 
     /// Adds the changed names, and the reverse names of their instances.
@@ -64,10 +55,10 @@ struct AffectedNames {
         let apex = zone.authority.apex
         guard let number = resolver.zone(of: apex) else { return }
         previous.forEach(withPrefix: []) { name in
-            keys[number].append(Array(name.key))
+            names[number].insert(name.name)
             return true
         }
-        zone.names.forEach { keys[number].append(PackedName.key(of: $0.name)) }
+        zone.names.forEach { names[number].insert($0.name) }
         resolver.view.readTree { tree in
             guard let top = tree.exactNode(of: apex) else { return }
             var next: ViewTree.Index? = top
@@ -105,7 +96,7 @@ struct AffectedNames {
 
     private mutating func add(_ name: [UInt8], ifInZone numbers: Set<Int>) {
         guard Self.isQueryable(name), let number = resolver.zone(of: name), numbers.contains(number) else { return }
-        keys[number].append(PackedName.key(of: name))
+        names[number].insert(name)
     }
 
     private mutating func addReverseName(of entry: Entry) {

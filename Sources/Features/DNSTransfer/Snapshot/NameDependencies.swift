@@ -38,7 +38,7 @@ struct NameDependencies {
     }
 
     /// Returns the names that depend on everything, except those of the tenants that can see none of the changes.
-    func dependentsOnEverything(after changed: Set<[UInt8]>, _ resolver: Resolver) -> [[UInt8]] {
+    func dependentsOnEverything(after changed: NameSet, _ resolver: Resolver) -> [[UInt8]] {
         let (all, domains) = (Array(dependentOnEverything), resolver.domains)
         // The names in zone files are visible to all tenants.
         guard !all.isEmpty, !domains.isShared,
@@ -49,11 +49,11 @@ struct NameDependencies {
     }
 
     /// Removes and returns the changed names and all names that depend on them, directly or not.
-    mutating func removeAffected(by changed: Set<[UInt8]>, _ resolver: Resolver) -> Set<[UInt8]> {
+    mutating func removeAffected(by changed: NameSet, _ resolver: Resolver) -> NameSet {
         guard !isEmpty else { return changed }
-        var affected = changed.union(dependentsOnEverything(after: changed, resolver))
-        var pending = Array(affected)
-        while !pending.isEmpty { pending = dependents(of: pending).filter { affected.insert($0).inserted } }
+        var affected: NameSet = changed
+        var pending: [[UInt8]] = dependents(of: changed) + dependentsOnEverything(after: changed, resolver)
+        while !pending.isEmpty { pending = dependents(of: pending.filter { affected.insert($0) }) }
         for name in affected { set(nil, of: name) }
         return affected
     }

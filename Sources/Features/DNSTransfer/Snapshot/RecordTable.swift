@@ -3,29 +3,41 @@
 /// An update replaces only the chunks whose content changes, so a copy made before it shares all the others.
 struct RecordTable: Sendable {
     /// A run of consecutive names. It is never empty.
+    ///
+    /// It is compressed because an instance's ID and its service occur about six times for each of its tags.
     final class Chunk: Sendable {
-        private let bytes: [UInt8]
-        /// The end offset of each name.
-        private let ends: [UInt32]
+        /// Each name after its length.
+        private let bytes: CompressedBytes
+        let firstKey: [UInt8]
         let recordCount: Int
         let digest: UInt64
 
+        private static let lengthSize: Int = 4
+
         fileprivate init(_ names: ArraySlice<PackedName>) {
             var bytes: [UInt8] = []
-            bytes.reserveCapacity(names.reduce(0) { $0 + $1.bytes.count })
-            ends = names.map { name in
+            bytes.reserveCapacity(names.reduce(0) { $0 + Self.lengthSize + $1.bytes.count })
+            for name in names {
+                for index in (0..<Self.lengthSize).reversed() {
+                    bytes.append(UInt8(truncatingIfNeeded: name.bytes.count >> (8 * index)))
+                }
                 bytes.append(contentsOf: name.bytes)
-                return UInt32(truncatingIfNeeded: bytes.count)
             }
-            self.bytes = bytes
+            self.bytes = CompressedBytes(bytes)
+            firstKey = Array(names[names.startIndex].key)
             recordCount = names.reduce(0) { $0 + $1.recordCount }
             digest = names.reduce(0) { $0 &+ $1.digest }
         }
 
-        var count: Int { ends.count }
-
-        subscript(index: Int) -> PackedName {
-            PackedName(bytes: bytes[(index == 0 ? 0 : Int(ends[index - 1]))..<Int(ends[index])])
+        func unpack() -> [PackedName] {
+            let bytes: [UInt8] = bytes.decompressed()
+            var (names, end): ([PackedName], Int) = ([], 0)
+            while end < bytes.count {
+                let start: Int = end + Self.lengthSize
+                end = start + bytes[end..<start].reduce(0) { $0 << 8 | Int($1) }
+                names.append(PackedName(bytes: bytes[start..<end]))
+            }
+            return names
         }
     }
 
@@ -39,16 +51,20 @@ struct RecordTable: Sendable {
     /// - Parameters:
     ///   - keys: Their keys, sorted and distinct.
     ///   - records: Returns the new records for a key, or nil to remove the name.
-    mutating func update(_ keys: [[UInt8]], records: ([UInt8]) -> PackedName?) {
+    mutating func update(_ keys: some RandomAccessCollection<[UInt8]>, records: ([UInt8]) -> PackedName?) {
         guard !keys.isEmpty else { return }
         var builder = ChunkBuilder()
         var rest = keys[...]
+        var first: [UInt8]? = rest.first
         for index in 0..<max(1, chunks.count) {
             let chunk = chunks.isEmpty ? nil : chunks[index]
-            let next = index + 1 < chunks.count ? chunks[index + 1][0].key : nil
-            let own = rest.prefix { key in next.map { key.lexicographicallyPrecedes($0) } ?? true }
-            rest = rest.dropFirst(own.count)
-            builder.merge(chunk, own, records)
+            let next = index + 1 < chunks.count ? chunks[index + 1].firstKey : nil
+            let start = rest.startIndex
+            while let key = first, next.map(key.lexicographicallyPrecedes) ?? true {
+                rest.removeFirst()
+                first = rest.first
+            }
+            builder.merge(chunk, keys[start..<rest.startIndex], records)
         }
         chunks = builder.finish()
         recordCount = chunks.reduce(0) { $0 + $1.recordCount }
@@ -60,11 +76,10 @@ struct RecordTable: Sendable {
         var (low, high) = (0, chunks.count)
         while high - low > 1 {
             let middle = (low + high) / 2
-            if chunks[middle][0].key.lexicographicallyPrecedes(prefix) { low = middle } else { high = middle }
+            if chunks[middle].firstKey.lexicographicallyPrecedes(prefix) { low = middle } else { high = middle }
         }
         for chunk in chunks[low...] {
-            for index in 0..<chunk.count {
-                let name = chunk[index]
+            for name in chunk.unpack() {
                 if name.key.starts(with: prefix) {
                     guard body(name) else { return }
                 } else if !name.key.lexicographicallyPrecedes(prefix) {
@@ -76,14 +91,14 @@ struct RecordTable: Sendable {
 
     /// Calls `body` with the old and new records of each name that differs. Returns false as soon as `body` does.
     func forEachChange(since earlier: RecordTable, _ body: (PackedName?, PackedName?) -> Bool) -> Bool {
-        var (old, new) = (Cursor(chunks: earlier.chunks[...]), Cursor(chunks: chunks[...]))
+        var (old, new) = (Cursor(earlier), Cursor(self))
         while !old.chunks.isEmpty || !new.chunks.isEmpty {
             if old.position == 0, new.position == 0, old.chunks.first === new.chunks.first {
-                old.chunks.removeFirst()
-                new.chunks.removeFirst()
+                old.skipChunk()
+                new.skipChunk()
                 continue
             }
-            var (before, after) = (old.name, new.name)
+            var (before, after) = (old.peek(), new.peek())
             if let left = before?.key, let right = after?.key, left != right {
                 if left.lexicographicallyPrecedes(right) { after = nil } else { before = nil }
             }
@@ -94,23 +109,37 @@ struct RecordTable: Sendable {
         return true
     }
 
-    private struct Cursor {
-        var chunks: ArraySlice<Chunk>
-        var position = 0
+    /// A position in a table.
+    struct Cursor: Sendable {
+        fileprivate private(set) var chunks: ArraySlice<Chunk>
+        fileprivate private(set) var position: Int = 0
+        /// The names of the first chunk, once one has been read.
+        private var names: [PackedName] = []
 
-        var name: PackedName? { chunks.first?[position] }
+        init(_ table: RecordTable) { chunks = table.chunks[...] }
 
+        /// Returns the current name, or nil at the end.
+        mutating func peek() -> PackedName? {
+            guard let chunk = chunks.first else { return nil }
+            if names.isEmpty { names = chunk.unpack() }
+            return names[position]
+        }
+
+        /// Moves past the name that `peek` has returned.
         mutating func advance() {
             position += 1
-            if position == chunks.first?.count { (chunks, position) = (chunks.dropFirst(), 0) }
+            if position == names.count { skipChunk() }
         }
+
+        fileprivate mutating func skipChunk() { (chunks, position, names) = (chunks.dropFirst(), 0, []) }
     }
 }
 
 /// Builds the chunks of an updated table from the old chunks and the changed names.
 private struct ChunkBuilder {
-    /// The usual size of a chunk in bytes. One is split at twice this size, and merged with the next below a quarter.
-    private static let chunkSize = 8_192
+    /// The usual size of a chunk in bytes, before compression. One is split at twice this size, and merged with the
+    /// next below a quarter.
+    private static let chunkSize = 16_384
 
     private var chunks: [RecordTable.Chunk] = []
     /// The names that are not in a chunk yet.
@@ -118,18 +147,21 @@ private struct ChunkBuilder {
     private var pendingSize = 0
 
     /// Adds the names of an old chunk, with the new records of those `keys` that belong into it.
-    mutating func merge(_ chunk: RecordTable.Chunk?, _ keys: ArraySlice<[UInt8]>, _ records: ([UInt8]) -> PackedName?) {
-        let count = chunk?.count ?? 0
+    mutating func merge(
+        _ chunk: RecordTable.Chunk?, _ keys: some Collection<[UInt8]>, _ records: ([UInt8]) -> PackedName?
+    ) {
+        let names: [PackedName] = keys.isEmpty && pending.isEmpty ? [] : chunk?.unpack() ?? []
+        let count: Int = names.count
         // The names before `copied` have been added, and those before `position` are known to be unchanged.
         var (copied, position) = (0, 0)
         var isChanged = !pending.isEmpty
         for key in keys {
-            while position < count, chunk?[position].key.lexicographicallyPrecedes(key) == true { position += 1 }
-            let old = position < count && chunk?[position].key == key[...] ? chunk?[position] : nil
+            while position < count, names[position].key.lexicographicallyPrecedes(key) { position += 1 }
+            let old = position < count && names[position].key == key[...] ? names[position] : nil
             let new = records(key)
             guard new != old else { continue }
             isChanged = true
-            for index in copied..<position { append(chunk?[index]) }
+            for index in copied..<position { append(names[index]) }
             append(new)
             if old != nil { position += 1 }
             copied = position
@@ -138,7 +170,7 @@ private struct ChunkBuilder {
             if let chunk { chunks.append(chunk) }
             return
         }
-        for index in copied..<count { append(chunk?[index]) }
+        for index in copied..<count { append(names[index]) }
         if pendingSize >= Self.chunkSize / 4 { flush(upTo: .max) }
     }
 

@@ -100,7 +100,8 @@ struct SnapshotBuilder {
         }
     }
 
-    private mutating func recompute(_ keys: [[UInt8]], inZone apex: [UInt8], _ source: RecordSource) {
+    private mutating func recompute(_ keys: consuming SortedKeys, inZone apex: [UInt8], _ source: RecordSource) {
+        var keys: SortedKeys = keys
         guard !keys.isEmpty, let state = zones[apex] else { return }
         var table = state.table
         let number = source.resolver.zone(of: apex)
@@ -117,9 +118,8 @@ struct SnapshotBuilder {
             return PackedName(key: key, rrsets: found.rrsets)
         }
         // A very large set is represented by its first names in the table, so those are computed before it.
-        let large = keys.filter { source.hasTooManyMembers(PackedName.name(ofKey: $0[...])) }
-        let postponed = Set(large)
-        table.update(large.isEmpty ? keys : keys.filter { !postponed.contains($0) }, records: records)
+        let large = keys.take { source.hasTooManyMembers(PackedName.name(ofKey: $0[...])) }
+        table.update(keys, records: records)
         context.table = table
         table.update(large, records: records)
         zones[apex]?.table = table

@@ -31,7 +31,7 @@ struct ZoneSnapshot: Sendable {
 
     /// All records except the SOA, decoded lazily. The apex comes first, every name precedes the names below it, and
     /// the records of an RRset are adjacent.
-    var records: Records { Records(chunks: table.chunks[...]) }
+    var records: Records { Records(table) }
 
     /// Whether both snapshots have the same SOA and the same records.
     func hasSameContent(as other: ZoneSnapshot) -> Bool {
@@ -41,7 +41,7 @@ struct ZoneSnapshot: Sendable {
 
     /// Returns the changes since an earlier snapshot of the zone, or nil if they have more than `limit` records.
     ///
-    /// Shared storage is skipped, so the time is proportional to the change, plus one pointer comparison per 8 KiB.
+    /// Shared storage is skipped, so the time is proportional to the change, plus one pointer comparison per chunk.
     func difference(from earlier: ZoneSnapshot, limit: Int = .max) -> Difference? {
         var difference = Difference()
         let isComplete = table.forEachChange(since: earlier.table) { before, after in
@@ -56,19 +56,16 @@ struct ZoneSnapshot: Sendable {
 
     /// An iterator over the records of a snapshot.
     struct Records: Sequence, IteratorProtocol, Sendable {
-        fileprivate var chunks: ArraySlice<RecordTable.Chunk>
-        /// The index of the next name in the first chunk.
-        private var position = 0
+        private var cursor: RecordTable.Cursor
         /// The remaining records of the current name.
         private var pending: ArraySlice<ResourceRecord> = []
 
-        fileprivate init(chunks: ArraySlice<RecordTable.Chunk>) { self.chunks = chunks }
+        fileprivate init(_ table: RecordTable) { cursor = RecordTable.Cursor(table) }
 
         mutating func next() -> ResourceRecord? {
-            while pending.isEmpty, let chunk = chunks.first {
-                pending = chunk[position].records[...]
-                position += 1
-                if position == chunk.count { (chunks, position) = (chunks.dropFirst(), 0) }
+            while pending.isEmpty, let name = cursor.peek() {
+                pending = name.records[...]
+                cursor.advance()
             }
             return pending.popFirst()
         }

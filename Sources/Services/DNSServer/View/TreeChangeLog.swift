@@ -4,7 +4,7 @@ import Synchronization
 /// The names of a tree whose records may have changed. Only the tree of a `ViewReplica` has such a log.
 package struct TreeChangeLog: Sendable {
     /// Exact and derived names, including those that no longer exist.
-    package var names: Set<[UInt8]> = []
+    package var names = NameSet()
     /// The entries that were removed or replaced. Their addresses may have lost a PTR record.
     package var removed: [Entry] = []
 
