@@ -15,9 +15,9 @@ SECONDS = 90
 
 
 class FleetTest(ServerTest):
-    def register(self, server, numbers):
+    def register(self, server, numbers, tags=fleet.tags):
         for batch in pieces(numbers, DEPLOYMENT):
-            for status, body in http_exchange(server.http, [fleet.nomad_registration(n) for n in batch]):
+            for status, body in http_exchange(server.http, [fleet.nomad_registration(n, tags) for n in batch]):
                 self.assertEqual(status, 200, f"after {batch[0]} of {CAPACITY} instances: {body}")
 
     def assert_serves_the_fleet(self, server):
@@ -37,6 +37,15 @@ class FleetTest(ServerTest):
         self.assert_serves_the_fleet(server)
         server.stop()
         self.assert_serves_the_fleet(server.start())
+
+    def test_loading_many_tags_takes_little_more_memory_than_holding_them(self):
+        server = self.server("--memory-limit", "768MiB", persistent=True)
+        # The DNS view loads 10,000 instances or more on several threads.
+        for numbers in (range(5_000), range(5_000, 10_500)):
+            self.register(server, numbers, fleet.many_tags)
+            server.stop()
+            self.assertEqual(len(server.start().addresses(f"{fleet.service(numbers[-1])}.k59-v")), 20)
+            self.assertLess(process_mib(server, "VmHWM"), 1.3 * process_mib(server, "VmRSS"))
 
     def test_a_replaced_node_becomes_ready_and_accepts_a_deployment(self):
         # This node stands for those that have not been upgraded yet, so it has no limit.

@@ -121,13 +121,16 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// The number of in-place updates applied per acquisition of the lock.
     private static let replacementsPerLock = 10
+    private static let maxPrecomputedNames: Int = 20_000
 
     package func registryDidChange(_ batch: ChangeBatch) { apply(withheld.withLock { $0.translate(batch) }) }
 
     func apply(_ batch: ChangeBatch) {
         if batch.isLong, batch.onlyRemoves { return postpone(removals: batch.changes) }
         // Computing all names of a large batch up front would use too much memory.
-        guard batch.changes.count < ViewState.longCount else {
+        guard batch.changes.count < ViewState.longCount,
+            batch.changes[...].cuts(names: Self.maxPrecomputedNames).isEmpty
+        else {
             return state.withLock { if $0.apply(batch.changes[...]) { noteChange(&$0) } }
         }
         let changes = batch.changes.map { NamedChange($0, entryNames) }

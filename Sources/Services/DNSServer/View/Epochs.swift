@@ -114,7 +114,7 @@ struct RetiredBlocks {
         blocks.removeAll { block in
             guard block.epoch < oldest else { return false }
             if block.address & Self.pageMark == 0 {
-                unsafe RawBlock(allocatedAt: block.address).free()
+                unsafe RawBlock(allocatedAt: block.address).freeAndRelease()
             } else {
                 unsafe pages.free(RawBlock(address: block.address ^ Self.pageMark, size: NameNode.Offset.name))
             }

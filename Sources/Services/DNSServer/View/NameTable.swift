@@ -213,6 +213,7 @@ package final class NameTable: @unchecked Sendable {
         forEach { unsafe Self.addSlot($0, hash(of: $0), in: grown) }
         unsafe array.store(grown.address, ordering: .releasing)
         unsafe retired.retire(block.address, epochs)
+        retired.reclaim(epochs)
         removed = 0
     }
 

@@ -63,3 +63,19 @@ struct NamedChange {
             && dynamic == nil
     }
 }
+
+extension ArraySlice<Change> {
+    /// Returns the offsets that divide the changes into parts of about `limit` names. An instance has one for each tag.
+    func cuts(names limit: Int) -> [Int] {
+        var (cuts, names): ([Int], Int) = ([], 0)
+        let changes: Span<Change> = span
+        for index in changes.indices {
+            if names >= limit {
+                cuts.append(index)
+                names = 0
+            }
+            names += 1 + ((changes[index].current ?? changes[index].previous)?.instance?.tags.count ?? 0)
+        }
+        return cuts
+    }
+}

@@ -38,6 +38,22 @@ struct RawBlock {
 
     func free() { unsafe Glibc.free(UnsafeMutableRawPointer(bitPattern: address)) }
 
+    /// Frees the block, and returns its pages to the system if it is large. The allocator would retain those of an
+    /// outgrown table.
+    func freeAndRelease() {
+        // The largest page size of the supported platforms.
+        let page: UInt = 1 << 16
+        let size: Int = unsafe malloc_usable_size(UnsafeMutableRawPointer(bitPattern: address))
+        let (start, end): (UInt, UInt) = unsafe (
+            (address + page - 1) & ~(page - 1), (address + UInt(size)) & ~(page - 1)
+        )
+        // SAFETY: these pages lie within the block.
+        if start < end {
+            _ = unsafe madvise(UnsafeMutableRawPointer(bitPattern: start), Int(end - start), MADV_DONTNEED)
+        }
+        unsafe free()
+    }
+
     /// A pointer to `count` bytes at an offset.
     @inline(__always)
     func pointer(at offset: Int, count: Int) -> UnsafeMutableRawPointer {

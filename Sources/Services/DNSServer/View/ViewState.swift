@@ -86,7 +86,7 @@ package struct ViewState {
 
     /// The batch size from which using several threads pays off.
     static let longCount = 10_000
-    private static let namesPerPart = 4_096
+    private static let namesPerPart = 8_192
 
     /// Bulk-loads an empty view. The names and the address index are computed on other threads.
     private mutating func add(_ changes: ArraySlice<Change>) -> Bool {
@@ -103,14 +103,14 @@ package struct ViewState {
             }
             return reverse
         }
-        let partCount = (changes.count + Self.namesPerPart - 1) / Self.namesPerPart
+        let bounds: [Int] = [0] + changes.cuts(names: Self.namesPerPart) + [changes.count]
+        let partCount: Int = bounds.count - 1
         let parts = PrefetchingSequence(count: partCount) { number in
             var part: [(entry: Entry, name: NewName)] = []
             var reservations: [Reservation: UInt32] = [:]
             var indexed: [Change] = []
             let changes = changes.span
-            let start = number * Self.namesPerPart
-            let end = Swift.min(start + Self.namesPerPart, changes.count)
+            let (start, end): (Int, Int) = (bounds[number], bounds[number + 1])
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
