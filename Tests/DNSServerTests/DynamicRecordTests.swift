@@ -123,7 +123,7 @@ struct DynamicRecordTests {
         #expect(try server.answerData(name, .dhcid) == ["DHCID AAEBAg=="])
         #expect(try server.sendQuery("0.10.in-addr.arpa", .ptr).rcode == (hasZone ? .noError : .refused))
         try server.add("web", 7)
-        #expect(try server.answerData(name, .ptr) == ["PTR i7.web", "PTR pc"])
+        #expect(try server.answerData(name, .ptr) == ["PTR pc"])
     }
 
     @Test func recordsBelongToTheTenantOfTheirName() throws {
@@ -180,7 +180,7 @@ struct DynamicRecordTests {
         }
         #expect(try Set(contents("web.skydns.local").otherRRsets.keys) == [.a, .srv])
         #expect(try contents("www.lan.test").otherRRsets == [.cname: [OwnerName("web.skydns.local").wire]])
-        #expect(try contents("1.0.0.10.in-addr.arpa").otherRRsets[.ptr]?.count == 1)
+        #expect(try contents("1.0.0.10.in-addr.arpa").otherRRsets.isEmpty)
         #expect(try contents("x.lan.test").otherRRsets.isEmpty && contents("x.lan.test").servesDynamicRecords)
         for name in ["x.sub.lan.test", "out.test", "x.localhost"] { #expect(try !contents(name).servesDynamicRecords) }
     }

@@ -11,12 +11,12 @@ import Testing
             .map { "\($0.type.name) \(RecordText.format(type: $0.type, rdata: $0.rdata))" }.sorted()
     }
 
-    @Test func instancesAreServedBesideTheFile() throws {
+    @Test func instancesFillTheGapsOfTheFile() throws {
         let server = try ViewHarness()
         try server.serveZone("10.in-addr.arpa", "1.0.0 PTR gw.test.", "*.0.0 PTR any.test.")
         #expect(try targets(server, "1.0.0") == ["PTR gw.test."])
         for number in [1, 7] { try server.add("web", number) }
-        #expect(try targets(server, "1.0.0") == ["PTR gw.test.", "PTR i1.web.skydns.local."])
+        #expect(try targets(server, "1.0.0") == ["PTR gw.test."])
         #expect(try targets(server, "7.0.0") == ["PTR i7.web.skydns.local."])
         #expect(try server.sendQuery("7.0.0.10.in-addr.arpa", .any).answers.map(\.type) == [.ptr])
         for number in [1, 7] { try server.remove("web", number) }
@@ -66,7 +66,8 @@ import Testing
         for number in [1, 7] { try server.add("web", number) }
         for _ in 0..<2 {
             #expect(try targets(server, "1.0.0") == ["PTR gw.test."])
-            #expect(try targets(server, "1.0.0", client: [172, 16, 0, 1]).count == 2)
+            #expect(try targets(server, "7.0.0") == [])
+            #expect(try targets(server, "7.0.0", client: [172, 16, 0, 1]) == ["PTR i7.web.skydns.local."])
         }
         #expect(try server.sendQuery("7.0.0.10.in-addr.arpa", .a).rcode == .nxDomain)
     }

@@ -33,7 +33,6 @@ import Testing
         Case(name: "blue.skydns.local", type: .a),
         Case(name: "_api._tcp.skydns.local", type: .srv),
         Case(name: "_api._tcp.skydns.local", type: .ptr),
-        Case(name: "1.0.0.10.in-addr.arpa", type: .ptr),
         Case(name: "www.example.test", type: .a),
         Case(name: "www.example.test", type: .txt),
         Case(name: "example.test", type: .ns, records: 3),

@@ -24,7 +24,7 @@ struct SignedComposer {
         } else {
             let response = signedResponse(sections, &lookup)
             let rotates = resolver.configuration.roundRobin
-            answer = response.encoded(for: lookup, rotatesAnswers: rotates, rotatesOthers: rotates)
+            answer = response.encoded(for: lookup, rotatesAnswers: rotates && sections.rotates, rotatesOthers: rotates)
         }
         guard var answer else {
             lookup.missingSignature = lookup.missingSignature ?? .signingFailed

@@ -124,18 +124,20 @@ final class AnswerNotes: LookupObserver {
     }
 
     /// Notes the registrations below a name that its scope hides. Those in `included` are returned for another reason.
-    func hide(_ members: [NameMember], _ hidden: ViewTree.Hidden, at node: NameNode, keeping included: [NameMember]) {
+    func hide(_ members: [NameMember], by scope: ViewTree.Scope, at node: NameNode, keeping included: [NameMember]) {
         guard !members.isEmpty else { return }
         let name = text(node.name)
         let why =
-            switch hidden {
+            switch scope.hidden {
+            case _ where scope.isOverridden:
+                "\(name) has a record from a zone file or a dynamic update, which overrides a tag of that name"
             case .tags: "\(name) belongs to a Kubernetes namespace or instance, which overrides a tag of that name"
             case .everything: "\(name) is reserved for the service with exactly that name"
             case .nothing, .tagsAndNamespaces:
                 "\(name) belongs to a service, which overrides a tag or Kubernetes namespace of that name"
             }
         omit(members + included, but: included) { _ in why }
-        guard included.isEmpty else { return }
+        guard included.isEmpty, !scope.isOverridden else { return }
         note(.name, "\(name) stays reserved while its instances are unhealthy, and for an hour after the last is gone.")
     }
 

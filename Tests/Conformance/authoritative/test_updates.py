@@ -118,7 +118,6 @@ class NsupdateTest(UpdateTest):
             (DOMAIN, f"add web.{DOMAIN} 60 AAAA ::1"),
             (DOMAIN, f"add web.{DOMAIN} 60 CNAME example.test."),
             (DOMAIN, f"delete web.{DOMAIN}"),
-            ("10.in-addr.arpa", "add 9.0.0.10.in-addr.arpa 60 PTR example.test."),
             ("example.test", "add ns.example.test 60 A 10.0.0.1"),
             ("example.test", "delete ns.example.test A"),
             ("example.test", "add a.sub.example.test 60 A 10.0.0.1"),
@@ -143,6 +142,19 @@ class NsupdateTest(UpdateTest):
                 self.assertEqual(self.nsupdate(server, f"add {name} 60 HTTPS 1 example.test."), "NOERROR", name)
             server.call("PUT", "/api/v1/hosts/10.0.0.8/drain", {})
             self.assertEqual(resolve(server, "web"), [])
+
+    def test_a_record_overrides_an_earlier_tag_or_pointer(self):
+        server = self.server(*self.flags)
+        server.register("exporter", "10.0.0.8:80", tags=["db", "vault"])
+        for zone, record in (
+            (DOMAIN, f"db.{DOMAIN} 60 A 10.0.0.1"),
+            (DOMAIN, f"vault.{DOMAIN} 60 CNAME db.{DOMAIN}."),
+            ("10.in-addr.arpa", "8.0.0.10.in-addr.arpa 60 PTR app1.test."),
+        ):
+            self.assertEqual(self.nsupdate(server, f"zone {zone}", f"add {record}"), "NOERROR", record)
+        self.assertEqual(resolve(server, "vault"), ["10.0.0.1", f"db.{DOMAIN}."])
+        self.assertEqual(resolve(server, "8.0.0.10.in-addr.arpa.", "PTR"), ["app1.test."])
+        self.assertIn("overrides a tag of that name", str(server.call("GET", f"/api/v1/lookup?name=vault.{DOMAIN}")))
 
     def test_a_removed_service_frees_its_name(self):
         server = self.server(*self.flags, "--update-policy", f"dhcp={DOMAIN}")

@@ -21,33 +21,48 @@ extension RecordSource {
             let types = Resolver.addressTypes
             return add(resolver.defaultNameServerAddresses(at: location, owner: name, types: types), to: &result)
         }
-        lookup.type = .a
-        lookup.dependsOnOthers = false
         // Names such as `_sip._tcp` follow other rules, even if a key spells them.
         let virtual = VirtualName(name, in: context.zone)
-        let ownOnly = !resolver.configuration.subtreeAnswers && virtual == nil
-        let members = members(of: node, ownOnly: ownOnly, in: context, &lookup)
-        if lookup.dependsOnOthers { result.depend(on: .everything) }
-        let grouped = Resolver.grouped(members)
-        let chosen = resolver.applyingPolicy(to: grouped, &lookup).members
+        var known: [Bool: [NameMember]] = [:]
+        /// The registrations that contribute to the records of one type.
+        func members(for type: RRType) -> [NameMember] {
+            var filter = resolver.memberFilter(at: location, types: [type])
+            if virtual != nil { filter.isOwnOnly = false }
+            if let members = known[filter.omitsTags] { return members }
+            lookup.type = .a
+            lookup.dependsOnOthers = false
+            let members = self.members(of: node, filter: filter, in: context, &lookup)
+            if lookup.dependsOnOthers { result.depend(on: .everything) }
+            known[filter.omitsTags] = members
+            return members
+        }
+        let hosts = members(for: .a)
+        let chosen = resolver.applyingPolicy(to: Resolver.grouped(hosts), &lookup).members
         let isService = (virtual != nil || name[1] == UInt8(ascii: "_")) && chosen.first?.registration.port != 0
         let mayAlias = !isReverse && !isService && result.rrsets.isEmpty && location.file?.hasRecords != true
         if mayAlias, chosen.count == 1, let alias = alias(of: chosen[0], at: name, &result, &lookup) {
             return add([alias], to: &result)
         }
         addAddresses(of: chosen, at: name, to: &result, &lookup)
-        addServices(of: chosen, at: name, to: &result, &lookup)
-        if grouped.contains(where: { !$0.registration.text.isEmpty }) {
-            addUnified(resolver.textRecords(grouped, owner: name, &lookup), to: &result)
+        let services = members(for: .srv)
+        let targets =
+            known.count == 1 ? chosen : resolver.applyingPolicy(to: Resolver.grouped(services), &lookup).members
+        addServices(of: targets, at: name, to: &result, &lookup)
+        let texts = Resolver.grouped(members(for: .txt))
+        if texts.contains(where: { !$0.registration.text.isEmpty }) {
+            addUnified(resolver.textRecords(texts, owner: name, &lookup), to: &result)
         }
-        if case .instance = virtual, !members.isEmpty, !result.rrsets.contains(where: { $0.type == .txt }) {
+        if case .instance = virtual, !texts.isEmpty, !result.rrsets.contains(where: { $0.type == .txt }) {
             // A DNS-SD instance always has a TXT record (RFC 6763 section 6.1).
             result.rrsets.append(SnapshotRRset(type: .txt, ttl: resolver.configuration.minTTL, rdata: [[0]]))
         }
-        if members.contains(where: \.registration.mail) {
-            addUnified(resolver.mailRecords(members, owner: name, &lookup).answers, to: &result)
+        let mailServers = members(for: .mx)
+        if mailServers.contains(where: \.registration.mail) {
+            addUnified(resolver.mailRecords(mailServers, owner: name, &lookup).answers, to: &result)
         }
-        let isStripped = members.contains { $0.registration.targetStrip > 0 && !resolver.names.isHostName($0.name) }
+        let isStripped = known.values.joined().contains {
+            $0.registration.targetStrip > 0 && !resolver.names.isHostName($0.name)
+        }
         // A derived name above the member's own can change owner without any change in this subtree.
         if isStripped { result.depend(on: .everything) }
     }
@@ -151,15 +166,16 @@ extension RecordSource {
     // MARK: Large sets
 
     /// Returns the registrations of a name. For a set that queries only sample, it returns the first in table order.
-    private func members(of node: NameNode, ownOnly: Bool, in context: Context, _ lookup: inout Lookup) -> [NameMember]
-    {
+    private func members(
+        of node: NameNode, filter: ViewTree.MemberFilter, in context: Context, _ lookup: inout Lookup
+    ) -> [NameMember] {
         let (count, hasFailover) = resolver.view.readTree { tree in
             let policy = tree.serviceWithPolicy(namedBy: node).flatMap { tree.policies[$0] }
             return (tree.memberCount(of: node), policy?.failover == true)
         }
         var bestPriority: Int?
-        if count < ViewTree.sampleMembers || ownOnly || hasFailover {
-            let members = resolver.members(below: node, ownOnly: ownOnly, &lookup)
+        if count < ViewTree.sampleMembers || filter.isOwnOnly || filter.omitsTags || hasFailover {
+            let members = resolver.members(below: node, filter: filter, &lookup)
             guard lookup.isPartial else { return members }
             if hasFailover { bestPriority = members.map(resolver.priority(of:)).min() }
         }
@@ -167,7 +183,7 @@ extension RecordSource {
         let wanted = max(maxRRsetSize, ViewTree.maxUnsampledMembers)
         let defaults = resolver.configuration.defaults
         let members = resolver.view.readTree { tree in
-            tree.firstMembers(of: node, count: wanted, ownOnly: ownOnly, in: context.table) { registration in
+            tree.firstMembers(of: node, count: wanted, filter: filter, in: context.table) { registration in
                 bestPriority.map { $0 == defaults.priority(registration.priority) } ?? true
             }
         }
@@ -179,9 +195,12 @@ extension ViewTree {
     /// Returns about `count` registrations of a name, in the order of their names in `records`. The tree's own order
     /// depends on when they were registered, so it differs between nodes.
     fileprivate func firstMembers(
-        of node: NameNode, count: Int, ownOnly: Bool, in records: RecordTable, where isWanted: (Registration) -> Bool
+        of node: NameNode, count: Int, filter: MemberFilter, in records: RecordTable,
+        where isWanted: (Registration) -> Bool
     ) -> [NameMember] {
-        guard let scope = scope(of: node), let top = derivedNames.plain(name(of: scope.top)) else { return [] }
+        guard let scope = scope(of: node, filter: filter), let top = derivedNames.plain(name(of: scope.top)) else {
+            return []
+        }
         var members: [NameMember] = []
         var visited: Set<Index> = []
         func visit(_ index: Index) {
@@ -189,9 +208,9 @@ extension ViewTree {
                 return
             }
             let name = name(of: index)
-            for entry in self[index].leaf.entries where !scope.hidden.includes(entryNames.role(of: entry, at: name)) {
+            for entry in self[index].leaf.entries where !hides(entry, at: index, in: scope) {
                 guard let registration = entry.registration, isWanted(registration),
-                    !ownOnly || isOwn(entry, at: index, of: scope.top)
+                    !filter.isOwnOnly || isOwn(entry, at: index, of: scope.top)
                 else { continue }
                 members.append(NameMember(entry: entry, registration: registration, name: name))
             }

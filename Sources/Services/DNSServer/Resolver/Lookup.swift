@@ -201,6 +201,8 @@ package struct Sections {
     /// alias chains that SkyDNS does not support.
     package var unifiesTTL = true
     var isAuthoritative = true
+    /// False if the answers must stay in order even with `--round-robin`.
+    package var rotates = true
     /// Whether UDP clients without EDNS get only a few of the answers, as in Consul.
     package var limitsAnswerCount = false
     /// The status of the last name, if the answers are an alias chain or empty.

@@ -39,7 +39,7 @@ package protocol LookupObserver: AnyObject, Sendable {
     // MARK: Registrations and policies
 
     func find(_ members: [NameMember], at node: NameNode, named top: [UInt8]?, of total: Int?)
-    func hide(_ members: [NameMember], _ hidden: ViewTree.Hidden, at node: NameNode, keeping included: [NameMember])
+    func hide(_ members: [NameMember], by scope: ViewTree.Scope, at node: NameNode, keeping included: [NameMember])
     func group(_ members: [NameMember], _ included: [NameMember])
     func include(_ member: NameMember, priority: Int?, weights: SRVWeights?, records: ArraySlice<PlainRecord>)
     func note(_ policy: RoutingPolicy, of service: ServiceKey)

@@ -232,6 +232,7 @@ extension Resolver {
             combined = Sections(
                 answers: answers, unifiesTTL: combined.unifiesTTL && more.unifiesTTL,
                 isAuthoritative: more.isAuthoritative)
+            combined.rotates = more.rotates
             if messageSize > Self.maxAnyResponseBytes { break }
         }
         return .sections(combined, cacheLocation)

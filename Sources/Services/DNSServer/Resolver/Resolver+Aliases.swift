@@ -253,8 +253,7 @@ extension Resolver {
         return found.end.hasRecords ? found.answers : []
     }
 
-    /// Returns the registry's PTR records for an alias target outside our zones, or nil if it has none. They override
-    /// forward zones and the upstreams.
+    /// Returns the PTR records for an alias target outside our zones, or nil if the registry has none.
     func registeredPointers(
         at name: [UInt8], route: NameRoute, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections? {

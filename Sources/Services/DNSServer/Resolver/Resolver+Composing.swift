@@ -70,6 +70,7 @@ extension Resolver {
         // The offset of each target written so far, for compressing the owner names of later records.
         var positions: [[UInt8]: Int] = [:]
         answer.rotating = writeAnswers(answers, to: &writer, &positions, &lookup)
+        if !sections.rotates { answer.rotating = 0..<0 }
         answer.answerCount = writer.records.count
         if !writer.append(sections.authorities, &positions) { lookup.isPartial = true }
         answer.authorityCount = writer.records.count - answer.answerCount

@@ -108,7 +108,7 @@ extension Resolver {
 
     /// Returns the response to a forwarded query whose CNAME chain must be checked, or nil for any other query.
     func forwardedSections(_ lookup: inout Lookup) -> Sections? {
-        guard let answer = lookup.forwardedAnswer else { return nil }
+        guard let answer = lookup.forwardedAnswer, !reverseNames.hasDerivedPointers(lookup) else { return nil }
         let (name, type) = (lookup.queryName, lookup.type)
         let route = route(of: name, types: [type], &lookup)
         // The chain may enter the first tenant's domain that it reaches, if the client could query that name itself.
@@ -151,7 +151,12 @@ extension Resolver {
     /// route for the name, it gets the records that the first server sent.
     private func leaves(_ origin: NameRoute, at name: [UInt8], _ type: RRType, _ lookup: inout Lookup) -> Bool {
         let route = route(of: name, types: [type], &lookup)
-        if registeredPointers(at: name, route: route, types: [type], chain: [], &lookup) != nil { return true }
+        // This check has no chain that limits it, so it must not follow the aliases of a forward zone.
+        let flags = lookup.flags
+        lookup.flags.isRecursionDesired = false
+        let pointers = registeredPointers(at: name, route: route, types: [type], chain: [], &lookup)
+        lookup.flags = flags
+        if pointers != nil { return true }
         switch route {
         case .zone, .hosts: return true
         case .stubZone, .forwardZone, .upstreams:

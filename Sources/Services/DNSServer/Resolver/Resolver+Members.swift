@@ -54,11 +54,9 @@ extension Resolver {
     /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
     /// merged, except in PTR queries.
     ///
-    /// - Parameters:
-    ///   - ownOnly: Whether to omit the registrations that belong to the names below it (`--subtree-answers false`).
-    ///   - choose: Maps each registration, returning nil to omit it.
+    /// - Parameter choose: Maps each registration, returning nil to omit it.
     package func members(
-        below node: NameNode, ownOnly: Bool = false, _ lookup: inout Lookup,
+        below node: NameNode, filter: ViewTree.MemberFilter = ViewTree.MemberFilter(), _ lookup: inout Lookup,
         choosing choose: (NameMember) -> NameMember? = { $0 }
     ) -> [NameMember] {
         guard lookup.hasStepsLeft else {
@@ -66,13 +64,13 @@ extension Resolver {
             return []
         }
         guard canWalk(below: node, &lookup) else { return [] }
-        guard let part = readTree(&lookup, { $0.members(below: node, ownOnly: ownOnly) }) else {
+        guard let part = readTree(&lookup, { $0.members(below: node, filter: filter) }) else {
             lookup.hasLostName = true
             return []
         }
         if part.dependsOnOthers { lookup.dependsOnOthers = true }
         if !part.isWhole, Self.failoverTypes.contains(lookup.type),
-            let preferred = scanForBestPriority(below: node, first: part, ownOnly: ownOnly, &lookup, choosing: choose)
+            let preferred = scanForBestPriority(below: node, first: part, filter: filter, &lookup, choosing: choose)
         {
             lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
             return Self.collapse(preferred)
@@ -83,9 +81,10 @@ extension Resolver {
         if let notes = lookup.notes {
             let (top, total) = readTree(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
             notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
-            let (others, hidden) = readTree(&lookup) { $0.hiddenMembers(below: node) }
-            notes.hide(Self.members(of: others), hidden, at: node, keeping: members)
-            if ownOnly, part.isWhole, total > members.count {
+            if let (others, scope) = readTree(&lookup, { $0.hiddenMembers(below: node, filter: filter) }) {
+                notes.hide(Self.members(of: others), by: scope, at: node, keeping: members)
+            }
+            if filter.isOwnOnly, part.isWhole, total > members.count {
                 let name = notes.text(node.name)
                 notes.note(.name, "Registrations of the names below \(name) are omitted (--subtree-answers false).")
             }
@@ -209,8 +208,8 @@ extension Resolver {
     ///
     /// - Parameter first: The first sample. The scan continues after it, one tree read at a time.
     func scanForBestPriority(
-        below node: NameNode, first: ViewTree.Part<ViewTree.Found>, ownOnly: Bool, _ lookup: inout Lookup,
-        choosing choose: (NameMember) -> NameMember?
+        below node: NameNode, first: ViewTree.Part<ViewTree.Found>, filter: ViewTree.MemberFilter,
+        _ lookup: inout Lookup, choosing choose: (NameMember) -> NameMember?
     ) -> [NameMember]? {
         guard hasPolicies else { return nil }
         let (hasFailover, total) = view.read { state in
@@ -233,7 +232,7 @@ extension Resolver {
             }
             remaining -= part.elements.count
             guard remaining > 0, lookup.hasStepsLeft, let start = part.next,
-                let next = readTree(&lookup, { $0.members(below: node, startingAt: start, ownOnly: ownOnly) })
+                let next = readTree(&lookup, { $0.members(below: node, startingAt: start, filter: filter) })
             else { break }
             part = next
         }

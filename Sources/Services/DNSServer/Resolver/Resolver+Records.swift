@@ -1,5 +1,5 @@
 package import DNSWire
-package import RegistryStore
+import RegistryStore
 
 /// The records at one name: those of its zone file, its dynamic records and the registrations at or below it.
 extension Resolver {
@@ -27,7 +27,8 @@ extension Resolver {
         guard let first = sections.answers.first else {
             return registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         }
-        // CNAME, SOA and NS records exclude registrations. Other types are merged.
+        if first.type == .cname { noteTagsHidden(byAliasAt: location, &lookup) }
+        // CNAME, SOA and NS records exclude registrations. Other types are merged with those that they do not override.
         guard location.node != nil, ![.cname, .soa, .ns].contains(first.type) else {
             sections.unifiesTTL = false
             return sections
@@ -36,6 +37,8 @@ extension Resolver {
         lookup.zoneFilePriorities = Set(sections.answers.compactMap(\.srvPriority))
         let more = registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         lookup.zoneFilePriorities = outerPriorities
+        // A tag that is overridden must not lower the TTL either.
+        if more.answers.isEmpty { sections.unifiesTTL = false }
         sections.answers += more.answers
         sections.additionals += more.additionals
         sections.policy = more.policy
@@ -129,7 +132,7 @@ extension Resolver {
             return Sections(answers: reverseNames.keyPointers(at: node, owner: owner, &lookup))
         }
         let mayAlias = location.file?.hasRecords != true && location.dynamic?.hasData != true && !isReverse
-        let members = members(below: node, ownOnly: !configuration.subtreeAnswers, &lookup)
+        let members = members(below: node, filter: memberFilter(at: location, types: types), &lookup)
         if types == [.cname] {
             guard mayAlias else { return Sections() }
             return cnameSections(of: members, owner: owner, depth: TreeName.labelCount(node.name), &lookup)
@@ -175,26 +178,14 @@ extension Resolver {
 
 /// Combines dynamic records with the other data at their name.
 ///
-/// They are added to the RRsets of the zone file and of the registrations, and never hide those: a CNAME in the file
-/// hides all dynamic records, and any other data hides a dynamic CNAME.
+/// They are added to the RRsets of the zone file and of the registrations, and hide only those of a tag. A CNAME in the
+/// file hides all dynamic records.
 extension Resolver {
     /// Returns the dynamic records at a lowercased name, or nil if there are none at or below it.
     package func dynamicRRsets(at name: [UInt8]) -> DynamicRRsets? {
         // Every dynamic name is in the table, which can be read without the lock.
         guard !isForUpdate, view.hasDynamicRecords, table.find(name) != nil else { return nil }
         return view.read { $0.tree.dynamic[name] }
-    }
-
-    /// Returns the dynamic CNAME that is served at a location.
-    package func dynamicAlias(at location: NameLocation, _ lookup: inout Lookup) -> DynamicRecord? {
-        guard let alias = location.dynamic?.alias else { return nil }
-        var isHidden = location.node != nil || location.file?.hasRecords == true
-        if !isHidden, let address = ReverseName.address(alias.owner.wire) {
-            lookup.dependsOnOthers = true
-            isHidden = !view.entries(at: address).entries.isEmpty
-        }
-        if isHidden { lookup.notes?.note(hidden: [alias], because: "the name has other data") }
-        return isHidden ? nil : alias
     }
 
     /// Adds the dynamic records of `types` to the zone file's records at a location.
@@ -235,7 +226,7 @@ extension Resolver {
 
     /// Whether the client may see a record. Like an instance's, a reverse name's PTR record is hidden from clients that
     /// may not query its target.
-    private func isVisible(_ record: DynamicRecord, _ lookup: Lookup) -> Bool {
+    func isVisible(_ record: DynamicRecord, _ lookup: Lookup) -> Bool {
         guard !domains.isOpenToAll, record.type == .ptr, ReverseName.isReverse(record.owner.wire),
             let tenant = domains.owner(of: TreeName.folded(record.rdata))
         else { return true }
@@ -250,7 +241,7 @@ extension Resolver {
         var sections = Sections(unifiesTTL: false)
         addDynamicRecords(
             at: location, owner: name, types: [lookup.type], chain: [name], mayAlias: true, to: &sections, &lookup)
-        // A new instance with this address, or a new zone above the name, changes the response.
+        // A new zone above the name changes the response.
         lookup.dependsOnOthers = true
         return sections.answers.isEmpty ? nil : (sections, location)
     }

@@ -17,7 +17,7 @@ package struct Resolver {
     let hasPolicies: Bool
     /// The view's change count when the lookup began.
     let changes: UInt64
-    /// Whether to ignore dynamic records and wildcards. See `NameContents`.
+    /// Whether to ignore dynamic records, wildcards, and whatever an update may override. See `NameContents`.
     package var isForUpdate = false
 
     package var table: NameTable { names.table }

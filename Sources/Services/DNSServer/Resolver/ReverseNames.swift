@@ -4,34 +4,82 @@ import RegistryStore
 /// Reverse names of instances and SkyDNS's reverse keys, inside and outside zone files. A reverse key is an etcd key
 /// whose name is a reverse name and whose host is the PTR target.
 ///
+/// An *explicit* record, from a zone file, a dynamic update, a reverse key or a forward zone, overrides the records
+/// that regdns derives from registrations. Many programs use only the first record, so those are never rotated.
+///
 /// A client that may not query a tenant's domains gets the response that it would get without that tenant's
 /// registrations, so these responses are never cached.
 package struct ReverseNames {
     let resolver: Resolver
 
+    /// The TTL of derived records while the servers of a forward zone, which may override them, do not respond.
+    private static let unconfirmedTTL: UInt32 = 5
+
     /// Resolves a reverse name outside all zones, which is forwarded unless it is known.
     func findOutsideZones(_ lookup: inout Lookup) -> LookupResult {
-
         if let provided = providedPointers(&lookup) { return provided }
-        var records = lookup.type == .ptr ? instancePointers(&lookup) : []
-        var authoritative = !records.isEmpty
-        if lookup.type == .ptr { records += keyPointers(&lookup) }
+        let keys = lookup.type == .ptr ? keyPointers(&lookup) : []
         if let (dynamic, location) = resolver.dynamicReverseSections(&lookup) {
-            guard records.isEmpty else { return .sections(Sections(answers: dynamic.answers + records), nil) }
+            noteOverriddenInstances(lookup)
+            guard keys.isEmpty else { return .sections(Sections(answers: dynamic.answers + keys), nil) }
             return .sections(dynamic, resolver.domains.isOpenToAll ? location : nil)
         }
         guard lookup.type == .ptr else { return .forward }
-        let ofSchemes = resolver.configuration.nameSchemes.flatMap { $0.pointers(lookup, using: resolver) }
-        if !ofSchemes.isEmpty { (records, authoritative) = (ofSchemes + records, true) }
-        if records.isEmpty, Localhost.reverseNames.contains(lookup.queryName) {
-            lookup.notes?.noteLocalAddress()
-            authoritative = true
-            records = [
-                .init(owner: lookup.queryName, type: .ptr, ttl: Localhost.ttl, data: .name(Localhost.name))
-            ]
+        guard keys.isEmpty else {
+            noteOverriddenInstances(lookup)
+            return .sections(Sections(answers: keys, isAuthoritative: false), nil)
         }
-        guard !records.isEmpty else { return .forward }
-        return .sections(Sections(answers: records, isAuthoritative: authoritative), nil)
+        if let derived = derivedSections(&lookup) { return .sections(derived, nil) }
+        guard Localhost.reverseNames.contains(lookup.queryName) else { return .forward }
+        lookup.notes?.noteLocalAddress()
+        let record = PlainRecord(owner: lookup.queryName, type: .ptr, ttl: Localhost.ttl, data: .name(Localhost.name))
+        return .sections(Sections(answers: [record]), nil)
+    }
+
+    /// Returns the response for a registered address outside all zones: that of its forward zone if it has a PTR
+    /// record, and otherwise the derived records. Nil if there are none of those.
+    private func derivedSections(_ lookup: inout Lookup) -> Sections? {
+        guard hasDerivedPointers(lookup) else { return nil }
+        let name = lookup.queryName
+        let route = resolver.router.forwardRoute(of: name)
+        var isConfirmed = true
+        if case .forwardZone = route, resolver.resolvesDelegation(through: route, &lookup) {
+            var external = resolver.externalSections(of: name, through: route, types: [.ptr], chain: [name], &lookup)
+            if external.answers.contains(where: { $0.type == .ptr }) {
+                lookup.notes?.setSource(.forward)
+                noteOverriddenInstances(lookup)
+                external.isAuthoritative = false
+                external.unifiesTTL = false
+                return external
+            }
+            isConfirmed = !external.end.isInconclusive
+        }
+        var sections = Sections(answers: schemePointers(lookup) + instancePointers(&lookup))
+        sections.rotates = false
+        for index in sections.answers.indices where !isConfirmed {
+            sections.answers[index].ttl = min(sections.answers[index].ttl, Self.unconfirmedTTL)
+        }
+        return sections.answers.isEmpty ? nil : sections
+    }
+
+    /// Whether the query is for a name outside all zones, and a negative response from another server is not final.
+    func hasDerivedPointers(_ lookup: Lookup) -> Bool {
+        guard lookup.type == .ptr, resolver.zone(of: lookup.queryName) == nil else { return false }
+        var quiet = lookup
+        quiet.notes = nil
+        return hasInstances(at: lookup.queryName, lookup) || !schemePointers(quiet).isEmpty
+    }
+
+    /// Whether registrations get PTR records. An update does not see them, because its own records override them.
+    private var derivesPointers: Bool { resolver.configuration.ptrNames != .off && !resolver.isForUpdate }
+
+    private func schemePointers(_ lookup: Lookup) -> [PlainRecord] {
+        derivesPointers ? resolver.configuration.nameSchemes.flatMap { $0.pointers(lookup, using: resolver) } : []
+    }
+
+    private func noteOverriddenInstances(_ lookup: Lookup) {
+        guard let notes = lookup.notes, lookup.type == .ptr, hasInstances(at: lookup.queryName, lookup) else { return }
+        notes.note(.name, "The address has an explicit record, which overrides the PTR records of its instances.")
     }
 
     /// Returns the PTR records of the first provided domain that has any. They hide those of instances with the same
@@ -49,8 +97,7 @@ package struct ReverseNames {
         return all.isEmpty || resolver.isForUpdate || !resolver.mayQuery(Domains.defaultTenant, lookup) ? [] : all
     }
 
-    /// Resolves a reverse name inside a zone, where registrations are served beside the records of the file. Nil if
-    /// they add nothing to what `found` has.
+    /// Resolves a reverse name inside a zone. Nil if registrations add nothing to what `found` has.
     package func sections(inZoneAt found: NameLocation?, _ lookup: inout Lookup) -> Sections? {
         let name = lookup.queryName
         // A CNAME excludes other data (RFC 2317 delegations).
@@ -58,12 +105,20 @@ package struct ReverseNames {
         if lookup.type == .ptr {
             // A new instance with this address changes the response without changing the tree at this name.
             lookup.dependsOnOthers = true
-            let records = instancePointers(&lookup) + keyPointers(&lookup)
-            if !records.isEmpty {
+            let keys = keyPointers(&lookup)
+            guard keys.isEmpty else {
+                noteOverriddenInstances(lookup)
                 let exact = resolver.exactSections(
                     at: found ?? NameLocation(), owner: name, types: [.ptr], chain: [name], mayAlias: false, &lookup)
-                return Sections(answers: exact.answers + records)
+                return Sections(answers: exact.answers + keys)
             }
+            if let found, hasExactPointer(at: found, lookup) {
+                noteOverriddenInstances(lookup)
+                return nil
+            }
+            var sections = Sections(answers: instancePointers(&lookup))
+            sections.rotates = false
+            if !sections.answers.isEmpty { return sections }
         }
         guard found == nil else { return nil }
         return hasInstances(atOrBelow: name, lookup)
@@ -71,20 +126,32 @@ package struct ReverseNames {
             ? Sections() : nil
     }
 
+    /// Whether the zone file or a dynamic update has a PTR record that the client may see, or an alias.
+    private func hasExactPointer(at location: NameLocation, _ lookup: Lookup) -> Bool {
+        var quiet = lookup
+        quiet.notes = nil
+        return location.file?[.ptr] != nil || resolver.dynamicAlias(at: location, &quiet) != nil
+            || location.dynamic?[.ptr]?.records.contains { resolver.isVisible($0, lookup) } == true
+    }
+
+    /// Whether an instance that the client may see gets a PTR record at a name.
+    private func hasInstances(at name: [UInt8], _ lookup: Lookup) -> Bool {
+        guard derivesPointers, let address = ReverseName.address(name) else { return false }
+        return resolver.view.entries(at: address).entries.contains { isVisible($0, lookup) }
+    }
+
     /// Whether a reverse name exists because of an instance's address. NXDOMAIN for a name above an address would hide
     /// the address from resolvers that minimize queries (RFC 8020).
     private func hasInstances(atOrBelow name: [UInt8], _ lookup: Lookup) -> Bool {
-        if let address = ReverseName.address(name) {
-            return resolver.view.entries(at: address).entries.contains { isVisible($0, lookup) }
-        }
+        guard derivesPointers, ReverseName.address(name) == nil else { return hasInstances(at: name, lookup) }
         guard let network = ReverseName.exactNetwork(name) else { return false }
         // With client restrictions, the response must not reveal which networks are in use.
         return !resolver.domains.isOpenToAll || resolver.view.read { $0.reverse.mayHaveAddress(in: network) }
     }
 
-    /// The PTR records of the instances that have the queried address.
+    /// The PTR records of the instances that have the queried address, in the order of their keys.
     private func instancePointers(_ lookup: inout Lookup) -> [PlainRecord] {
-        guard let address = ReverseName.address(lookup.queryName) else { return [] }
+        guard derivesPointers, let address = ReverseName.address(lookup.queryName) else { return [] }
         let (entries, isWhole) = resolver.view.entries(at: address)
         guard lookup.canAfford(steps: entries.count, priority: .low) else { return [] }
         if !isWhole { lookup.markSampled() }

@@ -83,7 +83,16 @@ struct ServiceNames {
         }
         exists = exists || !members.isEmpty || !pointers.isEmpty
         guard exists else { return .nxdomain(zone: zone) }
-        if let node = found?.node { members = Resolver.collapse(members + resolver.members(below: node, &lookup)) }
+        var filter = resolver.memberFilter(at: found ?? NameLocation(), types: [lookup.type])
+        filter.isOwnOnly = false
+        if filter.omitsTags {
+            let count = members.count
+            members.removeAll { resolver.view.entryNames.role(of: $0.entry, at: $0.name) == .tag }
+            if members.isEmpty, count > 0 { pointers = [] }
+        }
+        if let node = found?.node {
+            members = Resolver.collapse(members + resolver.members(below: node, filter: filter, &lookup))
+        }
         var exact = resolver.exactSections(
             at: found ?? NameLocation(), owner: lookup.queryName, types: [lookup.type], chain: [lookup.queryName],
             mayAlias: members.isEmpty && pointers.isEmpty, &lookup)

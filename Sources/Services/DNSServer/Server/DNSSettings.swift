@@ -55,8 +55,9 @@ package enum DNSSettings {
         "flatten-aliases", "BOOL", .boolean, default: "false", reloadable: true,
         help: "Return the addresses of an instance's host name instead of a CNAME. Recommended behind a DNS cache.")
     package static let ptrNames = Setting(
-        "ptr-names", "instance|service", .oneOf("instance", "service"), default: "instance", reloadable: true,
-        help: "Target of an instance's PTR record: ID.SERVICE.<domain>, or the more readable SERVICE.<domain>.")
+        "ptr-names", "instance|service|off", .oneOf("instance", "service", "off"), default: "instance",
+        reloadable: true,
+        help: "Target of an instance's PTR record: ID.SERVICE.<domain>, the more readable SERVICE.<domain>, or none.")
     package static let udpSize = Setting(
         "udp-size", "BYTES", .integer(512...UDPSizes.maxPayload), default: "1232",
         help: "Maximum size of a UDP response. Larger values risk IP fragmentation.")

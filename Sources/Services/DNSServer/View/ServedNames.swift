@@ -62,7 +62,7 @@ extension ViewState {
             }
             // Clients that wrote a key query it by its literal name.
             if entry.storedValue != nil, tree.derivedNames.isQueryable(name) { add(queried: name, to: &found) }
-            add(name, to: &found)
+            add(name, for: names.role(of: entry, at: name), to: &found)
         }
         return found
     }
@@ -107,8 +107,15 @@ extension ViewState {
             guard let scope = tree.table.find(queried).flatMap({ tree.scope(of: $0) }), scope.top == index,
                 !scope.hidden.includes(role), tree.memberCount(in: scope) > 0
             else { continue }
+            if role == .tag, hasExplicitAddress(queried) { continue }
             add(queried: queried, to: &found)
         }
+    }
+
+    private func hasExplicitAddress(_ name: [UInt8]) -> Bool {
+        let file = zones.zone(containing: name, tree.table)?.find(name, tree.table)
+        return zones.hosts?.contains(name) == true
+            || NameLocation(file: file, dynamic: tree.dynamic[name]).overridesTags(for: Resolver.addressTypes)
     }
 
     private func add(queried name: [UInt8], to found: inout [[UInt8]]) {

@@ -51,6 +51,8 @@ package enum PTRNames: String, Sendable {
     case instance
     /// `SERVICE.DOMAIN`, provided that this name returns the address.
     case service
+    /// Registrations get no PTR records.
+    case off
 }
 
 /// The default TTL and priority for registrations that have none.

@@ -58,19 +58,17 @@ extension ViewTree {
     /// The registrations in the scope of a name, each with the name where it is. Nil if the name has been removed.
     ///
     /// For a large set, or one that is spread over very many names, this is a sample; the next one continues after it.
-    ///
-    /// - Parameter ownOnly: Whether to omit the registrations that belong to the names below it.
-    package mutating func members(below node: NameNode, ownOnly: Bool = false) -> Part<Found>? {
+    package mutating func members(below node: NameNode, filter: MemberFilter = MemberFilter()) -> Part<Found>? {
         // The name may belong to another node by now.
-        guard var scope = scope(of: node) ?? table.find(node.name).flatMap({ self.scope(of: $0) }) else { return nil }
-        scope.isOwnOnly = ownOnly
-        return members(in: scope)
+        let found = scope(of: node, filter: filter) ?? table.find(node.name).flatMap { scope(of: $0, filter: filter) }
+        guard let found else { return nil }
+        return members(in: found)
     }
 
     /// Like `members(below:)`, but continues an earlier sample at its `Part.next`, regardless of other readers.
-    mutating func members(below node: NameNode, startingAt start: NameNode, ownOnly: Bool) -> Part<Found>? {
+    mutating func members(below node: NameNode, startingAt start: NameNode, filter: MemberFilter) -> Part<Found>? {
         continueSamples(below: node, at: start)
-        return members(below: node, ownOnly: ownOnly)
+        return members(below: node, filter: filter)
     }
 
     /// Lets the next sample of a name begin at `start`, unless that has been removed.
@@ -79,17 +77,17 @@ extension ViewTree {
         setCursor(of: top, to: index)
     }
 
-    /// The registrations below a name that its scope hides, or a sample of them, and the kind of their exclusion.
-    mutating func hiddenMembers(below node: NameNode) -> (members: [Found], hidden: Hidden) {
-        guard let index = index(of: node) else { return ([], .nothing) }
-        let hidden = scope(of: node, at: index).hidden
-        guard hidden != .nothing else { return ([], hidden) }
+    /// The registrations below a name that its scope hides, or a sample of them. Nil if it hides nothing.
+    mutating func hiddenMembers(below node: NameNode, filter: MemberFilter) -> (members: [Found], scope: Scope)? {
+        guard let index = index(of: node), let scope = scope(of: node, filter: filter), !scope.hidesNothing else {
+            return nil
+        }
         let all = members(in: Scope(top: index)).elements
-        return (all.filter { hidden.includes(entryNames.role(of: $0.entry, at: $0.name.name)) }, hidden)
+        return (all.filter { hides($0.entry, at: $0.name.number, in: scope) }, scope)
     }
 
     private mutating func members(in scope: Scope) -> Part<Found> {
-        let (top, hidden) = (scope.top, scope.hidden)
+        let top = scope.top
         let total = memberCount(in: scope)
         var part = Part<Found>(isLarge: total > Self.maxUnsampledMembers, dependsOnOthers: scope.dependsOnOthers)
         guard total > 0 else { return part }
@@ -105,7 +103,7 @@ extension ViewTree {
         var next = start
         // Names without members cost steps too. Hidden ones must not crowd out a service's own instances.
         let last =
-            steps + (hidden == .nothing && !scope.isOwnOnly ? Self.maxNamesPerRead : Self.maxNamesPerReadWithHidden)
+            steps + (scope.hidesNothing && !scope.isOwnOnly ? Self.maxNamesPerRead : Self.maxNamesPerReadWithHidden)
         repeat {
             append(at, in: scope, to: &part.elements)
             at = successor(of: at, below: top, skippingChildren: skipsChildren(of: at, in: scope)) ?? top
@@ -125,10 +123,8 @@ extension ViewTree {
 
     private mutating func append(_ index: Index, in scope: Scope, to found: inout [Found]) {
         steps += 1
-        let hidden = scope.hidden
         guard let name = self[index].published else { return }
-        for entry in self[index].leaf.entries
-        where hidden == .nothing || !hidden.includes(entryNames.role(of: entry, at: name.name)) {
+        for entry in self[index].leaf.entries where !hides(entry, at: index, in: scope) {
             if scope.isOwnOnly, !isOwn(entry, at: index, of: scope.top) { continue }
             found.append(Found(entry: entry, name: name))
         }
@@ -141,7 +137,7 @@ extension ViewTree {
     }
 
     /// Whether a name returns anything other than its whole subtree.
-    func isRestricted(_ node: NameNode) -> Bool { scope(of: node).map { $0.hidden != .nothing } ?? false }
+    func isRestricted(_ node: NameNode) -> Bool { scope(of: node).map { !$0.hidesNothing } ?? false }
 
     /// Returns the tree name at the root of a name's scope (`Scope.top`).
     package func ownName(of node: NameNode) -> [UInt8]? { scope(of: node).map { name(of: $0.top) } }

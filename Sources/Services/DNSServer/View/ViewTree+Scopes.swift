@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// Services, Kubernetes namespaces and tags share one name space. This decides which of them a name means: a service
 /// wins over a Kubernetes namespace, and both win over a tag. Names further down are not affected, and neither are the
@@ -14,6 +14,24 @@ extension ViewTree {
         package var dependsOnOthers = false
         /// Whether the scope is limited to the entries that belong to `top` itself. See `isOwn(_:at:of:)`.
         var isOwnOnly = false
+        /// Whether the name's own records are the reason why it hides a tag's entries.
+        package var isOverridden = false
+
+        /// Whether the name returns its whole subtree, whatever else changes.
+        var hidesNothing: Bool { hidden == .nothing }
+    }
+
+    /// Narrows a name's scope for one lookup.
+    package struct MemberFilter: Sendable {
+        /// Omits the registrations that belong to the names below it (`--subtree-answers false`).
+        package var isOwnOnly: Bool
+        /// Omits the registrations that are there because of a tag. See `NameLocation.overridesTags(for:)`.
+        package var omitsTags: Bool
+
+        package init(isOwnOnly: Bool = false, omitsTags: Bool = false) {
+            self.isOwnOnly = isOwnOnly
+            self.omitsTags = omitsTags
+        }
     }
 
     /// The entries of a subtree that a name does not return.
@@ -61,7 +79,25 @@ extension ViewTree {
     }
 
     /// Nil if the name has been removed.
-    package func scope(of node: NameNode) -> Scope? { index(of: node).map { scope(of: node, at: $0) } }
+    package func scope(of node: NameNode, filter: MemberFilter = MemberFilter()) -> Scope? {
+        guard var scope = index(of: node).map({ scope(of: node, at: $0) }) else { return nil }
+        scope.isOwnOnly = filter.isOwnOnly
+        if filter.omitsTags, scope.hidden == .nothing {
+            scope.hidden = .tags
+            scope.isOverridden = true
+        }
+        return scope
+    }
+
+    /// Whether a scope hides an entry of its subtree, which is at `index`.
+    package func hides(_ entry: Entry, at index: Index, in scope: Scope) -> Bool {
+        scope.hidden != .nothing && scope.hidden.includes(entryNames.role(of: entry, at: name(of: index)))
+    }
+
+    /// Unlike `memberCount(in:)`, this also considers the roles of the entries at the name itself.
+    func hasMembers(in scope: Scope) -> Bool {
+        memberCount(in: scope) > self[scope.top].leaf.entries.count { hides($0, at: scope.top, in: scope) }
+    }
 
     /// The number of entries in a scope.
     func memberCount(in scope: Scope) -> Int {
