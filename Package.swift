@@ -252,7 +252,7 @@ let features: [Target] = [
         "Features/EurekaAPI",
         [
             "APISupport", "Basics", "Discovery", "FeatureAPI", "HTTPClient", "HTTPServer", "JSON", "Metrics",
-            "RegistryStore", "ServerRuntime", "Settings", "XML", "DequeModule", "NIOHTTP1",
+            "RegistryStore", "ServerRuntime", "Settings", "XML", "DequeModule", "NIOHTTP1", "ServiceLifecycle",
         ]),
     module(
         "Features/FileSource",
@@ -345,7 +345,10 @@ let testTargets: [Target] = [
         ], exclude: ["README.md"]),
     tests(
         "AccessControlTests",
-        ["APISupport", "AccessControl", "Cryptography", "HTTPServer", "RegdnsTestKit", "RegistryStore", "Logging"]),
+        [
+            "APISupport", "AccessControl", "Cryptography", "DNSWire", "HTTPServer", "RegdnsTestKit", "RegistryStore",
+            "Logging",
+        ]),
     tests(
         "BackupTests",
         ["APISupport", "BackupAPI", "DNSWire", "HTTPServer", "HealthChecks", "RegistryStore", "Logging"]),

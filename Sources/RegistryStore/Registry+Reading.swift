@@ -70,6 +70,15 @@ extension Registry {
         }
     }
 
+    /// Returns the names of the existing services that have a DNS label, in byte order. The cost depends on the number
+    /// of matches.
+    package func serviceNames(namespace: Namespace, withLabel label: [UInt8]) -> [String] {
+        locked { state in
+            guard let index = state.core.namespaces[namespace] else { return [] }
+            return index.spellings.all(withLabel: label).filter { index.instanceCount(of: $0) > 0 }
+        }
+    }
+
     /// The names of the services that have an instance, in byte order.
     package func serviceNames(namespace: Namespace) -> [String] {
         read(namespace, count: { $0.count }) { $0.serviceNames() }

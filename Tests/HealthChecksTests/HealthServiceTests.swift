@@ -99,6 +99,18 @@ struct HealthServiceTests {
         #expect(node.service.drains(in: .default).map(\.target) == [host])
     }
 
+    @Test("A restored drain belongs to the first service that registers its ID")
+    func owner() async throws {
+        let node = try MonitorFixture()
+        try await node.service.storeDrain(instance, reason: "", since: 1, in: .default)
+        try node.register("a")
+        await node.settle(after: 100)
+        let service = try #require(node.registry.entry(namespace: .default, id: "a")?.indexedService)
+        try node.deregister()
+        await node.settle(after: 1_000)
+        #expect(node.service.drains(in: .default).map(\.owner) == [service])
+    }
+
     @Test("A namespace has a limited number of drains")
     func limit() async throws {
         let node = try MonitorFixture()

@@ -96,6 +96,13 @@ struct RangeTests {
             fixture.registry.serviceNames(namespace: .default, inAnyCaseOf: service)
         }
         #expect(spellings("s4") == ["S4", "s4"] && spellings("S3").isEmpty)
+        try fixture.register("s.4", "dotted")
+        func services(_ label: String) -> [String] {
+            fixture.registry.serviceNames(namespace: .default, withLabel: Array(label.utf8))
+        }
+        #expect(services("s4") == ["S4", "s4"] && services("s-4") == ["s.4"])
+        try fixture.delete(fixture.layout.primaryKey(service: "s.4", id: "dotted"))
+        #expect(services("s-4").isEmpty)
         try fixture.delete(fixture.layout.primaryKey(service: "S4", id: "large"))
         #expect(ids("S4").count == 43 && ids("none").isEmpty)
     }

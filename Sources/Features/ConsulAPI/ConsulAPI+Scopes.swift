@@ -27,7 +27,7 @@ extension ConsulAPI: ScopedAccess.Rule {
         if record.node != agent.node, record.nodeAddress != old?.nodeAddress,
             existingNode(named: record.node, in: access.namespace) == nil
         {
-            try Self.checkIsUnchanged(NodeRecord(name: record.node, address: record.nodeAddress), existing: nil, access)
+            try checkIsUnchanged(NodeRecord(name: record.node, address: record.nodeAddress), existing: nil, access)
         }
         let known: [String: Check] = old?.checks.byID ?? [:]
         let added: [Check] = record.checks.filter { known[$0.id] == nil }
@@ -71,20 +71,20 @@ extension ConsulAPI: ScopedAccess.Rule {
     /// Throws if a catalog registration would change its node, which all of the node's services share.
     ///
     /// - Parameter existing: Nil unless the node is registered or is a member.
-    static func checkIsUnchanged(
+    func checkIsUnchanged(
         _ node: NodeRecord, existing: NodeRecord?, _ access: ScopedAccess
     ) throws(RegistryError) {
         let hasSameFields: Bool =
             (node.id.isEmpty || node.id.lowercased() == existing?.shownID.lowercased())
             && node.meta.allSatisfy { pair in existing?.meta.contains { $0 == pair } ?? false }
             && (node.taggedAddresses == nil || node.taggedAddresses == existing?.taggedAddresses)
-        guard hasSameFields, existing == nil || existing?.address == node.address else { throw nodeDenial }
+        guard hasSameFields, existing == nil || existing?.address == node.address else { throw Self.nodeDenial }
         guard existing == nil else { return }
         // Without a record, the node has the address that its services give it.
-        let name: String = node.name.lowercased()
-        for entry in access.registry.instances(namespace: access.namespace)
-        where !access.scope.includes(entry) && ServiceRecord.node(of: entry).lowercased() == name {
-            guard ServiceRecord(entry)?.nodeAddress == node.address else { throw nodeDenial }
+        let index: NodeInstances = catalog.summary.nodeInstances.current(access.namespace)
+        for entry in index.instances(onNode: node.name.lowercased(), of: access.namespace)
+        where !access.scope.includes(entry) {
+            guard ServiceRecord(entry)?.nodeAddress == node.address else { throw Self.nodeDenial }
         }
     }
 

@@ -60,11 +60,11 @@ extension Keyspace {
                 .delete(
                     namespace: namespace, key: path, preconditions: [.modRevision(existing.modRevision)]))
         }
+        let services: [String]? = path.starts(with: registry.layout.prefixBytes) ? write.scope?.services : nil
+        let value = DirectoryMarker(end: end, ttlMilliseconds: write.ttl.map { $0 &* 1000 }, services: services).value
         intents.append(
             .put(
-                namespace: markers, key: DirectoryMarker.key(of: path),
-                value: .bytes(DirectoryMarker(end: end, ttlMilliseconds: write.ttl.map { $0 &* 1000 }).value),
-                lease: .permanent,
+                namespace: markers, key: DirectoryMarker.key(of: path), value: .bytes(value), lease: .permanent,
                 preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
         return PlannedKeyspaceWrite(intents: intents + operationIntents(writeContext), writeContext: writeContext) {
             [self, writeContext] receipt throws(V2Error) in
@@ -213,7 +213,36 @@ extension Keyspace {
     private func planExpiry(_ path: [UInt8], now: Int64) throws(V2Error) -> PlannedKeyspaceWrite {
         // The directory may have been refreshed or deleted in the meantime.
         guard firstExpired(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }
-        return deleteDirectory(path, .expire)
+        return marker(path).flatMap { planScopedExpiry(path, marker: $0) } ?? deleteDirectory(path, .expire)
+    }
+
+    /// The keys in one batch of `planScopedExpiry`. An external cluster limits the size of a transaction.
+    private static let maxScopedExpiries = 16
+
+    /// Plans the next step in the expiry of a scoped token's directory that also holds the keys or directories of other
+    /// services. The token's keys expire individually, and then the directory loses its TTL. Nil for other directories.
+    private func planScopedExpiry(_ path: [UInt8], marker: Entry) -> PlannedKeyspaceWrite? {
+        guard let services = DirectoryMarker(marker).services else { return nil }
+        let scope = TokenScope(services: services, keyPrefixes: [], isReadOnly: false)
+        func isOwn(_ key: [UInt8]) -> Bool {
+            registry.names(ofKey: key, in: namespace).map { scope.includes(service: $0.service) } ?? false
+        }
+        let bounds = Self.bounds(below: path)
+        let entries = registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper).entries
+        let own = entries.filter { $0.isVisibleInstance ? scope.includes($0) : isOwn($0.key) }
+        let directories = DirectoryMarker.all(in: registry, of: markers, at: path).compactMap {
+            DirectoryMarker.path(of: $0.key)
+        }
+        guard own.count < entries.count || !directories.allSatisfy({ isOwn($0 + "/x1".utf8) }) else { return nil }
+        var intents: [Intent] = [.require(ReadKeys(namespace: markers, key: marker.key, entry: marker))]
+        intents += own.prefix(Self.maxScopedExpiries).map {
+            .delete(namespace: namespace, key: $0.key, preconditions: [.modRevision($0.modRevision)])
+        }
+        if own.count <= Self.maxScopedExpiries { intents.append(.delete(namespace: markers, key: marker.key)) }
+        let before = directoryNode(path)
+        return PlannedKeyspaceWrite(intents: intents, writeContext: V2WriteContext(action: .expire, key: path)) {
+            [self] receipt throws(V2Error) in removal(of: before, .expire, revision: receipt.revision)
+        }
     }
 
     // MARK: Applying marker changes

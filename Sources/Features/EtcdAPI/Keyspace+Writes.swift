@@ -1,3 +1,4 @@
+import APISupport
 import RegistryStore
 
 /// The payload of a v2 write.
@@ -9,6 +10,8 @@ struct KeyspaceWrite {
     var refresh = false
     /// Whether to create a directory, in which case `value` is ignored.
     var directory = false
+    /// Nil unless the writer has a scoped token.
+    var scope: TokenScope?
 
     var lease: LeaseRequest { ttl.map { .own(milliseconds: $0 * 1000) } ?? .permanent }
 }
@@ -265,7 +268,11 @@ extension Keyspace {
             preconditions: preconditions)
         var writeContext = writeContext
         writeContext.seconds = write.ttl
-        return PlannedKeyspaceWrite(intents: [intent], writeContext: writeContext) {
+        // A refresh without a scope does not make the value its own.
+        let record: Intent? =
+            write.refresh && write.scope == nil
+            ? nil : registry.confinement(ofKey: path, in: namespace, writtenWith: write.scope)
+        return PlannedKeyspaceWrite(intents: record.map { [$0, intent] } ?? [intent], writeContext: writeContext) {
             [self, writeContext] receipt throws(V2Error) in
             guard let change = receipt.changes.first(where: { $0.key == path && $0.current != nil }),
                 let entry = change.current

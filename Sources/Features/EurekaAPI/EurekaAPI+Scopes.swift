@@ -6,25 +6,41 @@ extension EurekaAPI: ScopedAccess.Rule {
     package func check(
         _ registration: Registration, over previous: Entry?, _ access: ScopedAccess
     ) throws(RegistryError) {
-        let known: [String] = previous?.instance.map(Self.addresses) ?? []
-        let added: [String] = (registration.instance.map(Self.addresses) ?? []).filter { address in
-            !known.contains(address) && !access.scope.includes(service: address, origin: EurekaInstance.origin)
-        }
-        guard !added.isEmpty else { return }
-        for entry in access.registry.instances(namespace: access.namespace) where !access.scope.includes(entry) {
-            guard let view = EurekaView(entry) else { continue }
-            for address in added
-            where [false, true].contains(where: { view.has(vip: address, isSecure: $0, in: .netflix) }) {
-                throw ScopedAccess.shared(address, with: view.service)
+        let known = Set(previous?.instance.map(VIPDirectory.addresses)?.map { $0.uppercased() } ?? [])
+        let added = claims(of: registration, access).filter { !known.contains($0.claim.address) }
+        for (new, holders) in zip(added, vips.holders(of: added.map(\.address), in: access.namespace)) {
+            if let owner = vips.owner(overriding: new.claim, among: holders, in: access.namespace) {
+                throw ScopedAccess.shared(new.address, with: owner)
             }
         }
     }
 
     package func check(key: [UInt8], value: [UInt8]?, in namespace: Namespace, _ access: ScopedAccess) -> Bool { false }
 
-    private static func addresses(of instance: InstanceAttributes) -> [String] {
-        let fields = StoredFields(of: instance)
-        return [fields.text(.vipAddress), fields.text(.secureVipAddress)].flatMap { $0.split(separator: ",") }
-            .map(String.init)
+    package func records(for registration: Registration, _ access: ScopedAccess) -> [Intent] {
+        let needed = claims(of: registration, access)
+        return zip(needed, vips.holders(of: needed.map(\.address), in: access.namespace)).compactMap { each, holders in
+            // A claim that is not in use is written again, because it may be about to expire.
+            let isInUse: Bool = holders.contains { $0.service.lowercased() == each.claim.service }
+            return each.isStored && isInUse ? nil : each.claim.put(in: access.namespace)
+        }
+    }
+
+    /// Returns the claims that an instance needs: one for each address that neither its service nor the scope names.
+    private func claims(
+        of registration: Registration, _ access: ScopedAccess
+    ) -> [(address: String, claim: VIPClaim, isStored: Bool)] {
+        guard let instance = registration.instance else { return [] }
+        var seen: Set<String> = [instance.service.uppercased()]
+        return VIPDirectory.addresses(of: instance).compactMap { address in
+            guard seen.insert(address.uppercased()).inserted,
+                !access.scope.includes(service: address, origin: EurekaInstance.origin)
+            else { return nil }
+            let stored: VIPClaim? = vips.claim(of: address, by: instance.service, in: access.namespace)
+            let claim = VIPClaim(
+                address: address, service: instance.service, scope: access.scope,
+                since: stored?.since ?? vips.clock.unixMilliseconds())
+            return (address, claim, stored?.scope == claim.scope)
+        }
     }
 }

@@ -37,6 +37,8 @@ package struct EurekaAPI: Sendable {
     /// The metrics of the change log behind `apps/delta`, of the cache behind `apps`, and of the indexes.
     package func metrics() -> [MetricFamily] { lists.metrics() }
 
+    var vips: VIPDirectory { lists.vipOwners }
+
     /// The path prefix of a dialect's routes.
     private struct Mount {
         let prefix: String
@@ -99,7 +101,13 @@ package struct EurekaAPI: Sendable {
 
     private func addCommonRoutes(_ mount: Mount, to routes: inout RouteTable<Operation>) {
         add(.post, "/apps/{app}", "Register", mount, to: &routes) { request throws(APIError) in
-            try await changes.register(request)
+            let instance = try await changes.register(request)
+            if ScopedAccess.current == nil {
+                let releases: [Intent] = vips.releases(by: instance, in: request.namespace)
+                if !releases.isEmpty {
+                    try await changes.writer.apply(releases, failing: EurekaInstance.failed.message)
+                }
+            }
             return HTTPResponse(status: .noContent)
         }
         add(.get, "/apps", "ListApplications", mount, isList: true, to: &routes) { request throws(APIError) in

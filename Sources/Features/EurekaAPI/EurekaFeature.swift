@@ -20,5 +20,10 @@ package struct EurekaFeature: Feature {
         server.http.scopeRules.append(api)
         server.http.statusEditors.append(api)
         server.add(EurekaPart(api: api))
+        server.add(VIPMonitor(api.vips, writer: services.writer), .writers)
+        server.add(
+            ScopeRecordSweeper(
+                api.vips.sweptKind, registry: server.registry, writer: services.writer, clock: server.clock),
+            .writers)
     }
 }

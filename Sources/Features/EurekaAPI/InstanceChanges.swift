@@ -92,7 +92,9 @@ struct InstanceChanges: Sendable {
 
     // MARK: Leases
 
-    func register(_ request: EurekaRequest) async throws(APIError) {
+    /// Returns the instance as its client sent it.
+    @discardableResult
+    func register(_ request: EurekaRequest) async throws(APIError) -> EurekaInstance {
         let instance = try EurekaInstance(parsing: request.body, app: request.name, in: request.dialect)
         let length = leases.milliseconds(requestedSeconds: instance.leaseSeconds)
         guard request.dialect == .netflix else {
@@ -100,9 +102,10 @@ struct InstanceChanges: Sendable {
             // The lease of an instance that is out of service is suspended.
             let lease = Self.lease(length, isSuspended: instance.status.uppercased() == Self.outOfService)
             let key = registry.layout.primaryKey(service: instance.app, id: registration.instance?.id ?? "")
-            return try await writer.apply(
+            try await writer.apply(
                 [.put(namespace: request.namespace, key: key, value: .registration(registration), lease: lease)],
                 failing: EurekaInstance.failed.message)
+            return instance
         }
         try await change(request, failing: EurekaInstance.failed.message) {
             // Do not replace instances from other APIs: their clients would register them again.
@@ -118,6 +121,7 @@ struct InstanceChanges: Sendable {
             }
             return (instance.registration, .own(milliseconds: length))
         }
+        return instance
     }
 
     func renew(_ request: EurekaRequest) async throws(APIError) {

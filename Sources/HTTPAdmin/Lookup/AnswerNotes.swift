@@ -136,8 +136,12 @@ final class AnswerNotes: LookupObserver {
             case .nothing, .tagsAndNamespaces:
                 "\(name) belongs to a service, which overrides a tag or Kubernetes namespace of that name"
             }
-        omit(members + included, but: included) { _ in why }
-        guard included.isEmpty, !scope.isOverridden else { return }
+        omit(members + included, but: included) { member in
+            let isKey = member.entry.storedValue != nil && member.entry.instance == nil && scope.hiddenKeys != .none
+            return isKey
+                ? "a scoped token wrote this key, and \(name) belongs to another service or has its own record" : why
+        }
+        guard included.isEmpty, !scope.isOverridden, scope.hidden != .nothing else { return }
         note(.name, "\(name) stays reserved while its instances are unhealthy, and for an hour after the last is gone.")
     }
 

@@ -137,8 +137,8 @@ extension [Intent] {
     /// Whether the batch only records health, which regdns can determine again after a crash. Such a batch is accepted
     /// while persistence is failing, and its writer need not wait for the disk.
     ///
-    /// It may have amendments, expiries, and writes in `Namespace.Kind.health` other than drains. Along with an
-    /// amendment or expiry, it may also write an API's records.
+    /// It may have amendments, expiries, and writes in `Namespace.Kind.health` other than drains and scope records.
+    /// Along with an amendment or expiry, it may also write an API's records.
     package var isHealthUpdate: Bool {
         var (amends, reports, writesAPIRecords) = (false, false, false)
         for intent in self {
@@ -148,7 +148,8 @@ extension [Intent] {
             case .put, .delete, .deleteRange:
                 switch intent.namespace.kind {
                 case let kind? where kind.holdsAPIRecords: writesAPIRecords = true
-                case .health where !intent.mayWriteDrainKey: reports = true
+                case .health where ![DrainRecord.keyPrefix, ScopeRecord.keyPrefix].contains(where: intent.mayWrite):
+                    reports = true
                 default: return false
                 }
             }
@@ -158,12 +159,12 @@ extension [Intent] {
 }
 
 extension Intent {
-    fileprivate var mayWriteDrainKey: Bool {
+    fileprivate func mayWrite(below prefix: [UInt8]) -> Bool {
         switch self {
         case .put(_, let key, _, _, _), .delete(_, let key, _), .amend(_, let key, _, _, _), .expire(_, let key, _):
-            key.starts(with: DrainRecord.keyPrefix)
+            key.starts(with: prefix)
         case .deleteRange(_, let lower, let upper, _):
-            KeyRange(lower: lower, upper: upper).common(with: KeyRange(prefix: DrainRecord.keyPrefix)) != nil
+            KeyRange(lower: lower, upper: upper).common(with: KeyRange(prefix: prefix)) != nil
         case .renew, .reassert, .require: false
         }
     }

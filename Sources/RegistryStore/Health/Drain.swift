@@ -65,6 +65,10 @@ package struct DrainRecord: Hashable, Sendable {
     package var absentSince: Int64?
     /// If set, the drain does not apply to another service that takes over the instance's ID.
     package var service: String?
+    /// The service of the drained instance. A scoped token must include it to change or end the drain, even if another
+    /// service has the ID by then. Nil until the instance has been seen, and after a release up to 0.3.0 wrote the
+    /// record.
+    package var owner: String?
 
     /// The prefix of every drain's key.
     package static let keyPrefix = Array("drain/".utf8)
@@ -91,6 +95,7 @@ package struct DrainRecord: Hashable, Sendable {
         self.drain = drain
         absentSince = json.member("absent_since")?.int64Value
         service = json.member("service")?.stringValue
+        owner = json.member("owner")?.stringValue
     }
 
     /// The value to store at `target.key`.
@@ -98,6 +103,7 @@ package struct DrainRecord: Hashable, Sendable {
         var fields = drain.fields
         if let absentSince { fields.append(("absent_since", .integer(Int(absentSince)))) }
         if let service { fields.append(("service", .string(service))) }
+        if let owner { fields.append(("owner", .string(owner))) }
         return JSONValue.object(fields).serialized()
     }
 }

@@ -113,8 +113,8 @@ extension [Intent] {
         for intent in self {
             switch intent {
             case .delete, .deleteRange: deletes = true
-            case .put(let namespace, _, _, _, _):
-                guard namespace.isBookkeeping else { return false }
+            case .put(let namespace, let key, _, _, _):
+                guard namespace.isBookkeeping, !key.starts(with: ScopeRecord.keyPrefix) else { return false }
                 if namespace.kind != .health { needsDelete = true }
             case .amend, .expire, .renew, .reassert, .require: break
             }

@@ -132,6 +132,12 @@ extension SavedEntry {
             else { throw .expected("an object with a whole number for \"Flags\" in \"consul\"") }
             key.consul = consul
         }
+        if let value = json.member("scoped_levels") {
+            guard let levels = value.int64Value.map({ Int($0) }), ConfinedKey.validLevels.contains(levels) else {
+                throw .expected("a number from 1 to \(ConfinedKey.validLevels.upperBound) in \"scoped_levels\"")
+            }
+            key.scopedLevels = levels
+        }
         return key
     }
 

@@ -26,6 +26,8 @@ struct SavedEntry: Sendable {
         var leaseID: Int64?
         /// The flags and the lock of a Consul key.
         var consul: JSONValue?
+        /// `ConfinedKey.levels`, if a scoped token wrote the key.
+        var scopedLevels: Int?
     }
 
     enum Kind: Sendable {
@@ -168,6 +170,7 @@ struct SavedEntry: Sendable {
             // A string, because many JSON tools round 64-bit numbers.
             if let id = key.leaseID { fields.append(("lease_id", .string("\(id)"))) }
             if let consul = key.consul { fields.append(("consul", consul)) }
+            if let levels = key.scopedLevels { fields.append(("scoped_levels", .integer(levels))) }
             return fields
         case .directory(let path): return [JSONValue.field("directory", bytes: path)] + leaseFields
         case .apiRecord(let kind, let value): return [(kind.rawValue, value)]

@@ -64,7 +64,7 @@ extension NamespaceWriter {
         let outside: ExternalKeys? = isOutside ? try await api.externalKeys() : nil
         let writer: any RegistryWriter = outside.map { ScopedWriter($0.writer) } ?? api.writer
         try await writer.apply(
-            [.put(namespace: tenant, key: key.key, value: .bytes(key.value), lease: request)],
+            confinement(of: key) + [.put(namespace: tenant, key: key.key, value: .bytes(key.value), lease: request)],
             failing: Self.failure.message)
     }
 
@@ -72,6 +72,8 @@ extension NamespaceWriter {
     /// not available; the key then gets a lease of its own.
     private func grant(_ id: LeaseID, milliseconds: Int64) async -> Bool {
         if (try? await api.writer.grantLease(id: id, milliseconds: milliseconds, in: tenant)) != nil { return true }
+        // Without keys, nothing shows that the lease is the token's.
+        if ScopedAccess.current != nil, registry.keyCount(of: id) == 0 { return false }
         return (try? await api.writer.keepAlive(id, in: tenant))?.lengthMilliseconds == milliseconds
     }
 

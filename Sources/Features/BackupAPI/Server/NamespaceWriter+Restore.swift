@@ -181,7 +181,7 @@ extension NamespaceWriter {
         guard let attributes = attributeIntents(of: key, isDeleting: false, at: location) else {
             return .skip(Self.lockedReason)
         }
-        return .write([location.put(key.key, .bytes(key.value), over: current)] + attributes)
+        return .write(confinement(of: key) + [location.put(key.key, .bytes(key.value), over: current)] + attributes)
     }
 
     /// Returns nil if a lock protects the key.

@@ -107,6 +107,16 @@ struct NamespaceWriter: Sendable {
         }
     }
 
+    /// Returns the write that gives a key the `ConfinedKey` record that its line has, if that changes anything. With a
+    /// scoped token, its own scope decides instead.
+    func confinement(of key: SavedEntry.Key) -> [Intent] {
+        guard ScopedAccess.current == nil, key.key.starts(with: registry.layout.prefixBytes) else { return [] }
+        let intent: Intent? =
+            key.scopedLevels.map { ConfinedKey(key: key.key, levels: $0).put(in: tenant) }
+            ?? registry.confinement(ofKey: key.key, in: tenant, writtenWith: nil)
+        return intent.map { [$0] } ?? []
+    }
+
     /// Returns the write of a routing policy. A dry run does not check the limit on their number.
     func put(_ policy: RoutingPolicy, of service: String) throws(APIError) -> Intent {
         try policy.put(of: service, in: tenant, registry, limit: isDryRun ? nil : RoutingPolicy.maxPerNamespace)

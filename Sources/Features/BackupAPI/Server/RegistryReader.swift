@@ -228,6 +228,10 @@ struct RegistryReader: Sendable {
         guard lease != nil || !Self.hasExpired(entry, in: store) else { return nil }
         var key = SavedEntry.Key(key: entry.key, value: store.value(of: entry))
         if let id = lease?.id, granted.contains(id) { key.leaseID = id.rawValue }
+        if entry.isVisibleInstance {
+            let record = snapshot.entry(namespace: tenant.with(.health), key: ConfinedKey.recordKey(of: entry.key))
+            key.scopedLevels = record.flatMap(ConfinedKey.init)?.levels
+        }
         if let section = section(ofKey: entry.key) {
             let attributes = section.attributes(ofKey: entry.key, in: tenant, snapshot)
             if isBackup, attributes.isLocked { return nil }

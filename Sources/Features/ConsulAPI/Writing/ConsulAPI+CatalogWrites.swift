@@ -57,7 +57,7 @@ extension ConsulAPI {
             return try ScopedAccess.require { access throws(RegistryError) in
                 guard checks.isEmpty, !isAlone else { throw Self.nodeDenial }
                 let existing: NodeRecord? = existingNode(named: node.name, in: namespace)
-                if existing == nil || !skipsUpdate { try Self.checkIsUnchanged(node, existing: existing, access) }
+                if existing == nil || !skipsUpdate { try checkIsUnchanged(node, existing: existing, access) }
             }
         }
         try await releaseID(of: node, skipsUpdate: skipsUpdate, in: namespace)

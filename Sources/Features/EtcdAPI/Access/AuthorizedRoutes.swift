@@ -15,6 +15,7 @@ struct AuthorizedRoutes: Sendable {
     /// The key range in which an external etcd cluster stores other tenants' keys. The cluster does not hide it from
     /// callers.
     var otherTenantsKeys: KeyRange?
+    let grantees = LeaseGrantees()
 
     /// Returns the routes in `open`, which do not check access, with authorization added.
     func guarding(_ open: GRPCRoutes) -> GRPCRoutes {
@@ -36,13 +37,13 @@ struct AuthorizedRoutes: Sendable {
         case .immediate, .immediateOrLater:
             return .immediateOrLater { request, call throws(GRPCStatus) in
                 let (caller, request) = try admit(request, of: name, call, requiredLevel)
-                let response = try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
+                let response = try begin(caller.method(path, method), named: name, request, call, caller)
                 return try revocable(caller.filtered(response, of: name), call, requiredLevel)
             }
         case .unary:
             return .unary { request, call async throws(GRPCStatus) in
                 let (caller, request) = try admit(request, of: name, call, requiredLevel)
-                let response = try Self.begin(caller.method(path, method), request, forwardedCall(call), caller.tenant)
+                let response = try begin(caller.method(path, method), named: name, request, call, caller)
                 return try await revocable(caller.filtered(response, of: name), call, requiredLevel).bytes()
             }
         case .streaming:
@@ -82,6 +83,19 @@ struct AuthorizedRoutes: Sendable {
     /// Returns the call to pass to the method. Credentials are stripped for an external cluster: they are valid only on
     /// this node, and etcd rejects calls with credentials even when its authentication is disabled.
     private func forwardedCall(_ call: GRPCCall) -> GRPCCall { context == nil ? call.withoutCredentials : call }
+
+    /// Starts a unary call that `admit` has authorized.
+    private func begin(
+        _ method: GRPCMethod, named name: Substring, _ request: ByteBuffer, _ call: GRPCCall, _ caller: Caller
+    ) throws(GRPCStatus) -> GRPCResponse {
+        let (tenant, call) = (caller.tenant, forwardedCall(call))
+        let recording = OwnerRecording(
+            keyspace: keyspace, tenant: (tenant?.handler.keyspace ?? keyspace).namespace,
+            scope: caller.scope?.access.scope, grantees: grantees,
+            context: tenant.map { $0.handler.v3?.context } ?? context)
+        return try recording.run(name, request) { () throws(GRPCStatus) in try Self.begin(method, request, call, tenant)
+        }
+    }
 
     /// Starts a unary call.
     ///
@@ -182,7 +196,8 @@ struct AuthorizedRoutes: Sendable {
                 prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
         }
         caller.scope = scope.map {
-            ScopedCalls(access: ScopedAccess($0, in: namespace, of: keyspace.registry), context: context)
+            ScopedCalls(
+                access: ScopedAccess($0, in: namespace, of: keyspace.registry), context: context, grantees: grantees)
         }
         return caller
     }

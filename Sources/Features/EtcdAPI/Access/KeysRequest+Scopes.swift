@@ -14,10 +14,15 @@ extension KeysRequest {
                 // The key is an index, which becomes the instance's last label.
                 try access.checkWrite(key: below.lower + Array("0".utf8), value: parameters.value)
             case "PUT", "DELETE":
-                let isDirectory: Bool = isNonEmptyDirectory(below) || parameters.directory
+                let marker: Entry? = keyspace.registry.entry(
+                    namespace: keyspace.markers, key: DirectoryMarker.key(of: key))
+                let isDirectory: Bool = parameters.directory || self.isDirectory(below)
                 // The prefix `/a/` covers the directory `/a`, but not a file with that name.
                 if !isDirectory || keyspace.registry.entry(namespace: keyspace.namespace, key: key) != nil {
                     try access.checkWrite(key: key, value: method == "PUT" ? parameters.value : nil)
+                } else if method == "PUT", marker.map(DirectoryMarker.init)?.services != nil {
+                    // Its expiry spares the keys that other services have added, so they must not stop its renewal.
+                    try access.checkOwns(directory: key)
                 } else {
                     try access.checkWrite(below)
                 }
@@ -33,8 +38,10 @@ extension KeysRequest {
         }
     }
 
-    private func isNonEmptyDirectory(_ below: KeyRange) -> Bool {
-        keyspace.registry.range(namespace: keyspace.namespace, lower: below.lower, upper: below.upper, limit: 0)
+    private func isDirectory(_ below: KeyRange) -> Bool {
+        if case .directory? = keyspace.find(key) { return true }
+        // Keys that are not clean paths have no node, but are deleted with the directory.
+        return keyspace.registry.range(namespace: keyspace.namespace, lower: below.lower, upper: below.upper, limit: 0)
             .totalCount > 0
     }
 }

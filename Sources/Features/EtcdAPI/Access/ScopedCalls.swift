@@ -12,6 +12,7 @@ struct ScopedCalls: Sendable {
     let access: ScopedAccess
     /// Nil if an external cluster holds the leases.
     let context: V3Context?
+    let grantees: LeaseGrantees
 
     // MARK: Requests
 
@@ -132,7 +133,9 @@ struct ScopedCalls: Sendable {
         guard context != nil || number >> Self.randomBits == leaseIDPrefix else {
             throw .needsUnscopedToken("with --store etcd, a lease ID that was not generated for this scope")
         }
-        try access.check(lease: context?.leaseID(number) ?? LeaseID(number))
+        let lease: LeaseID = context?.leaseID(number) ?? LeaseID(number)
+        try access.check(lease: lease)
+        try grantees.check(lease, for: access)
     }
 
     /// Returns the request to pass on, which differs only in the ID of a new lease in an external cluster.

@@ -38,6 +38,11 @@ package struct EtcdFeature: Feature {
         part.tenants.addRoutes(to: &server.http.routes, requiresTokens: !server.plan.isOpen)
         server.add(part, .apis)
         server.deadlines.append(part.tenants)
+        server.add(
+            ScopeRecordSweeper(
+                .confinedKeys(of: server.registry), registry: server.registry, writer: services.writer,
+                clock: server.clock),
+            .writers)
         server.add(server.externalStore.map { ExternalDirectoryExpiry(tenants: part.tenants, writer: $0.store) })
         if let keyspace = access?.fullKeyspace {
             server.add(FullKeyspacePart(keyspace), .externalStore)

@@ -176,7 +176,8 @@ struct KeysRequest {
     /// Returns the write to perform, or nil for a read.
     private func operation(_ action: KeyspaceEvent.Action, _ parameters: KeysParameters) -> KeyspaceOperation? {
         let write = KeyspaceWrite(
-            value: parameters.value, ttl: parameters.ttl, refresh: parameters.refresh, directory: parameters.directory)
+            value: parameters.value, ttl: parameters.ttl, refresh: parameters.refresh, directory: parameters.directory,
+            scope: access?.scope)
         let comparison = KeyspaceComparison(value: parameters.previousValue, index: parameters.previousIndex)
         switch action {
         case .set: return .set(key, write)

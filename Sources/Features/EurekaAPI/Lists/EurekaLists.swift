@@ -16,6 +16,7 @@ struct EurekaLists: Sendable {
     /// These two are indexed in upper case.
     private let vips: LazyIndex<NameIndex>
     private let secureVIPs: LazyIndex<NameIndex>
+    let vipOwners: VIPDirectory
 
     /// - Parameter maxBytes: The memory for the full lists and the indexes together. The indexes may take half.
     init(registry: Registry, clock: RegistryClock, responses: ResponseCache, maxBytes: Int, maxDeltaBytes: Int) {
@@ -34,6 +35,7 @@ struct EurekaLists: Sendable {
             return LazyIndex(empty, of: registry, in: indexMemory)
         }
         (vips, secureVIPs) = (vipIndex(isSecure: false), vipIndex(isSecure: true))
+        vipOwners = VIPDirectory(of: registry, clock: clock, in: indexMemory)
     }
 
     func metrics() -> [MetricFamily] { deltaLog.metrics() + cache.metrics() + indexMemory.metrics() }
@@ -68,9 +70,12 @@ struct EurekaLists: Sendable {
             // The response shows the revision, so every write outdates it.
             let (revision, vip): (Int64, String) = (registry.revision, request.name)
             sources.add(holding: 0) { [registry] in registry.revision(mayWait: $0) == revision }
-            let found: [Entry] = try await find(vip.uppercased(), in: isSecure ? secureVIPs : vips, request.namespace) {
+            var found: [Entry] = try await find(vip.uppercased(), in: isSecure ? secureVIPs : vips, request.namespace) {
                 $0.has(vip: vip, isSecure: isSecure, in: request.dialect)
             }
+            // `VIPMonitor` may not have corrected them yet.
+            let intruders = Set(vipOwners.intruders(at: [vip], in: request.namespace).map(\.entry.key))
+            if !intruders.isEmpty { found.removeAll { intruders.contains($0.key) } }
             if found.isEmpty { try registry.checkSources(of: vip, in: request.namespace) }
             sources.addLeases(of: found)
             return try await respond(.applications(revision: revision), found, request)

@@ -9,6 +9,8 @@ package struct DirectoryMarker: Sendable, Hashable {
     package var end: Int64?
     /// The TTL, which a node restarts after an outage. Releases up to 0.3.0 neither write nor read it.
     package var ttlMilliseconds: Int64?
+    /// The services of the scoped token that set the TTL. The keys of other services then outlive the directory.
+    package var services: [String]?
 
     /// The prefix of marker keys. No key layout interprets such keys as services.
     private static let prefix = Array("dir".utf8)
@@ -60,9 +62,10 @@ package struct DirectoryMarker: Sendable, Hashable {
         path.indices.dropFirst().filter { path[$0] == UInt8(ascii: "/") }.map { Array(path[..<$0]) } + [path]
     }
 
-    package init(end: Int64?, ttlMilliseconds: Int64? = nil) {
+    package init(end: Int64?, ttlMilliseconds: Int64? = nil, services: [String]? = nil) {
         self.end = end
         self.ttlMilliseconds = ttlMilliseconds
+        self.services = services
     }
 
     /// Decodes a stored marker. A malformed value is treated as a directory without a TTL.
@@ -70,12 +73,14 @@ package struct DirectoryMarker: Sendable, Hashable {
         let value = entry.storedValue.flatMap { try? JSONValue.parse($0) }
         end = value?.member("ends")?.int64Value
         ttlMilliseconds = value?.member("ttl_ms")?.int64Value
+        services = value?.member("services")?.arrayValue?.compactMap(\.stringValue)
     }
 
     package var value: [UInt8] {
         var fields: [(String, JSONValue)] = []
         if let end { fields.append(("ends", .number(String(end)))) }
         if let ttlMilliseconds { fields.append(("ttl_ms", .number(String(ttlMilliseconds)))) }
+        if let services { fields.append(("services", .array(services.map(JSONValue.string)))) }
         return JSONValue.object(fields).serialized()
     }
 }

@@ -37,6 +37,19 @@ extension ScopedAccess {
             namespace: target, key: key, value: .bytes(record.value), lease: lease, preconditions: preconditions)
     }
 
+    /// Returns the writes of the `ScopeRecord`s that must be stored before `intents`.
+    func records(before intents: [Intent]) -> [Intent] {
+        var records: [Intent] = []
+        for case .put(namespace, let key, let value?, _, _) in intents {
+            switch value {
+            case .bytes:
+                records += registry.confinement(ofKey: key, in: namespace, writtenWith: scope).map { [$0] } ?? []
+            case .registration(let registration): records += rules.flatMap { $0.records(for: registration, self) }
+            }
+        }
+        return records
+    }
+
     func check(key: [UInt8], value: PutValue?, in target: Namespace) throws(RegistryError) {
         try checkIsWritable()
         guard target.hasSameTenant(as: namespace) else { throw Self.internalWrite }
@@ -59,6 +72,13 @@ extension ScopedAccess {
                 throw .needsUnscopedToken("the drain of an instance that is not registered")
             }
             try check(instance: entry)
+            // The drain may be that of another service, which had the ID before.
+            let record: DrainRecord? = registry.entry(namespace: target, key: key).flatMap(DrainRecord.init)
+            if let owner = record?.owner ?? record?.service,
+                !scope.includes(service: owner, origin: entry.instance?.origin)
+            {
+                throw .denied(service: owner, "this ID has the drain of another service, and changing it")
+            }
         case .directories:
             guard let path = DirectoryMarker.path(of: key) else { throw Self.internalWrite }
             try checkWrite(KeyRange(prefix: path.last == Self.slash ? path : path + [Self.slash]))
@@ -69,6 +89,6 @@ extension ScopedAccess {
         }
     }
 
-    private static let slash = UInt8(ascii: "/")
+    static let slash = UInt8(ascii: "/")
     private static let internalWrite: RegistryError = .needsUnscopedToken("this write")
 }

@@ -55,12 +55,11 @@ extension ScopedAccess {
         }
         guard let names = names(ofKey: key) else { throw .needsUnscopedToken("a SkyDNS key outside a service") }
         try check(service: names.service)
-        // A name also returns the keys below it, and a key's tags are its parents.
-        for tag in names.tags {
-            try checkNotShared(tag, with: registry.serviceNames(namespace: namespace, inAnyCaseOf: tag))
+        if previous == nil, value != nil {
+            for directory in names.tags { try checkIsNotRegistered(directory) }
+            // A key that ends in `_tcp/_SERVICE` is an RFC 2782 name itself.
+            if names.id.hasPrefix("_") { try checkLabels(of: [names.id]) }
         }
-        // A key that ends in `_tcp/_SERVICE` is an RFC 2782 name itself.
-        if previous == nil { try checkLabels(of: names.tags + (names.id.hasPrefix("_") ? [names.id] : [])) }
         guard let registration = value.flatMap({ try? SkyDNSMessage.decode($0) }) else { return }
         if names.tags.isEmpty { try checkNotTagName(id: names.id, service: names.service) }
         // With `--subtree-answers false`, such a key belongs to its parent, which here is the domain.
@@ -75,6 +74,19 @@ extension ScopedAccess {
         try check(registration, over: previous)
     }
 
+    /// Throws if a directory above a new key has the name of another service with registered instances. The key would
+    /// be confined anyway, but its writer should learn that, and older nodes do not confine keys.
+    ///
+    /// Keys alone do not count, because `east/db` is listed as the service `east` although `east` is only a directory.
+    private func checkIsNotRegistered(_ directory: String) throws(RegistryError) {
+        for service in services(named: directory) where !scope.includes(service: service) {
+            let instances: [Entry] = registry.instances(namespace: namespace, service: service)
+            if instances.contains(where: { $0.instance != nil && !scope.includes($0) }) {
+                throw Self.shared(directory, with: service)
+            }
+        }
+    }
+
     /// Throws unless all present and future keys of the range may be deleted.
     package func checkWrite(_ range: KeyRange) throws(RegistryError) {
         guard !range.isOneKey else { return try checkWrite(key: range.lower) }
@@ -83,15 +95,28 @@ extension ScopedAccess {
             guard scope.includes(keys: range) else { throw .denied(key: range.lower) }
             return
         }
-        // The directory belongs to one service if the name of a key in it does not decide that key's service.
-        guard let prefix = range.prefix, prefix.last == UInt8(ascii: "/"), serviceKeys.contains(prefix),
-            names(ofKey: prefix + "x1".utf8)?.service == names(ofKey: prefix + "x2".utf8)?.service
-        else { throw .needsUnscopedToken("deleting SkyDNS keys beyond one service's directory") }
-        try checkWrite(key: prefix + "x1".utf8)
+        guard let prefix = range.prefix, prefix.last == Self.slash else { throw Self.beyondOneService }
+        try checkOwns(directory: Array(prefix.dropLast()))
         for entry in registry.range(namespace: namespace, lower: range.lower, upper: range.upper).entries {
             try checkWrite(key: entry.key)
         }
+        for marker in DirectoryMarker.all(in: registry, of: namespace.with(.directories), at: Array(prefix.dropLast()))
+        {
+            if let path = DirectoryMarker.path(of: marker.key) { try checkOwns(directory: path) }
+        }
     }
+
+    /// Throws unless the keys directly below a directory of the SkyDNS prefix belong to one of the token's services.
+    package func checkOwns(directory path: [UInt8]) throws(RegistryError) {
+        // The directory belongs to one service if the name of a key in it does not decide that key's service.
+        guard serviceKeys.contains(path + [Self.slash]),
+            names(ofKey: path + "/x1".utf8)?.service == names(ofKey: path + "/x2".utf8)?.service
+        else { throw Self.beyondOneService }
+        try checkWrite(key: path + "/x1".utf8)
+    }
+
+    private static let beyondOneService: RegistryError = .needsUnscopedToken(
+        "deleting SkyDNS keys beyond one service's directory")
 
     /// Throws unless the token may write every entry of a lease, which renewing or revoking it affects.
     package func check(lease: LeaseID) throws(RegistryError) {
@@ -101,8 +126,7 @@ extension ScopedAccess {
         }
     }
 
-    /// The registrations of every namespace have their keys below the default namespace's domain.
     private func names(ofKey key: [UInt8]) -> (service: String, id: String, tags: [String])? {
-        registry.layout.identity(ofKey: key, in: namespace) ?? registry.layout.identity(ofKey: key)
+        registry.names(ofKey: key, in: namespace)
     }
 }

@@ -17,6 +17,8 @@ package final class ScopedAccess: Sendable {
         /// - Parameter value: Nil if the write sets none.
         func check(key: [UInt8], value: [UInt8]?, in namespace: Namespace, _ access: ScopedAccess)
             throws(RegistryError) -> Bool
+        /// Returns the writes of the `ScopeRecord`s for an instance that has passed `check`.
+        func records(for registration: Registration, _ access: ScopedAccess) -> [Intent]
     }
 
     /// Nil unless the task serves a request with a scoped token.
@@ -111,19 +113,15 @@ package final class ScopedAccess: Sendable {
     }
 
     /// Throws if a name has the DNS label of another service, or the `_SERVICE` label of its RFC 2782 name.
-    ///
-    /// This scans all services, so call it only for names that are new.
     func checkLabels(of names: [String]) throws(RegistryError) {
-        guard !names.isEmpty else { return }
-        var namesByLabel: [[UInt8]: String] = [:]
-        for name in names {
-            let label: [UInt8] = KeyLayout.dnsLabel(name)
-            namesByLabel[label] = name
-            if label.first == UInt8(ascii: "_") { namesByLabel[Array(label.dropFirst())] = name }
-        }
-        for service in registry.serviceNames(namespace: namespace) {
-            if let name = namesByLabel[KeyLayout.dnsLabel(service)] { try checkNotShared(name, with: [service]) }
-        }
+        for name in names { try checkNotShared(name, with: services(named: name)) }
+    }
+
+    /// Returns the services that a label of a DNS name stands for.
+    func services(named name: String) -> [String] {
+        let label: [UInt8] = KeyLayout.dnsLabel(name)
+        let labels: [[UInt8]] = label.first == UInt8(ascii: "_") ? [label, Array(label.dropFirst())] : [label]
+        return labels.flatMap { registry.serviceNames(namespace: namespace, withLabel: $0) }
     }
 
     /// Throws if one of `services` exists and is not the token's.
@@ -166,4 +164,8 @@ package final class ScopedAccess: Sendable {
         }
         for rule in rules { try rule.check(registration, over: previous, self) }
     }
+}
+
+extension ScopedAccess.Rule {
+    package func records(for registration: Registration, _ access: ScopedAccess) -> [Intent] { [] }
 }

@@ -14,6 +14,9 @@ package struct ScopedWriter: RegistryWriter {
                 if let id = registration.instance?.id { try await fetch(id, in: namespace, access) }
             }
             try access.check(intents)
+            // Redis cannot apply them in one batch. A record without its write has no effect.
+            let records: [Intent] = access.records(before: intents)
+            if !records.isEmpty { try await base.apply(records) }
             return try await base.apply(intents.map(access.confined))
         }
         return try await base.apply(intents)

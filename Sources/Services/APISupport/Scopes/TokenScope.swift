@@ -49,6 +49,14 @@ package final class TokenScope: Equatable, Sendable {
         entry.indexedService.map { includes(service: $0, origin: entry.instance?.origin) } ?? false
     }
 
+    /// Whether this scope has every service and key of another.
+    package func includes(_ other: TokenScope) -> Bool {
+        other.keyPrefixes.allSatisfy { includes(key: Array($0.utf8)) }
+            && other.patterns.allSatisfy { theirs in
+                patterns.contains { $0.isPrefix ? theirs.start.starts(with: $0.start) : $0 == theirs }
+            }
+    }
+
     /// Whether one prefix covers the whole range.
     package func includes(keys range: KeyRange) -> Bool {
         keyPrefixes.contains { range.without(KeyRange(prefix: Array($0.utf8))).isEmpty }

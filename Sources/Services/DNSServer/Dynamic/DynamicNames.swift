@@ -52,7 +52,7 @@ extension Change {
     }
 
     /// Whether the view identifies the entry by its key, so that its changes must be applied in order.
-    var isIndexedByKey: Bool { affectsPolicies || isDynamic }
+    var isIndexedByKey: Bool { affectsPolicies || isDynamic || isConfinement }
 }
 
 extension Domains {

@@ -28,7 +28,9 @@ extension ViewTree {
 
     /// Returns the number of registrations that a service's name resolves to. The cost does not depend on that number.
     func memberCount(of service: ServiceKey) -> Int {
-        nodes(of: service).reduce(0) { $0 + memberCount(in: Scope(top: $1, hidden: .tagsAndNamespaces)) }
+        nodes(of: service).reduce(0) {
+            $0 + memberCount(in: Scope(top: $1, hidden: .tagsAndNamespaces, hiddenKeys: .foreign))
+        }
     }
 
     /// Returns the service that the first label of a name spells, if the service has a policy.

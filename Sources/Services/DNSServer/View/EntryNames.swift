@@ -114,10 +114,13 @@ extension KeyLayout {
     /// Returns the tree name that an entry's key spells. The long segments of a plain key become `TreeLabel`s, like an
     /// instance's long ID.
     func treeName(ofKeyOf entry: Entry) -> [UInt8]? {
-        if let name = ownerName(ofKey: entry.key) { return name }
-        guard entry.instance == nil, let segments = longLabels(ofKey: entry.key, in: entry.namespace) else {
-            return nil
-        }
+        entry.instance == nil ? treeName(ofKey: entry.key, in: entry.namespace) : ownerName(ofKey: entry.key)
+    }
+
+    /// The same for a plain key.
+    func treeName(ofKey key: [UInt8], in namespace: Namespace) -> [UInt8]? {
+        if let name = ownerName(ofKey: key) { return name }
+        guard let segments = longLabels(ofKey: key, in: namespace) else { return nil }
         let labels: [[UInt8]] = segments.map {
             $0.count > 63 ? TreeLabel.make(String(decoding: $0, as: UTF8.self)) : Array($0)
         }

@@ -129,7 +129,9 @@ extension ViewTree {
     ///
     /// - Parameter changes: The view's change count.
     mutating func plainMembers(below node: NameNode, isWildcard: Bool, changes: UInt64) -> [PlainMember]? {
-        guard let top = index(of: node), scope(of: node, at: top).hidesNothing else { return nil }
+        guard let top = index(of: node), case let scope = scope(of: node, at: top), scope.hidesNothing,
+            !scope.dependsOnOthers
+        else { return nil }
         if isWildcard, !self[top].leaf.isEmpty, firstChild(of: top) != Self.none { return nil }
         let count = members(of: top)
         guard count > 0, count <= Self.maxUnsampledMembers else { return nil }

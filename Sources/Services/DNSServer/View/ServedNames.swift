@@ -56,7 +56,8 @@ extension ViewState {
         for name in serves(entry) ? names.possibleNames(of: entry) : [] {
             guard let index = tree.exactNode(of: name), tree[index].leaf.contains(entry) else { continue }
             if let above = TreeName.parent(of: name), !names.domains.isDomain(above),
-                !ownOnly || tree.isOwn(entry, at: index, of: tree.parent(of: index))
+                !ownOnly || tree.isOwn(entry, at: index, of: tree.parent(of: index)),
+                !tree.hidesKey(entry, at: index, in: tree.hidingConfinedKeys(in: .init(top: tree.parent(of: index))))
             {
                 add(above, for: names.role(of: entry, at: name), to: &found)
             }

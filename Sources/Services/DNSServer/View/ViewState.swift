@@ -147,6 +147,7 @@ package struct ViewState {
     /// Applies one change and returns whether it is visible in the DNS.
     private mutating func apply(_ named: NamedChange) -> Bool {
         if let dynamic = named.dynamic { return apply(dynamic) }
+        if named.change.isConfinement { return tree.applyConfinement(named.change) }
         let isVisible = named.affectsPolicies ? applyPolicyChange(named) : applyRecords(named)
         noteForFailOpen(named.change)
         let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true

@@ -2,7 +2,7 @@ package import RegistryStore
 
 /// Services, Kubernetes namespaces and tags share one name space. This decides which of them a name means: a service
 /// wins over a Kubernetes namespace, and both win over a tag. Names further down are not affected, and neither are the
-/// etcd keys in a name's subtree.
+/// etcd keys in a name's subtree, unless they are confined (`ViewTree+ConfinedKeys`).
 extension ViewTree {
     /// The entries that a name returns.
     package struct Scope: Sendable {
@@ -10,6 +10,7 @@ extension ViewTree {
         /// that is derived from a service's: the tag `redis` and the service `REDIS`.
         package let top: Index
         package var hidden = Hidden.nothing
+        package var hiddenKeys = HiddenKeys.none
         /// Whether changes outside the name's own subtree can change the result.
         package var dependsOnOthers = false
         /// Whether the scope is limited to the entries that belong to `top` itself. See `isOwn(_:at:of:)`.
@@ -17,8 +18,8 @@ extension ViewTree {
         /// Whether the name's own records are the reason why it hides a tag's entries.
         package var isOverridden = false
 
-        /// Whether the name returns its whole subtree, whatever else changes.
-        var hidesNothing: Bool { hidden == .nothing }
+        /// Whether the name returns its whole subtree.
+        var hidesNothing: Bool { hidden == .nothing && hiddenKeys == .none }
     }
 
     /// Narrows a name's scope for one lookup.
@@ -56,6 +57,22 @@ extension ViewTree {
     ///
     /// - Parameter index: the index that `node` leads to.
     func scope(of node: NameNode, at index: Index) -> Scope {
+        let byRole = scopeByRole(of: node, at: index)
+        guard !confined.counts.isEmpty, byRole.hidden != .everything else { return byRole }
+        var scope = hidingConfinedKeys(in: byRole)
+        guard scope.hiddenKeys != .none, memberCount(in: scope) == 0,
+            !reserved.contains(Reservation(.service, node.name))
+        else { return scope }
+        // A directory of confined keys must not take a name that is derived from another service's either.
+        let claimants = claimants(of: node.name).lazy.compactMap { claimant in
+            self[claimant].published.map { hidingConfinedKeys(in: scopeByRole(of: $0, at: claimant)) }
+        }
+        scope = claimants.first { memberCount(in: $0) > 0 } ?? scope
+        scope.dependsOnOthers = true
+        return scope
+    }
+
+    private func scopeByRole(of node: NameNode, at index: Index) -> Scope {
         let counts = counts(below: index)
         guard counts.qualified > 0 || node.isDerived else { return Scope(top: index) }
         let name = node.name
@@ -82,9 +99,10 @@ extension ViewTree {
     package func scope(of node: NameNode, filter: MemberFilter = MemberFilter()) -> Scope? {
         guard var scope = index(of: node).map({ scope(of: node, at: $0) }) else { return nil }
         scope.isOwnOnly = filter.isOwnOnly
-        if filter.omitsTags, scope.hidden == .nothing {
-            scope.hidden = .tags
-            scope.isOverridden = true
+        if filter.omitsTags {
+            scope.isOverridden = scope.hidesNothing
+            scope.hiddenKeys = .all
+            if scope.hidden == .nothing { scope.hidden = .tags }
         }
         return scope
     }
@@ -92,6 +110,7 @@ extension ViewTree {
     /// Whether a scope hides an entry of its subtree, which is at `index`.
     package func hides(_ entry: Entry, at index: Index, in scope: Scope) -> Bool {
         scope.hidden != .nothing && scope.hidden.includes(entryNames.role(of: entry, at: name(of: index)))
+            || hidesKey(entry, at: index, in: scope)
     }
 
     /// Unlike `memberCount(in:)`, this also considers the roles of the entries at the name itself.
@@ -101,7 +120,7 @@ extension ViewTree {
 
     /// The number of entries in a scope.
     func memberCount(in scope: Scope) -> Int {
-        let total = members(of: scope.top)
+        let total = members(of: scope.top) - hiddenKeyCount(in: scope)
         switch scope.hidden {
         case .nothing: return total
         case .tags: return total - Int(counts(below: scope.top).tagged)
@@ -118,8 +137,8 @@ extension ViewTree {
     /// Invalidates the responses for names that have become reserved or free. Returns whether any is affected.
     mutating func reservationsDidChange(_ names: [[UInt8]]) -> Bool {
         changeLog?.names.formUnion(names)
-        // A wildcard does not cover a reserved name.
-        var isVisible = !names.isEmpty && dynamic.wildcardCount > 0
+        // A wildcard does not cover a reserved name, and confined keys do not join one.
+        var isVisible = !names.isEmpty && (dynamic.wildcardCount > 0 || !confined.counts.isEmpty)
         for name in names {
             guard let node = self.names.node(of: name), node.isDerived || counts(below: node.number).qualified > 0
             else {

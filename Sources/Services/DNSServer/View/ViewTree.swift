@@ -106,6 +106,7 @@ package struct ViewTree {
     private(set) var fallbackCount: Int = 0
     package var reserved: ReservedNames
     package var dynamic = DynamicNames()
+    var confined = ConfinedKeys()
     /// Nil unless this is the tree of a `ViewReplica`.
     package var changeLog: TreeChangeLog?
     /// The routing policies (`ViewTree+Policies`).
@@ -309,6 +310,7 @@ package struct ViewTree {
         if !hasKeyNames { hasKeyNames = entry.isNamedByKey }
         let counts = entryNames.counts(of: entry, at: name.name)
         nodes[Int(index)].leaf.insert(entry)
+        countConfined(entry, at: index, by: 1)
         walkUp(index) {
             $0.below &+= 1
             $0.counts.add(counts)
@@ -319,6 +321,7 @@ package struct ViewTree {
     mutating func remove(_ entry: Entry, at name: [UInt8]) {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(entry) else { return }
         changeLog?.removed.append(entry)
+        countConfined(entry, at: index, by: -1)
         let counts = entryNames.counts(of: entry, at: name)
         walkUp(index) {
             $0.below &-= 1

@@ -237,8 +237,8 @@ package struct HealthMonitor {
         if let remaining = record.millisecondsUntilExpiry(now: now.unix), remaining > 0 {
             schedule.revisit(key, at: now.monotonic + min(remaining, Self.longestWait))
         }
-        let exists = registry.entry(namespace: key.namespace.with(.registrations), id: id) != nil
-        return planner.amend(drainRecord: entry, instanceExists: exists).map { Write(key: key, intent: $0) }
+        let instance = registry.entry(namespace: key.namespace.with(.registrations), id: id)
+        return planner.amend(drainRecord: entry, service: instance?.indexedService).map { Write(key: key, intent: $0) }
     }
 
     /// Counts and logs a change of an instance's health state.

@@ -100,13 +100,17 @@ struct HealthPlanner: Sendable {
     }
 
     /// Returns the write that records whether a drained instance exists, or removes a drain that has outlived it.
-    func amend(drainRecord entry: Entry, instanceExists: Bool) -> Intent? {
+    ///
+    /// - Parameter service: The service of the instance that has the drained ID, or nil if there is none.
+    func amend(drainRecord entry: Entry, service: String?) -> Intent? {
         guard var record = DrainRecord(entry), case .instance = record.target, isSuccessor(for: entry) else {
             return nil
         }
-        switch (instanceExists, record.millisecondsUntilExpiry(now: now)) {
-        case (true, nil): return nil
-        case (true, _): record.absentSince = nil
+        switch (service != nil, record.millisecondsUntilExpiry(now: now)) {
+        case (true, nil) where record.owner != nil: return nil
+        case (true, _):
+            record.absentSince = nil
+            record.owner = record.owner ?? record.service ?? service
         case (false, nil): record.absentSince = now
         case (false, let remaining?):
             guard remaining <= 0 else { return nil }

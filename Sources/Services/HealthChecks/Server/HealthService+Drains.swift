@@ -39,7 +39,10 @@ extension HealthService {
             throw .limitExceeded(limit: "drains", value: count + 1, bound: Self.maxDrainsPerNamespace)
         }
         let since = since ?? previous?.drain.since ?? clock.unixMilliseconds()
-        let record = DrainRecord(target, reason: reason, since: since)
+        var record = DrainRecord(target, reason: reason, since: since)
+        if case .instance(let id) = target {
+            record.owner = registry.entry(namespace: namespace, id: id)?.indexedService ?? previous?.owner
+        }
         try await writer.apply([
             .put(namespace: records, key: target.key, value: .bytes(record.value), lease: .permanent)
         ])

@@ -1,0 +1,108 @@
+package import Metrics
+package import RegistryStore
+import ServerRuntime
+import ServiceLifecycle
+import Synchronization
+
+/// Removes the `ScopeRecord`s of one kind once their subject has been gone for a while.
+///
+/// Every node does so by its own clock. A removal is an expiry of the record as it was read, so it loses to a client
+/// that writes the record again.
+package final class ScopeRecordSweeper: Service, ServerPart {
+    /// One kind of record.
+    package struct Kind: Sendable {
+        let prefix: [UInt8]
+        let retentionMilliseconds: Int64
+        let gauge: (name: String, help: String)
+        let isInUse: @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool
+
+        package init(
+            prefix: [UInt8], retentionMilliseconds: Int64, gauge: (name: String, help: String),
+            isInUse: @escaping @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool
+        ) {
+            self.prefix = prefix
+            self.retentionMilliseconds = retentionMilliseconds
+            self.gauge = gauge
+            self.isInUse = isInUse
+        }
+
+        /// The records of `ConfinedKey`.
+        package static func confinedKeys(of registry: Registry) -> Kind {
+            Kind(
+                prefix: ConfinedKey.recordPrefix, retentionMilliseconds: 300_000,
+                gauge: (
+                    "regdns_etcd_confined_keys", "SkyDNS keys whose directories act as tags because of a token's scope."
+                )
+            ) { record, tenant in
+                ConfinedKey(record).map { registry.entry(namespace: tenant, key: $0.key) != nil } ?? false
+            }
+        }
+    }
+
+    private struct Unused {
+        let modRevision: Int64
+        let since: Int64
+    }
+
+    private static let interval: Duration = .seconds(30)
+
+    private let kind: Kind
+    private let registry: Registry
+    private let writer: any RegistryWriter
+    private let clock: RegistryClock
+    private let maxUnused: Int
+    private let unused = Mutex<[Namespace: [[UInt8]: Unused]]>([:])
+
+    /// - Parameter maxUnused: The most unused records of a namespace. Beyond it, the oldest are removed early.
+    package init(
+        _ kind: Kind, registry: Registry, writer: any RegistryWriter, clock: RegistryClock, maxUnused: Int = 10_000
+    ) {
+        self.kind = kind
+        self.registry = registry
+        self.writer = writer
+        self.clock = clock
+        self.maxUnused = maxUnused
+    }
+
+    package func run() async throws {
+        await cancelWhenGracefulShutdown {
+            while (try? await Task.sleep(for: Self.interval)) != nil { await self.sweep() }
+        }
+    }
+
+    /// Removes the records that are due.
+    package func sweep() async {
+        let previous = unused.withLock { exchange(&$0, with: [:]) }
+        // An incomplete node cannot know that a subject is gone.
+        guard writer.hasContent, registry.completeness.gap == nil else { return }
+        for namespace in registry.namespaces() where namespace.kind == .health {
+            let now: Int64 = clock.monotonicMilliseconds()
+            var found: [[UInt8]: Unused] = [:]
+            for record in records(in: namespace).entries where !kind.isInUse(record, namespace.with(.registrations)) {
+                let known: Unused? = previous[namespace]?[record.key]
+                let since: Int64? = known?.modRevision == record.modRevision ? known?.since : nil
+                found[record.key] = Unused(modRevision: record.modRevision, since: since ?? now)
+            }
+            // A record that was first seen now may belong to a write that is still in progress.
+            for (key, record) in found.sorted(by: { $0.value.since < $1.value.since })
+            where now - record.since >= kind.retentionMilliseconds || found.count > maxUnused && record.since < now {
+                let expiry = Intent.expire(namespace: namespace, key: key, modRevision: record.modRevision)
+                // The next sweep tries again.
+                if (try? await writer.apply([expiry])) != nil { found[key] = nil }
+            }
+            unused.withLock { [found] in $0[namespace] = found }
+        }
+    }
+
+    private func records(in namespace: Namespace, limit: Int = .max) -> RangeResult {
+        let keys = KeyRange(prefix: kind.prefix)
+        return registry.range(namespace: namespace, lower: keys.lower, upper: keys.upper, limit: limit)
+    }
+
+    package func metrics() -> [MetricFamily] {
+        let counts: [Int] = registry.namespaces().filter { $0.kind == .health }.map {
+            records(in: $0, limit: 0).totalCount
+        }
+        return [.gauge(kind.gauge.name, kind.gauge.help, counts.reduce(0, +))]
+    }
+}

@@ -1,0 +1,90 @@
+import APISupport
+import DNSWire
+import RegistryStore
+import Synchronization
+import Testing
+
+@Suite struct ScopeRecordTests {
+    private final class Fixture: Sendable {
+        let now = Atomic<Int64>(1_000)
+        let registry: Registry
+
+        init() throws {
+            registry = Registry(layout: KeyLayout(prefix: "skydns", domain: try .init("test")), node: "n1", origin: 1)
+        }
+
+        func sweeper(maxUnused: Int = 10) -> ScopeRecordSweeper {
+            let clock = RegistryClock(
+                monotonicMilliseconds: { self.now.load(ordering: .relaxed) }, unixMilliseconds: { 0 })
+            return ScopeRecordSweeper(
+                .confinedKeys(of: registry), registry: registry, writer: registry, clock: clock, maxUnused: maxUnused)
+        }
+
+        func key(_ number: Int) -> [UInt8] { Array("/skydns/test/pay/shop/x\(number)".utf8) }
+
+        func confine(_ number: Int) throws {
+            let scope = TokenScope(services: ["shop"], keyPrefixes: [], isReadOnly: false)
+            try registry.apply([#require(registry.confinement(ofKey: key(number), in: .default, writtenWith: scope))])
+        }
+
+        var confined: [Int] {
+            (1...3).filter {
+                registry.entry(namespace: Namespace.default.with(.health), key: ConfinedKey.recordKey(of: key($0)))
+                    != nil
+            }
+        }
+    }
+
+    @Test func aRecordOutlivesItsKeyByFiveMinutes() async throws {
+        let fixture = try Fixture()
+        let sweeper = fixture.sweeper()
+        for number in 1...3 { try fixture.confine(number) }
+        try fixture.registry.apply([
+            .put(namespace: .default, key: fixture.key(1), value: .bytes([]), lease: .permanent)
+        ])
+        await sweeper.sweep()
+        fixture.now.add(299_999, ordering: .relaxed)
+        await sweeper.sweep()
+        #expect(fixture.confined == [1, 2, 3])
+        // A client is about to write this key again.
+        try fixture.confine(2)
+        fixture.now.add(1, ordering: .relaxed)
+        await sweeper.sweep()
+        #expect(fixture.confined == [1, 2])
+    }
+
+    @Test func theOldestUnusedRecordsAreRemovedEarly() async throws {
+        let fixture = try Fixture()
+        let sweeper = fixture.sweeper(maxUnused: 2)
+        for number in 1...3 {
+            try fixture.confine(number)
+            fixture.now.add(1, ordering: .relaxed)
+            await sweeper.sweep()
+        }
+        #expect(fixture.confined == [2, 3])
+    }
+
+    @Test func anIncompleteNodeRemovesNothing() async throws {
+        let fixture = try Fixture()
+        let sweeper = fixture.sweeper(maxUnused: 0)
+        try fixture.confine(1)
+        fixture.registry.completeness.set(.refusedEntries, to: true)
+        for _ in 1...2 {
+            await sweeper.sweep()
+            fixture.now.add(300_000, ordering: .relaxed)
+        }
+        #expect(fixture.confined == [1])
+    }
+
+    @Test(arguments: [
+        (["pay*"], ["pay"], true), (["pay*"], ["pay-*"], true), (["pay"], ["pay*"], false),
+        (["pay-*"], ["pay*"], false),
+        (["pay"], ["pay", "shop"], false),
+    ])
+    func oneScopeIncludesAnother(wider: [String], narrower: [String], isIncluded: Bool) {
+        func scope(_ services: [String]) -> TokenScope {
+            TokenScope(services: services, keyPrefixes: [], isReadOnly: false)
+        }
+        #expect(scope(wider).includes(scope(narrower)) == isIncluded)
+    }
+}

@@ -1,0 +1,271 @@
+"""What the token of `shop` writes stays out of the service `pay`, even if it was written while `pay` was absent."""
+
+import json
+import os
+import random
+import urllib.parse
+
+from memory.ballast import start_store
+from servers import ServerTest, wait_for
+from test_scopes import FORM, SKY, ScopeTest, b64, eureka, instance
+
+PAY, SHOP = "10.0.0.1", "10.6.0.1"
+UNSCOPED = "without a scope"
+
+
+def at(service, instance_id, address, **fields):
+    return instance(service, instance_id, endpoint={"type": "tcp", "value": f"{address}:80"}, **fields)
+
+
+class OwnershipTest(ServerTest):
+    flags = ()
+    regdns, token, connect, ok = ScopeTest.regdns, ScopeTest.token, ScopeTest.connect, ScopeTest.ok
+
+    def setUp(self):
+        self.files = self.directory()
+        self.secret = self.files / "jwt.secret"
+        self.secret.write_text("0123456789abcdef" * 4)
+        self.auth = ("--auth", "jwt", "--jwt-secret-file", self.secret, "--etcd", "127.0.0.1:0")
+        self.node = self.server(*self.auth, *self.flags, persistent=not self.flags)
+        self.full, self.pay, self.shop = self.token(), self.token("--service", "pay"), self.token("--service", "shop")
+
+    def send(self, token, method, path, body=None, headers=None):
+        """Closes its connection, because some tests send thousands of requests."""
+        with self.connect(token, method, path, body, {"Connection": "close", **(headers or {})}) as response:
+            return response.status, response.read().decode()
+
+    def v2(self, token, path, address=None, method="PUT", **fields):
+        form = urllib.parse.urlencode({"value": json.dumps({"host": address}), **fields} if address else fields)
+        return self.send(token, method, f"/v2/keys{SKY}/{path}", form, FORM)[0]
+
+    def put(self, path, address, **fields):
+        return {"key": b64(f"{SKY}/{path}"), "value": b64(json.dumps({"host": address})), **fields}
+
+    def resolves(self, name, *addresses):
+        wait_for(lambda: sorted(self.node.addresses(name)) == sorted(addresses), f"{name} returns {addresses}", 5)
+
+    def register(self, token, app, address, vip):
+        document = eureka(app, ipAddr=address, hostName=address, vipAddress=vip)
+        return self.send(token, "POST", f"/eureka/apps/{app}", document)[0]
+
+    def vip_holders(self, vip, path):
+        applications = self.ok(self.full, "GET", path)["applications"]["application"]
+        instances = [each for application in applications for each in application["instance"]]
+        return sorted(each["app"] for each in instances if vip in each["vipAddress"].split(","))
+
+
+class Keys(OwnershipTest):
+    def test_no_way_of_writing_a_key_joins_another_service(self):
+        self.assertEqual(self.v2(self.shop, "pay/shop/x1", "10.6.0.1"), 201)
+        self.assertEqual(self.v2(self.shop, "pay/eu/shop", "10.6.0.2", "POST"), 201)
+        self.ok(self.shop, "POST", "/v3/kv/put", self.put("pay/p1/shop/x1", "10.6.0.3"))
+        txn = {"success": [{"request_txn": {"success": [{"request_put": self.put("v1/pay/shop/x1", "10.6.0.4")}]}}]}
+        self.ok(self.shop, "POST", "/v3/kv/txn", txn)
+        self.ok(self.shop, "POST", "/api/v1/import", {"key": f"{SKY}/pay/shop/x2", "value": '{"host":"10.6.0.5"}'})
+        self.resolves("pay", "10.6.0.1", "10.6.0.2", "10.6.0.3", "10.6.0.5")
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY, tags=["v1"]))
+        for name in ("pay", "p1.pay", "pay.v1", "*.pay"):
+            self.resolves(name, PAY)
+        self.resolves("shop.pay", "10.6.0.1", "10.6.0.5")
+        self.assertEqual(self.v2(self.shop, "pay/shop/x1", "10.6.0.6"), 200)
+        self.assertEqual(self.v2(self.shop, "pay/shop/x3", "10.6.0.7"), 403)
+        why = self.ok(self.full, "GET", "/api/v1/lookup?name=pay.skydns.local")["why"]
+        self.assertIn("a scoped token wrote this key", json.dumps(why))
+
+    def test_the_last_writer_decides(self):
+        failing = {"compare": [{"key": b64(f"{SKY}/pay/shop/x1"), "target": "VERSION", "version": 0}]}
+        for number in (1, 2, 3):
+            self.v2(self.shop, f"pay/shop/x{number}", f"10.6.0.{number}")
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+        operations = [{"request_put": self.put("pay/shop/x1", "10.6.0.1")}]
+        self.ok(self.full, "POST", "/v3/kv/txn", {**failing, "success": operations})
+        self.assertEqual(self.v2(self.full, "pay/shop/x1", refresh="true", ttl=600), 200)
+        self.resolves("pay", PAY)
+        self.ok(self.full, "POST", "/v3/kv/txn", {**failing, "failure": operations})
+        self.ok(self.full, "POST", "/v3/kv/put", self.put("pay/shop/x2", "10.6.0.2"))
+        self.v2(self.full, "pay/shop/x3", "10.6.0.3")
+        self.resolves("pay", PAY, "10.6.0.1", "10.6.0.2", "10.6.0.3")
+        self.v2(self.shop, "pay/shop/x3", "10.6.0.3")
+        self.resolves("pay", PAY, "10.6.0.1", "10.6.0.2")
+
+    def test_a_short_key_does_not_block_its_neighbors(self):
+        self.assertEqual(self.v2(self.full, "east/db", "10.0.0.9"), 201)
+        self.assertEqual(self.v2(self.shop, "east/shop/x1", SHOP), 201)
+        self.assertEqual(self.v2(self.shop, "east/shop/x1", "10.6.0.2"), 200)
+        self.ok(self.shop, "POST", "/v3/kv/put", self.put("east/db/shop/x1", SHOP))
+        self.resolves("shop.east", "10.6.0.2")
+        self.resolves("db.east", "10.0.0.9")
+
+    def test_a_directory_expires_without_the_keys_of_other_services(self):
+        self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)
+        for number in range(40):
+            self.v2(self.shop, f"shop/x{number}", f"10.6.0.{number}")
+        self.assertEqual(self.v2(self.pay, "shop/pay/x1", PAY), 201)
+        self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=1, prevExist="true"), 200)
+
+        def remaining():
+            node = self.ok(self.full, "GET", f"/v2/keys{SKY}/shop")["node"]
+            return node.get("expiration"), [child["key"] for child in node["nodes"]]
+
+        wait_for(lambda: remaining() == (None, [f"{SKY}/shop/pay"]), "only the directory of pay remains")
+        self.resolves("pay.shop", PAY)
+
+    def test_an_empty_directory_belongs_to_its_service(self):
+        self.assertEqual(self.v2(self.pay, "shop/pay", dir="true"), 201)
+        self.assertEqual(self.v2(self.shop, "shop/pay", ttl=1, prevExist="true"), 403)
+        self.assertEqual(self.v2(self.shop, "shop?recursive=true", method="DELETE"), 403)
+
+
+class KeysInEtcd(Keys):
+    def setUp(self):
+        self.flags = start_store(self, "etcd")
+        super().setUp()
+
+
+class Durability(OwnershipTest):
+    def setUp(self):
+        super().setUp()
+        self.v2(self.shop, "pay/shop/x1", SHOP)
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+
+    def assert_confined(self):
+        self.resolves("shop.pay", SHOP)
+        self.resolves("pay", PAY)
+
+    def test_a_key_stays_confined_after_a_restart(self):
+        self.node.kill()
+        self.node.start()
+        self.assert_confined()
+
+    def test_a_key_stays_confined_after_a_restore_or_an_import(self):
+        for command in ("backup", "export"):
+            self.assertEqual(self.regdns(command, self.files / command, token=self.full).returncode, 0)
+        for command, file in (("restore", "backup"), ("import", "export")):
+            self.node = self.server(*self.auth)
+            result = self.regdns(command, self.files / file, token=self.full)
+            self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+            self.assert_confined()
+
+    def test_a_key_is_confined_on_every_node(self):
+        first, second = self.cluster(2, *self.auth)
+        self.node = first
+        self.v2(self.shop, "pay/shop/x1", SHOP)
+        self.node = second
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+        for self.node in (first, second):
+            self.assert_confined()
+
+
+class Others(OwnershipTest):
+    def test_a_drain_belongs_to_the_service_that_had_the_id(self):
+        for drainer in (self.full, self.pay):
+            self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+            self.ok(drainer, "PUT", "/api/v1/instances/p1/drain")
+            self.ok(self.pay, "DELETE", "/api/v1/instances/p1")
+            self.ok(self.shop, "POST", "/api/v1/instances", at("shop", "p1", SHOP))
+            for method in ("DELETE", "PUT"):
+                status, text = self.send(self.shop, method, "/api/v1/instances/p1/drain")
+                self.assertEqual(status, 403)
+                self.assertIn("--service 'pay'", text)
+            self.ok(self.shop, "DELETE", "/api/v1/instances/p1")
+            self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+            self.resolves("pay")
+            self.ok(self.pay, "DELETE", "/api/v1/instances/p1/drain")
+            self.resolves("pay", PAY)
+
+    def test_a_registration_uses_the_indexes_instead_of_a_scan(self):
+        for number in range(100):
+            self.ok(self.full, "POST", "/api/v1/instances", at("pay", f"p{number}", PAY))
+        for number in range(5):
+            node = {"Node": f"n{number}", "Address": SHOP, "Service": {"Service": "shop"}}
+            self.ok(self.shop, "PUT", "/v1/catalog/register", node)
+            self.assertEqual(self.register(self.shop, "SHOP", SHOP, f"shop{number}.corp"), 204)
+        self.assertEqual([self.node.metric(f"regdns_{api}_index_builds_total") for api in ("consul", "eureka")], [1, 1])
+
+    def test_an_empty_lease_belongs_to_its_grantee(self):
+        for grantee, request in ((self.pay, {}), (self.full, {}), (self.pay, {"ID": 77})):
+            lease = self.ok(grantee, "POST", "/v3/lease/grant", {"TTL": 600, **request})["ID"]
+            for path, body in (("kv/put", self.put("shop/x1", SHOP, lease=lease)), ("lease/revoke", {"ID": lease})):
+                status, text = self.send(self.shop, "POST", f"/v3/{path}", body)
+                self.assertEqual(status, 403)
+                self.assertIn(UNSCOPED, text)
+            line = {"key": f"{SKY}/shop/x1", "value": "{}", "ttl": 600, "lease_id": lease}
+            self.ok(self.shop, "POST", "/api/v1/import", line)
+            self.assertNotIn("keys", self.ok(self.full, "POST", "/v3/lease/timetolive", {"ID": lease, "keys": True}))
+            self.ok(grantee, "POST", "/v3/kv/put", self.put("pay/x1", PAY, lease=lease))
+        lease = self.ok(self.pay, "POST", "/v3/lease/grant", {"TTL": 600})["ID"]
+        self.ok(self.token("--service", "p*", "shop"), "POST", "/v3/lease/revoke", {"ID": lease})
+
+    def test_a_vip_address_returns_to_its_service(self):
+        for vip, owner in (("pay", self.pay), ("pay.corp", self.pay), ("billing", self.full)):
+            with self.subTest(vip=vip):
+                self.assertEqual(self.register(owner, "PAY", PAY, vip), 204)
+                self.assertEqual(self.register(self.shop, "SHOP", SHOP, vip), 403)
+                self.ok(owner, "DELETE", "/eureka/apps/PAY/e1")
+                self.assertEqual(self.register(self.shop, "SHOP", SHOP, f"shop.corp,{vip}"), 204)
+                self.assertEqual(self.register(owner, "PAY", PAY, vip), 204)
+                self.assertEqual(self.vip_holders(vip, f"/eureka/vips/{vip}"), ["PAY"])
+                wait_for(lambda vip=vip: self.vip_holders(vip, "/eureka/apps") == ["PAY"], "the list is corrected")
+                self.assertEqual(self.vip_holders("shop.corp", "/eureka/vips/shop.corp"), ["SHOP"])
+                self.assertEqual(self.register(self.shop, "SHOP", SHOP, vip), 403)
+
+    def test_a_vip_address_returns_to_a_service_of_another_api(self):
+        self.assertEqual(self.register(self.shop, "SHOP", SHOP, "pay"), 204)
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+        wait_for(lambda: self.vip_holders("pay", "/eureka/apps") == ["PAY"], "the list is corrected")
+
+    def test_the_operator_can_share_a_vip_address(self):
+        self.assertEqual(self.register(self.shop, "SHOP", SHOP, "shared"), 204)
+        for app, address in (("SHOP", SHOP), ("PAY", PAY)):
+            self.assertEqual(self.register(self.full, app, address, "shared"), 204)
+        self.assertEqual(self.vip_holders("shared", "/eureka/vips/shared"), ["PAY", "SHOP"])
+
+
+class OthersInRedis(OwnershipTest):
+    def setUp(self):
+        self.flags = start_store(self, "redis")
+        super().setUp()
+
+    test_a_drain_belongs_to_the_service_that_had_the_id = Others.test_a_drain_belongs_to_the_service_that_had_the_id
+    test_a_vip_address_returns_to_its_service = Others.test_a_vip_address_returns_to_its_service
+
+
+class Interleaved(OwnershipTest):
+    """Two scoped clients use each other's names as tags, directories and VIP addresses, and restart all the time."""
+
+    def act(self, rng, own, other, token, address, stops):
+        name, tag = f"{own}{rng.randrange(3)}", rng.choice([other, other.upper(), f"{other}0", "v1"])
+        path = "/".join([*rng.choices([other, f"{other}1", "v1"], k=rng.randrange(3)), own, f"x{rng.randrange(3)}"])
+        vip = rng.choice([own, other, f"{other}.corp", f"{own}.corp"])
+        native = at(own, name, address, tags=[tag])
+        service = {"Name": own, "ID": name, "Address": address, "Port": 80, "Tags": [tag]}
+        document = eureka(own.upper(), instanceId=name, ipAddr=address, hostName=address, vipAddress=vip)
+        value = urllib.parse.urlencode({"value": json.dumps({"host": address})})
+        delete_key = ("POST", "/v3/kv/deleterange", {"key": b64(f"{SKY}/{path}")})
+        start, stop = rng.choice([
+            (("POST", "/api/v1/instances", native), ("DELETE", f"/api/v1/instances/{name}")),
+            (("PUT", "/v1/agent/service/register", service), ("PUT", f"/v1/agent/service/deregister/{name}")),
+            (("POST", f"/eureka/apps/{own.upper()}", document), ("DELETE", f"/eureka/apps/{own.upper()}/{name}")),
+            (("PUT", f"/v2/keys{SKY}/{path}", value, FORM), delete_key),
+            (("POST", "/v3/kv/put", self.put(path, address)), delete_key),
+        ])  # fmt: skip
+        if rng.random() < 0.25:
+            while stops:
+                self.send(token, *stops.pop())
+        elif self.send(token, *start)[0] < 300:
+            stops.append(stop)
+
+    def test_neither_changes_the_name_of_the_other(self):
+        seed = int(os.environ.get("REGDNS_SEED", "1"))
+        rng, stops = random.Random(seed), {"pay": [], "shop": []}
+        clients = [("pay", "shop", self.pay, "10.0"), ("shop", "pay", self.shop, "10.6")]
+        for own, _, token, network in clients:
+            self.ok(token, "POST", "/api/v1/instances", at(own, f"{own}0", f"{network}.9.9"))
+            self.ok(token, "DELETE", f"/api/v1/instances/{own}0")
+        for step in range(1500):
+            own, other, token, network = rng.choice(clients)
+            before = sorted(self.node.addresses(other))
+            self.act(rng, own, other, token, f"{network}.{step >> 8}.{step & 255}", stops[own])
+            self.assertEqual(sorted(self.node.addresses(other)), before, f"seed {seed}, step {step}")
+            foreign = [address for address in self.node.addresses(own) if not address.startswith(f"{network}.")]
+            self.assertEqual(foreign, [], f"seed {seed}, step {step}")
