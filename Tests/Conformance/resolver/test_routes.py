@@ -190,7 +190,7 @@ class RouteTest(ResolverTest):
         self.assertEqual({name: server.query(name)["rcode"] for name in codes}, codes)
         self.assertEqual(owners(server.query("pc.ad.corp.test", flags=0), "ns"), ["ad.corp.test"])
         self.assertEqual(server.query("1.0.168.192.in-addr.arpa", "PTR")["an"][0][4], "router.lan.")
-        self.assertIn(".nas.skydns.local", server.query("7.0.168.192.in-addr.arpa", "PTR")["an"][0][4])
+        self.assertEqual(server.query("7.0.168.192.in-addr.arpa", "PTR")["an"][0][4], "router.lan.")
         self.assertIn("--forward off", explain(server, "www.example.org")[1])
 
     def test_aliases_between_two_sites(self):
