@@ -136,6 +136,11 @@ extension Registry {
         }
     }
 
+    /// Whether the entries take more than half of what the memory limit allows them. False without a limit.
+    package var isMoreThanHalfFull: Bool {
+        locked { state in state.core.limits.ceilings.map { state.core.usedBytes > $0.clientBytes / 2 } ?? false }
+    }
+
     /// The number of writes from peers or an external store that this node had no room for.
     package var replicatedWritesBeyondLimit: Int { locked { $0.core.counters.remoteBeyondLimit } }
 

@@ -88,6 +88,15 @@ class Keys(OwnershipTest):
         self.v2(self.shop, "pay/shop/x3", "10.6.0.3")
         self.resolves("pay", PAY, "10.6.0.1", "10.6.0.2")
 
+    def test_targetstrip_stays_within_the_scope(self):
+        for path, host, strip, status in (
+            ("pay/shop/x1", SHOP, 1, 201),
+            ("pay/shop/x2", SHOP, 2, 403),
+            ("shop/x3", SHOP, 2, 403),
+            ("pay/shop/x4", "a.b.shop.test", 2, 201),
+        ):
+            self.assertEqual(self.v2(self.shop, path, value=json.dumps({"host": host, "targetstrip": strip})), status)
+
     def test_a_short_key_does_not_block_its_neighbors(self):
         self.assertEqual(self.v2(self.full, "east/db", "10.0.0.9"), 201)
         self.assertEqual(self.v2(self.shop, "east/shop/x1", SHOP), 201)
@@ -146,6 +155,15 @@ class Durability(OwnershipTest):
             self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
             self.assert_confined()
 
+    def test_an_empty_lease_stays_with_its_grantee_after_a_restart(self):
+        grantees = (self.pay, self.full)
+        leases = [self.ok(token, "POST", "/v3/lease/grant", {"TTL": 600})["ID"] for token in grantees]
+        self.node.stop()
+        self.node.start()
+        for token, lease in zip(grantees, leases, strict=True):
+            self.assertEqual(self.send(self.shop, "POST", "/v3/lease/revoke", {"ID": lease})[0], 403)
+            self.ok(token, "POST", "/v3/lease/revoke", {"ID": lease})
+
     def test_a_key_is_confined_on_every_node(self):
         first, second = self.cluster(2, *self.auth)
         self.node = first
@@ -154,6 +172,18 @@ class Durability(OwnershipTest):
         self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
         for self.node in (first, second):
             self.assert_confined()
+
+
+class FullServer(OwnershipTest):
+    flags = ("--memory-limit", "64MiB")
+
+    def test_keys_without_records_can_be_written_again(self):
+        """Keys from before an upgrade have no records, like those that were written without a scope."""
+        padding, count = json.dumps({"host": SHOP, "pad": "x" * 2000}), 0
+        while self.v2(self.full, f"east/shop/x{count}", value=padding) == 201:
+            count += 1
+        self.assertGreater(count, 100)
+        self.assertEqual({self.v2(self.shop, f"east/shop/x{number}", value=padding) for number in range(100)}, {200})
 
 
 class Others(OwnershipTest):

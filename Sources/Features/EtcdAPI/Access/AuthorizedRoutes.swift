@@ -93,7 +93,8 @@ struct AuthorizedRoutes: Sendable {
             keyspace: keyspace, tenant: (tenant?.handler.keyspace ?? keyspace).namespace,
             scope: caller.scope?.access.scope, grantees: grantees,
             context: tenant.map { $0.handler.v3?.context } ?? context)
-        return try recording.run(name, request) { () throws(GRPCStatus) in try Self.begin(method, request, call, tenant)
+        return try recording.run(name, request) { request throws(GRPCStatus) in
+            try Self.begin(method, request, call, tenant)
         }
     }
 

@@ -4,8 +4,9 @@ import Synchronization
 
 /// Remembers the scope that each lease was granted to, because a lease without keys shows no owner.
 ///
-/// Other nodes learn of a lease only with its first key, so this is not replicated. It has at most two rows for each
-/// lease of the store, and `minRows`.
+/// A `LeaseSignature` decides for the leases that this process has not granted. This table also knows those whose ID
+/// the client chose, and lets a wider scope use a lease. It has at most two rows for each lease of the store, and
+/// `minRows`.
 final class LeaseGrantees: Sendable {
     private struct State {
         /// A nil scope stands for a credential without one.
@@ -28,10 +29,12 @@ final class LeaseGrantees: Sendable {
     }
 
     /// Throws if a lease has no keys, and was granted to a credential that the token's scope does not include.
-    func check(_ lease: LeaseID, for access: ScopedAccess) throws(RegistryError) {
-        guard let grantee = state.withLock({ $0.scopes[lease] }), grantee.map(access.scope.includes) != true,
-            access.registry.lease(lease) != nil, access.registry.keyCount(of: lease) == 0
-        else { return }
+    func check(_ number: Int64, in context: V3Context, for access: ScopedAccess) throws(RegistryError) {
+        let lease: LeaseID = context.leaseID(number)
+        let isForeign: Bool =
+            state.withLock { $0.scopes[lease] }.map { $0.map(access.scope.includes) != true }
+            ?? LeaseSignature.isForeign(number, to: access.scope, nodeTag: Int64(context.keyspace.numbers.tag))
+        guard isForeign, access.registry.lease(lease) != nil, access.registry.keyCount(of: lease) == 0 else { return }
         throw .needsUnscopedToken("using a lease that was granted to another scope")
     }
 }

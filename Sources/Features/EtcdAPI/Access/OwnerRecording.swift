@@ -7,7 +7,7 @@ import RegistryStore
 /// Records whose keys and leases a v3 call creates. It wraps the call, because an external cluster may be the one that
 /// runs it.
 struct OwnerRecording: Sendable {
-    typealias Call = @Sendable () throws(GRPCStatus) -> GRPCResponse
+    typealias Call = @Sendable (_ request: ByteBuffer) throws(GRPCStatus) -> GRPCResponse
 
     /// Any key space of the server. They share the registry and its writer.
     let keyspace: Keyspace
@@ -23,22 +23,27 @@ struct OwnerRecording: Sendable {
     /// Starts a unary call that has been authorized.
     func run(_ method: Substring, _ request: ByteBuffer, _ call: @escaping Call) throws(GRPCStatus) -> GRPCResponse {
         switch method {
-        case "LeaseGrant": return try grant(call)
+        case "LeaseGrant": return try grant(request, call)
         case "Put" where scope != nil || registry.hasConfinedKeys(in: tenant):
             let keys: [[UInt8]] = [Array((try Messages.read(request) as EtcdPutRequest).key)]
-            return try put(keys, call) { _ in keys }
+            return try put(keys, request, call) { _ in keys }
         case "Txn" where scope != nil || registry.hasConfinedKeys(in: tenant):
             let txn: EtcdTxnRequest = try Messages.read(request)
-            return try put(Self.keys(putBy: txn, nil), call) { response throws(GRPCStatus) in
+            return try put(Self.keys(putBy: txn, nil), request, call) { response throws(GRPCStatus) in
                 Self.keys(putBy: txn, try Messages.read(response) as EtcdTxnResponse)
             }
-        default: return try call()
+        default: return try call(request)
         }
     }
 
-    private func grant(_ call: Call) throws(GRPCStatus) -> GRPCResponse {
-        let response: GRPCResponse = try call()
-        guard let context else { return response }
+    private func grant(_ request: ByteBuffer, _ call: Call) throws(GRPCStatus) -> GRPCResponse {
+        guard let context else { return try call(request) }
+        var grant: EtcdLeaseGrantRequest = try Messages.read(request)
+        while grant.id == 0 {
+            let number: Int64 = LeaseSignature.makeNumber(for: scope, nodeTag: Int64(keyspace.numbers.tag))
+            if registry.lease(context.leaseID(number)) == nil { grant.id = number }
+        }
+        let response: GRPCResponse = try call(Messages.write(grant))
         @Sendable func record(_ message: ByteBuffer) throws(GRPCStatus) {
             grantees.record(
                 context.leaseID((try Messages.read(message) as EtcdLeaseGrantResponse).id), grantedTo: scope,
@@ -62,19 +67,19 @@ struct OwnerRecording: Sendable {
     ///
     /// - Parameter written: Returns the keys that the call did write, given its response.
     private func put(
-        _ keys: [[UInt8]], _ call: @escaping Call,
+        _ keys: [[UInt8]], _ request: ByteBuffer, _ call: @escaping Call,
         written: @escaping @Sendable (ByteBuffer) throws(GRPCStatus) -> [[UInt8]]
     ) throws(GRPCStatus) -> GRPCResponse {
         let changes: [(key: [UInt8], intent: Intent)] = Set(keys).compactMap { key in
             registry.confinement(ofKey: key, in: tenant, writtenWith: scope).map { (key, $0) }
         }
-        guard !changes.isEmpty else { return try call() }
+        guard !changes.isEmpty else { return try call(request) }
         return .later { () async throws(GRPCStatus) in
             var deletes: [(key: [UInt8], intent: Intent)] = []
             for change in changes {
                 if case .delete = change.intent { deletes.append(change) } else { try await apply(change.intent) }
             }
-            let response: ByteBuffer = try await call().bytes()
+            let response: ByteBuffer = try await call(request).bytes()
             guard !deletes.isEmpty else { return response }
             let keys = Set(try written(response))
             for change in deletes where keys.contains(change.key) { try await apply(change.intent) }

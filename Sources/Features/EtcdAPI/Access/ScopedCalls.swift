@@ -1,5 +1,4 @@
 import APISupport
-import Basics
 import EtcdMessages
 import FoundationEssentials
 import GRPC
@@ -121,10 +120,7 @@ struct ScopedCalls: Sendable {
 
     /// The registry does not know all keys of a lease in an external cluster. There, a token may use only the leases
     /// that were granted to its scope, whose IDs start with this hash of it.
-    private var leaseIDPrefix: Int64 {
-        let names: [String] = access.scope.services + [""] + access.scope.keyPrefixes
-        return Int64(FNV1a(names.joined(separator: "\0").utf8).value >> (Self.randomBits + 1)) | 1
-    }
+    private var leaseIDPrefix: Int64 { Int64(access.scope.fingerprint >> (Self.randomBits + 1)) | 1 }
 
     private static let randomBits: Int = 39
 
@@ -135,7 +131,7 @@ struct ScopedCalls: Sendable {
         }
         let lease: LeaseID = context?.leaseID(number) ?? LeaseID(number)
         try access.check(lease: lease)
-        try grantees.check(lease, for: access)
+        if let context { try grantees.check(number, in: context, for: access) }
     }
 
     /// Returns the request to pass on, which differs only in the ID of a new lease in an external cluster.

@@ -18,8 +18,10 @@ extension Registry {
         let record: Entry? = entry(namespace: tenant.with(.health), key: ConfinedKey.recordKey(of: key))
         guard let wanted else { return record.map { .delete(namespace: $0.namespace, key: $0.key) } }
         // The record of a missing key is written again, because it may be about to expire.
-        let isCurrent: Bool = record.flatMap(ConfinedKey.init) == wanted && entry(namespace: tenant, key: key) != nil
-        return isCurrent ? nil : wanted.put(in: tenant)
+        guard entry(namespace: tenant, key: key) != nil else { return wanted.put(in: tenant) }
+        // Keys from before an upgrade have no records, and rewriting them must not fill a registry that held them.
+        guard let record else { return isMoreThanHalfFull ? nil : wanted.put(in: tenant) }
+        return ConfinedKey(record) == wanted ? nil : wanted.put(in: tenant)
     }
 
     package func hasConfinedKeys(in tenant: Namespace) -> Bool {

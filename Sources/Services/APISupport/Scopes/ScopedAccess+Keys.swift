@@ -66,6 +66,9 @@ extension ScopedAccess {
         if registration.targetStrip == 1, self.names(ofKey: key + "/x1".utf8)?.tags.isEmpty == true {
             throw .needsUnscopedToken("targetstrip in a key directly below the domain")
         }
+        let isBelowDomain: Bool = self.names(ofKey: key + "/x1".utf8)?.tags.isEmpty == true
+        let ownDirectories: Int = names.tags.prefix { scope.includes(service: $0) }.count
+        try checkTargetStrip(of: registration, levels: isBelowDomain ? 0 : 1 + ownDirectories)
         if let instance = registration.instance,
             instance.storedExtra != nil || instance.origin != SkyDNSMessage.etcdOrigin
         {

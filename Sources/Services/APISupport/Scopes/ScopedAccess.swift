@@ -149,11 +149,25 @@ package final class ScopedAccess: Sendable {
         .denied(service: service, "the name \(PlainText.quoted(name)) belongs to another service, and")
     }
 
+    /// Throws if `targetstrip` would give the registration's address to a name outside the scope, in the additional
+    /// section of SRV responses.
+    ///
+    /// - Parameter levels: The number of names above the registration that are in the scope.
+    func checkTargetStrip(of registration: Registration, levels: Int) throws(RegistryError) {
+        switch registration.host {
+        case .ipv4, .ipv6:
+            guard registration.targetStrip > levels else { return }
+            throw .needsUnscopedToken("an address with a targetstrip above \(levels)")
+        case .name, .none: return
+        }
+    }
+
     /// Throws unless a registration may be written over `previous`.
     func check(_ registration: Registration, over previous: Entry?) throws(RegistryError) {
         guard let instance = registration.instance else { return }
         try check(service: instance.service, origin: instance.origin)
         try check(instanceID: instance.id)
+        try checkTargetStrip(of: registration, levels: 1)
         // ID.SERVICE and SERVICE.TAG have the same form, so either can spell another service's name of the other form.
         try checkNotTagName(id: instance.id, service: instance.service)
         if let other = registry.entry(namespace: namespace, id: instance.service), !scope.includes(other),
