@@ -46,6 +46,14 @@ class ForwardZoneTest(ResolverTest):
                 self.assertEqual(pointers(server.query(name, record_type)), [target])
         self.assertIn("overrides the PTR records of its instances", explain(server, reverse(1), "PTR")[1])
 
+    def test_with_unbound(self):
+        zone = "0.1.10.in-addr.arpa"
+        unbound = self.unbound(f'local-zone: "{zone}." static\nlocal-data-ptr: "10.1.0.1 app1.corp.test"')
+        server = self.server("--forward-zone", f"10.1.0.0/24={unbound.address}")
+        for number, name in ((1, "app1.corp.test"), (2, "w2.web.skydns.local")):
+            server.register("web", f"10.1.0.{number}:80", instance_id=f"w{number}", lease="never")
+            self.assertEqual(pointers(server.query(reverse(number), "PTR")), [name])
+
     def test_the_instance_is_the_fallback(self):
         server = self.start()
         for number, max_ttl in ((3, 3600), (4, 5)):
