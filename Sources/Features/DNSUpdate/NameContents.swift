@@ -13,8 +13,8 @@ struct NameContents: Sendable {
     /// below a delegation, below a DNAME, in `localhost`, in the Consul domain or at the aliases of `--local`.
     let servesDynamicRecords: Bool
     /// The canonical RDATA that a query returns from the zone file, hosts files and registrations, by type. Wildcards
-    /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME. `TAG.DOMAIN` and the reverse names
-    /// of instances have none, because dynamic records override them.
+    /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME. The records of a tag at
+    /// `TAG.DOMAIN` and the PTR records of instances are omitted, because dynamic records override them.
     let otherRRsets: [RRType: Set<[UInt8]>]
     /// Whether this is a name of a service that has instances, even if none of them resolves now.
     let isService: Bool

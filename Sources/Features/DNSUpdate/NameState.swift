@@ -70,8 +70,8 @@ struct NameState {
         case .rrsetDoesNotExist(let type):
             if hasRRset(type) { throw UpdateRejection(.yxRRSet, "\(name) has \(type) records") }
         case .rrsetEquals(let type, let expected):
-            // The dynamic records match on their own too. Otherwise a DHCP server could not remove its PTR record once
-            // an instance has registered the same address.
+            // The dynamic records match on their own too. Otherwise a DHCP server could not remove its record once an
+            // instance has registered at the same name.
             let dynamic = Set((stored[type] ?? [:]).keys)
             guard expected == dynamic || expected == dynamic.union(other[type] ?? []) else {
                 throw UpdateRejection(.nxRRSet, "the \(type) records of \(name) differ from the prerequisite")

@@ -21,7 +21,7 @@ extension KeysRequest {
                 if !isDirectory || keyspace.registry.entry(namespace: keyspace.namespace, key: key) != nil {
                     try access.checkWrite(key: key, value: method == "PUT" ? parameters.value : nil)
                 } else if method == "PUT", marker.map(DirectoryMarker.init)?.services != nil {
-                    // Its expiry spares the keys that other services have added, so they must not stop its renewal.
+                    // Other services' keys outlive a scoped directory, so they need not block its renewal.
                     try access.checkOwns(directory: key)
                 } else {
                     try access.checkWrite(below)

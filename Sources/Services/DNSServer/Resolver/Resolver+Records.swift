@@ -28,7 +28,7 @@ extension Resolver {
             return registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         }
         if first.type == .cname { noteTagsHidden(byAliasAt: location, &lookup) }
-        // CNAME, SOA and NS records exclude registrations. Other types are merged with those that they do not override.
+        // CNAME, SOA and NS records exclude registrations. Other types are merged with them, but override tags.
         guard location.node != nil, ![.cname, .soa, .ns].contains(first.type) else {
             sections.unifiesTTL = false
             return sections
@@ -37,7 +37,7 @@ extension Resolver {
         lookup.zoneFilePriorities = Set(sections.answers.compactMap(\.srvPriority))
         let more = registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         lookup.zoneFilePriorities = outerPriorities
-        // A tag that is overridden must not lower the TTL either.
+        // Without registrations in the response, the records keep their own TTL.
         if more.answers.isEmpty { sections.unifiesTTL = false }
         sections.answers += more.answers
         sections.additionals += more.additionals
