@@ -14,17 +14,10 @@ struct ClusterKeyMapping: Sendable {
     let tenants: [UInt8]?
 
     private static let slash = UInt8(ascii: "/")
-    /// The `<kind>` part of the path for each namespace kind. The first match applies.
-    ///
-    /// Health records, policies and dynamic records are below `settings`, where earlier versions ignore unknown keys.
-    /// They would treat keys of an unknown kind as the default namespace's, and serve them to its clients.
-    private static let kinds: [(kind: Namespace.Kind, name: [UInt8])] = [
-        (.health, Array("settings/health".utf8)), (.policies, Array("settings/policies".utf8)),
-        (.records, Array("settings/records".utf8)), (.updateLog, Array("settings/updates".utf8)),
-        (.registrations, Array("keys".utf8)), (.directories, Array("directories".utf8)),
-        (.definitions, Array("definitions".utf8)), (.consul, Array("consul".utf8)),
-        (.settings, Array("settings".utf8)),
-    ]
+    /// The `<kind>` part of the path for each namespace kind. The first match applies, so the longest come first.
+    private static let kinds: [(kind: Namespace.Kind, name: [UInt8])] = Namespace.Kind.allCases.compactMap { kind in
+        kind.rules.etcdPath.map { (kind: kind, name: Array($0.utf8)) }
+    }.sorted { $0.name.count > $1.name.count }
 
     init(range: KeyRange, mappings: [MirrorKeyMapping] = [], tenants: [UInt8]? = nil) {
         self.range = range

@@ -232,7 +232,7 @@ extension StoreCore {
     private func checkRoom(
         for current: Entry, over previous: Entry?, in index: NamespaceIndex
     ) throws(RegistryError) {
-        guard !limits.apis.releasesLock(current) else { return }
+        guard !limits.apis.releasesLock(current), index.namespace.memoryRule != .urgent else { return }
         let growth = current.cost - (previous?.cost ?? 0)
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
         if previous == nil { try Validation.checkLimit("entries", entryCount + 1, limits.maxEntries) }

@@ -127,9 +127,8 @@ extension StoreCore {
 
     private func hasRoom(for current: Entry, over previous: Entry?) -> Bool {
         let growth = current.cost - (previous?.cost ?? 0)
-        guard entryBytes + growth <= limits.maxMemoryBytes, previous != nil || entryCount < limits.maxEntries else {
-            return false
-        }
+        let fits = entryBytes + growth <= limits.maxMemoryBytes && (previous != nil || entryCount < limits.maxEntries)
+        guard fits || current.namespace.memoryRule == .urgent else { return false }
         return limits.ceilings == nil
             || fitsCeiling(
                 replicated: self.growth(from: previous, to: current), in: current.namespace, isNew: previous == nil)

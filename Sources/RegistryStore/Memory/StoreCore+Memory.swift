@@ -4,6 +4,8 @@ package import Basics
 extension StoreCore {
     /// The most that a status change, or the update of an API's record, may add to an entry out of the reserve.
     private static let maxStatusGrowth = 8_192
+    /// How far urgent entries may exceed the reserve. Replicated ones get twice as much, because nodes differ a little.
+    private static let urgentBytes: Int = 256 << 10
 
     /// The estimated memory of the entries, services and leases, in bytes.
     var usedBytes: Int {
@@ -20,8 +22,13 @@ extension StoreCore {
         let clientBytes = lendFreeMemory(ceilings)
         guard growth > 0, usedBytes + growth > clientBytes / 2 else { return }
         let kind = current.namespace.kind
+        let rule: Namespace.Kind.Rules.Memory = current.namespace.memoryRule
+        if rule == .urgent {
+            let ceiling: Int = reserveStart(ceilings) + ceilings.reserveBytes + Self.urgentBytes
+            return try Validation.checkLimit(MemoryCeilings.limitName, usedBytes + growth, ceiling)
+        }
         // The operator controls sources and settings.
-        let hasShare = limits.hasTenants && !current.isFromSource && kind != .settings
+        let hasShare = limits.hasTenants && !current.isFromSource && rule != .server
         if usesReserve || growth <= Self.maxStatusGrowth && changesStatus(current, of: previous) {
             // A mirror's own writes come back as replicated ones, and must fit then.
             let reserve = isMirror ? ceilings.reserveBytes / 2 : ceilings.reserveBytes
@@ -77,6 +84,9 @@ extension StoreCore {
         guard let ceilings = limits.ceilings, growth > 0, usedBytes + growth > ceilings.replicatedBytes else {
             return true
         }
+        if namespace.memoryRule == .urgent {
+            return usedBytes + growth <= reserveStart(ceilings) + ceilings.reserveBytes + 2 * Self.urgentBytes
+        }
         guard !isNew || namespace.isBookkeeping else { return false }
         return usedBytes + growth <= reserveStart(ceilings) + ceilings.reserveBytes / 2
     }
@@ -103,7 +113,7 @@ extension StoreCore {
 
 extension Namespace {
     /// Whether regdns writes these entries to record health or to carry out a delete.
-    fileprivate var isBookkeeping: Bool { kind == .health || kind == .directories || kind == .updateLog }
+    fileprivate var isBookkeeping: Bool { memoryRule == .bookkeeping }
 }
 
 extension [Intent] {

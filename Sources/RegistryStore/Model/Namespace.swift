@@ -2,7 +2,7 @@
 ///
 /// A tenant has one namespace per kind. `default` is the tenant of unauthenticated requests.
 package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// The kind of data in a namespace. The raw value is encoded in `text`.
+    /// The kind of data in a namespace. The raw value is encoded in `text`, and `rules` says how it is stored.
     package enum Kind: UInt8, CaseIterable, Sendable {
         /// Service registrations and etcd keys.
         case registrations = 0x72
@@ -24,6 +24,8 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case records = 0x75
         /// Leased entries about recent dynamic updates, which detect replays and concurrent writes.
         case updateLog = 0x77
+        /// The revoked tokens of all tenants. Only the default tenant has this namespace.
+        case revocations = 0x78
 
         /// Whether the entries are an API's own records, which the store does not interpret. Those that begin with a
         /// slash are the keys of that API's clients. Every build has every kind, so all nodes apply the same quotas.

@@ -78,8 +78,7 @@ struct RegistryReader: Sendable {
         // Drains normally come first, so that a restored instance does not resolve before its drain arrives. A scoped
         // token can drain only a registered instance, so its files have the drains last.
         let listsDrainsLast: Bool = ScopedAccess.current != nil
-        for kind in [.definitions] + sections.compactMap(\.owner.recordKind) + [.health, .policies, .records]
-        where kind != .health || !listsDrainsLast {
+        for kind in Namespace.Kind.backupRecords where kind != .health || !listsDrainsLast {
             try await listRecords(of: kind)
         }
         let keyNamespaces: [Namespace] = sections.map { $0.section.keyNamespace(of: tenant) }

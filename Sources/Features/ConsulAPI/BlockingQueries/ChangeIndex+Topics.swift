@@ -18,7 +18,7 @@ extension ChangeIndex {
             if (change.current ?? change.previous).map(Session.isSession) == true { return [.sessions(tenant)] }
             guard let node = NodeRecord.name(ofKey: change.key) else { return [] }
             return [.node(tenant, node), .nodes(tenant), .everything(tenant)]
-        case .definitions, .directories, .settings, .leaseAliases, .health, .policies, .records, .updateLog: return []
+        default: return []
         }
     }
 

@@ -3,7 +3,7 @@ import RegistryStore
 /// A Redis key: `reg:ns:<tenant>:inst:<id>` for an instance, as in Amalgam8, or `reg:ns:<tenant>:def:<registry key>`
 /// for a service definition, which Amalgam8 ignores.
 ///
-/// A record is at `regdns:<tenant>:<kind>:<registry key>`, where the kind is one of `recordKinds` and the tenant is
+/// A record is at `regdns:<tenant>:<kind>:<registry key>`, where the kind is its `redisName` and the tenant is
 /// percent-encoded. Amalgam8 and earlier versions of regdns do not read those keys.
 struct RedisKey: Hashable, Sendable {
     let namespace: Namespace
@@ -17,15 +17,12 @@ struct RedisKey: Hashable, Sendable {
     private static let definitions = Array(":def:".utf8)
 
     private static let recordStart = Array("regdns:".utf8)
-    private static let recordKinds: [Namespace.Kind: String] = [
-        .health: "health", .policies: "policies", .records: "records", .updateLog: "updates",
-    ]
 
     /// The pattern that matches both `reg:ns:*` and `regdns:*`.
     static let pattern = Array("reg[:d]ns:*".utf8)
 
-    /// Returns whether a namespace holds records: health records, routing policies or dynamic DNS records.
-    static func holdsRecords(_ namespace: Namespace) -> Bool { namespace.kind.flatMap { recordKinds[$0] } != nil }
+    /// Returns whether a namespace holds records, such as drains or routing policies.
+    static func holdsRecords(_ namespace: Namespace) -> Bool { namespace.kind?.rules.redisName != nil }
 
     static func hasRecordPrefix(_ bytes: [UInt8]) -> Bool { bytes.starts(with: recordStart) }
 
@@ -37,7 +34,7 @@ struct RedisKey: Hashable, Sendable {
     init(_ namespace: Namespace, id: String) {
         self.namespace = namespace
         self.id = id
-        if let kind = namespace.kind.flatMap({ Self.recordKinds[$0] }) {
+        if let kind = namespace.kind?.rules.redisName {
             bytes = Self.recordStart + KeyLayout.definitionKey(of: namespace.tenant) + Array(":\(kind):\(id)".utf8)
             return
         }
@@ -80,7 +77,9 @@ struct RedisKey: Hashable, Sendable {
 
     private static func parseRecord(_ bytes: [UInt8]) -> RedisKey? {
         let parts = bytes.split(separator: UInt8(ascii: ":"), maxSplits: 3, omittingEmptySubsequences: false)
-        guard parts.count == 4, let kind = recordKinds.first(where: { $0.value.utf8.elementsEqual(parts[2]) })?.key,
+        guard parts.count == 4,
+            let kind = Namespace.Kind.allCases.first(where: { $0.rules.redisName?.utf8.elementsEqual(parts[2]) == true }
+            ),
             let key = RedisKey(ofRecord: Array(parts[3]), in: Namespace(KeyLayout.decode(parts[1]), kind))
         else { return nil }
         // Accept only the encoding that regdns writes, so that two Redis keys never map to one registry key.

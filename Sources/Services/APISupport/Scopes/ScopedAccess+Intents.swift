@@ -55,16 +55,16 @@ extension ScopedAccess {
         guard target.hasSameTenant(as: namespace) else { throw Self.internalWrite }
         var bytes: [UInt8]?
         if case .bytes(let given)? = value { bytes = given }
-        switch target.kind {
-        case .registrations:
+        switch target.kind?.rules.scope ?? .api {
+        case .keys:
             guard case .registration(let registration)? = value, registration.instance != nil else {
                 return try checkWrite(key: key, value: bytes)
             }
             let previous: Entry? = registry.entry(namespace: namespace, key: key)
             if let previous, previous.isVisibleInstance { try check(instance: previous) }
             try check(registration, over: previous)
-        case .definitions, .policies: try check(service: KeyLayout.decode(key))
-        case .health:
+        case .service: try check(service: KeyLayout.decode(key))
+        case .drain:
             guard case .instance(let id)? = DrainRecord.Target(key: key) else {
                 throw .needsUnscopedToken("draining a host")
             }
@@ -79,11 +79,11 @@ extension ScopedAccess {
             {
                 throw .denied(service: owner, "this ID has the drain of another service, and changing it")
             }
-        case .directories:
+        case .directory:
             guard let path = DirectoryMarker.path(of: key) else { throw Self.internalWrite }
             try checkWrite(KeyRange(prefix: path.last == Self.slash ? path : path + [Self.slash]))
-        case .records: throw .needsUnscopedToken("writing a dynamic DNS record")
-        default:
+        case .denied(let action): throw .needsUnscopedToken(action)
+        case .api:
             for rule in rules where try rule.check(key: key, value: bytes, in: target, self) { return }
             throw Self.internalWrite
         }
