@@ -143,8 +143,8 @@ let features: [Target] = [
         "Features/AccessControl",
         [
             "APISupport", "Basics", "CommandSupport", "Cryptography", "DNSServer", "DNSWire", "FeatureAPI", "Files",
-            "HTTPServer", "JSON", "Metrics", "RegistryStore", "ServerRuntime", "Settings", "ArgumentParser", "Logging",
-            "ServiceLifecycle",
+            "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegistryStore", "ServerRuntime", "Settings",
+            "ArgumentParser", "Logging", "NIOHTTP1", "ServiceLifecycle",
         ]),
     module(
         "Features/BackupAPI",

@@ -5,6 +5,7 @@ import hmac
 import json
 import secrets
 import time
+import urllib.request
 
 from . import data, peers
 from .context import Context
@@ -14,6 +15,7 @@ from .process import Server
 from .report import Spread
 
 INSTANCES = 10_000
+REVOCATIONS = 10_000    # on the server with a JWT
 RATE = 1000     # a second, in the first form
 TOGETHER = 100  # in one request, in a form that nginx has not
 FORMS = {"at rate": f"{RATE:,} a second", "flat out": "as fast as they are answered"}
@@ -84,10 +86,17 @@ def regdns_with_jwt(context: Context) -> Server:
     file.write_text(secret)
     header = {"alg": "HS256", "typ": "JWT", "crit": ["regdns_scope"], "regdns_scope": True}
     scope = {"services": ["other", "other-*", "*"]}
-    claims = {"namespace": "default", "exp": int(time.time()) + 86_400, "regdns_scope": scope}
+    claims = {"namespace": "default", "sub": "bench", "exp": int(time.time()) + 86_400, "regdns_scope": scope}
     signed = b".".join(encode(json.dumps(part).encode()) for part in (header, claims))
     server = context.starter.regdns("--auth", "jwt", "--jwt-secret-file", str(file))
     server.token = (signed + b"." + encode(hmac.digest(secret.encode(), signed, "sha256"))).decode()
+    for first in range(0, REVOCATIONS, 50):
+        batch = [{"namespace": "default", "subject": f"job-{n}", "revoked": "2026-01-01T00:00:00Z"}
+                 | ({"token_sha256": secrets.token_hex(32)} if n % 2 else {}) for n in range(first, first + 50)]
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{server.http}/api/v1/revocations/restore", json.dumps({"revocations": batch}).encode(),
+            {"Content-Type": "application/json"})
+        urllib.request.urlopen(request, timeout=60).close()
     return server
 
 

@@ -69,6 +69,8 @@ package struct ClusterMember: Sendable {
     package var isReady: Bool?
     /// The kinds of record whose API the member's build lacks.
     package var unmanagedKinds: [Namespace.Kind] = []
+    /// Whether the member's release rejects revoked tokens.
+    package var hasRevocations: Bool = false
     /// The round-trip time of the last UDP ping, if any.
     package var roundTripMilliseconds: Double?
     /// When the state last changed.

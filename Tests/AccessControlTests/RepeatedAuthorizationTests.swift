@@ -32,7 +32,8 @@ struct RepeatedAuthorizationTests {
         let clock = RegistryClock(monotonicMilliseconds: { 0 }, unixMilliseconds: { now.withLock { $0 } })
         let key = TokenKey(secret: SecretBytes("a secret that is only used by these tests".utf8))
         let tokens = TokenAuthenticator(
-            TokenKeys([key]), requirements: ClaimRequirements(), allowsPrefix: false, clock: clock,
+            TokenKeys([key]), requirements: ClaimRequirements(), allowsPrefix: false,
+            revocations: RevocationList(clock: clock), clock: clock,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         let signer = try #require(TokenSigner(key))
         let token = Credentials.token(try signer.token(namespace: "team", expiry: 3_600, meeting: ClaimRequirements()))

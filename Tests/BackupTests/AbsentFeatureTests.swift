@@ -15,7 +15,9 @@ struct AbsentFeatureTests {
     private struct Tokens: Authenticator {
         func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             guard credentials == .token("scoped") else { return .now(.namespace(.default)) }
-            return .now(.scoped(.default, TokenScope(services: ["web"], keyPrefixes: [], isReadOnly: false)))
+            return .now(
+                .accepted(
+                    Identity(in: .default, scope: TokenScope(services: ["web"], keyPrefixes: [], isReadOnly: false))))
         }
     }
 

@@ -15,11 +15,11 @@ import Testing
 struct AccessTests {
     /// Treats the keys of `permissions` as tokens.
     private struct Gate: EtcdAuthenticator {
-        static let permissions: [String: EtcdAccess] = [
-            "operator": .operators, "tenant": .keys(.default, prefixes: []),
-            "app": .keys(.default, prefixes: [Array("/app/".utf8), Array("/b".utf8)]),
-            "other": .keys(Namespace("other"), prefixes: []),
-            "others app": .keys(Namespace("other"), prefixes: [Array("/app/".utf8)]),
+        static let permissions: [String: Identity] = [
+            "operator": .operator, "tenant": Identity(in: .default),
+            "app": Identity(in: .default, scope: TokenScope(userPrefixes: [Array("/app/".utf8), Array("/b".utf8)])),
+            "other": Identity(in: Namespace("other")),
+            "others app": Identity(in: Namespace("other"), scope: TokenScope(userPrefixes: [Array("/app/".utf8)])),
         ]
 
         func admit(token: String?) -> EtcdAdmission {

@@ -14,7 +14,7 @@ struct RevokedMethodsTests {
     private struct Gate: EtcdAuthenticator {
         let openRequests: OpenRequests? = OpenRequests(now: { 0 }, validity: { _ in .revoked })
 
-        func admit(token: String?) -> EtcdAdmission { .admitted(.operators) }
+        func admit(token: String?) -> EtcdAdmission { .admitted(.operator) }
         func isOperator(peer: String, field: (_ name: String) -> String?) -> Bool { false }
         func admit(user: String, password: String) async -> EtcdAdmission { .refused }
         func openSession(user: String, password: String) async -> EtcdSession { .refused }

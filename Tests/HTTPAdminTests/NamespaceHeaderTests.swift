@@ -15,7 +15,8 @@ struct NamespaceHeaderTests {
 
         func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             guard case .token(let token) = credentials else { return .now(.missing) }
-            let verdict: AuthenticationVerdict = token == "operator" ? .operator : .namespace(Namespace(token))
+            let verdict: AuthenticationVerdict =
+                token == "operator" ? .accepted(.operator) : .namespace(Namespace(token))
             return isDeferred ? .later { verdict } : .now(verdict)
         }
     }

@@ -64,10 +64,8 @@ struct AccessControlTests {
 
     /// Returns the token's namespace, or nil if the token is rejected.
     private func namespace(_ control: AccessControl, _ token: String) -> Namespace? {
-        guard case .now(.namespace(let namespace)) = control.authenticator.authenticate(.token(token)) else {
-            return nil
-        }
-        return namespace
+        guard case .now(let verdict) = control.authenticator.authenticate(.token(token)) else { return nil }
+        return verdict.identity?.namespace
     }
 
     @Test("The 'jwt.' token prefix is accepted only when the secret comes from Amalgam8's variable")
@@ -156,26 +154,26 @@ struct AccessControlTests {
         }
         let file = try folder.write("users", lines.joined(separator: "\n"))
         let control = try control(["auth": modes, "users-file": [file]])
-        func namespace(_ credentials: Credentials) async -> Namespace? {
+        func identity(_ credentials: Credentials) async -> Identity? {
             let verdict: AuthenticationVerdict
             switch control.authenticator.authenticate(credentials) {
             case .now(let now): verdict = now
             case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): verdict = await wait()
             }
-            if case .namespace(let namespace) = verdict { return namespace }
-            return nil
+            return verdict.identity
         }
-        for (name, expected) in [("a", Namespace("team")), ("b", nil)] {
-            #expect(await namespace(.password(user: name, password: "good")) == expected)
-            #expect(await namespace(.password(user: name, password: "bad")) == nil)
+        for (name, scope) in [("a", nil), ("b", TokenScope(userPrefixes: [Array("/app/".utf8)]))] {
+            let expected = Identity(in: Namespace("team"), subject: name, scope: scope)
+            #expect(await identity(.password(user: name, password: "good")) == expected)
+            #expect(await identity(.password(user: name, password: "bad")) == nil)
             guard case .open(let token) = await control.openSession(user: name, password: "good") else {
                 Issue.record("no session")
                 continue
             }
-            #expect(await namespace(.token(token)) == expected)
+            #expect(await identity(.token(token)) == expected)
         }
-        #expect(await namespace(.token("session.ended")) == nil)
-        #expect(await namespace(.token("name")) == Namespace("name"))
+        #expect(await identity(.token("session.ended")) == nil)
+        #expect(await identity(.token("name")) == Identity(in: Namespace("name")))
     }
 
     @Test(

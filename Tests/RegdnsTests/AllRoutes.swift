@@ -9,8 +9,10 @@ import HTTPAdmin
 import HTTPServer
 import HealthChecks
 import JSON
+import Logging
 import RegistryStore
 
+@testable import AccessControl
 @testable import BackupAPI
 @testable import SSDPSource
 @testable import regdns
@@ -54,6 +56,10 @@ enum AllRoutes {
         ).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: writer)
             .addRoutes(to: &table)
+        RevocationAPI(
+            registry: registry, writer: writer, list: RevocationList(clock: clock), tokens: nil, cluster: nil,
+            clock: clock, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+        ).addRoutes(to: &table)
         DashboardAPI(
             registry: registry, api: InternalDispatcher(table), statusEditors: [],
             dialect: DashboardDialect(requiresTokens: true)
@@ -69,6 +75,6 @@ enum AllRoutes {
         "InstancesAPI.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
-        "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift",
+        "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift",
     ]
 }

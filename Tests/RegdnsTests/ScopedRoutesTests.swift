@@ -13,8 +13,8 @@ struct ScopedRoutesTests {
     private struct Tokens: Authenticator {
         func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             guard credentials != .token("full") else { return .now(.namespace(.default)) }
-            return .now(
-                .scoped(.default, TokenScope(services: ["other*"], keyPrefixes: ["/other/"], isReadOnly: false)))
+            let scope = TokenScope(services: ["other*"], keyPrefixes: ["/other/"], isReadOnly: false)
+            return .now(.accepted(Identity(in: .default, scope: scope)))
         }
     }
 

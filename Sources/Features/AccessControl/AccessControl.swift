@@ -12,13 +12,17 @@ import Synchronization
 /// Authenticates requests and applies the access settings: operators, trusted proxies and rate limits.
 ///
 /// SIGHUP reloads the key, token and user files. If a file is invalid, its previous version stays in use. Open requests
-/// end when a reload revokes their credentials, or when their token expires.
+/// end when a reload invalidates their credentials, or when their token expires or is revoked.
 package final class AccessControl: ServerPart {
     /// The authenticator that the HTTP routers use.
     package let authenticator: any Authenticator
     package let rules: RequestRules
     private let configuration: AccessConfiguration
-    private let tokens: TokenAuthenticator?
+    /// The key files, whose list a reload can change. Nil unless the server verifies tokens.
+    private let tokenFiles: Mutex<TokenFiles?>
+    let tokens: TokenAuthenticator?
+    let revocations: RevocationList
+    let logins: UserAuthenticator?
     let operatorToken: OperatorToken?
     let users: UserDirectory?
     private let quota: RequestQuota
@@ -32,9 +36,13 @@ package final class AccessControl: ServerPart {
         self.configuration = configuration
         self.clock = clock
         self.logger = logger
+        let revocations = RevocationList(clock: clock)
+        self.revocations = revocations
+        tokenFiles = Mutex(configuration.tokens)
         let tokens = try configuration.tokens.map { files throws(UserError) in
             TokenAuthenticator(
-                try files.read(), requirements: files.requirements, allowsPrefix: files.allowsPrefix, clock: clock,
+                try files.read(), requirements: files.requirements, allowsPrefix: files.allowsPrefix,
+                revocations: revocations, clock: clock,
                 logger: logger)
         }
         let operatorToken = try configuration.operatorToken.map { file throws(UserError) in
@@ -54,11 +62,17 @@ package final class AccessControl: ServerPart {
             : UserDirectory(file ?? UserFile(), operatorToken: operatorToken) {
                 Double(clock.unixMilliseconds()) / 1_000
             }
+        // Behind `trusted`, the JWT that an etcd client gets for its login would be taken for a namespace name.
+        let verifiesTokens: Bool = configuration.modes.first { $0 != .none } == .jwt
+        let logins: UserAuthenticator? = users.map {
+            UserAuthenticator(users: $0, tokens: verifiesTokens ? tokens : nil)
+        }
+        self.logins = logins
         // Authenticators that recognise only their own credentials go first, because `none` accepts any password and
         // `trusted` treats any token as a namespace name.
         var chain: [any Authenticator] = []
         if let operatorToken { chain.append(operatorToken) }
-        if let users { chain.append(UserAuthenticator(users: users)) }
+        if let logins { chain.append(logins) }
         chain += modes
         authenticator = chain.count == 1 ? chain[0] : AuthenticatorChain(chain)
         self.tokens = tokens
@@ -74,7 +88,7 @@ package final class AccessControl: ServerPart {
         rules.quota = quota
         if !configuration.isOpen || operatorToken != nil {
             let secrets = RevocableSecrets(
-                operatorToken: operatorToken, users: users, tokens: tokens, authenticator: authenticator)
+                operatorToken: operatorToken, logins: logins, tokens: tokens, authenticator: authenticator)
             rules.openRequests = OpenRequests(
                 now: { Double(clock.unixMilliseconds()) / 1_000 }, validity: { secrets.validity(of: $0) })
         }
@@ -94,6 +108,7 @@ package final class AccessControl: ServerPart {
             if case .now(let verdict)? = tokens?.authenticate(credentials), verdict.isTenant { return .now(true) }
             return .now(false)
         case .password(let name, let password):
+            if logins?.tokens?.hasSigned(password) == true { return .now(true) }
             guard let users else { return .now(false) }
             return .later {
                 if case .known = await users.check(name, password) { return true }
@@ -108,10 +123,14 @@ package final class AccessControl: ServerPart {
         tokens == nil ? nil : openRequests.map { TokenExpiry(requests: $0, clock: clock) }
     }
 
-    package func prepare(_ change: SettingChange) -> SettingChange.Step? {
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         let rateChanged = change.concerns(AccessSettings.namespaceRate.spec)
-        guard change.concerns(HTTPSettings.trustedProxies.spec) || rateChanged else { return nil }
-        return { [quota, proxies] in
+        let secretsChanged: Bool = change.concerns(AccessSettings.jwtSecretFile.spec)
+        guard change.concerns(HTTPSettings.trustedProxies.spec) || rateChanged || secretsChanged else { return nil }
+        // `reload` follows, and reads the files.
+        let files: TokenFiles? = secretsChanged && tokens != nil ? try TokenFiles(change.values) : nil
+        return { [self] in
+            if let files { tokenFiles.withLock { $0 = files } }
             // Changing the limit refills all token buckets, so only do it when the setting changed.
             if rateChanged { quota.use(perSecond: change.values.value(AccessSettings.namespaceRate) ?? 0) }
             proxies.use(AccessConfiguration.trustedProxies(change.values))
@@ -120,7 +139,7 @@ package final class AccessControl: ServerPart {
 
     package func reload() async {
         var errors: [UserError] = []
-        if let files = configuration.tokens, let tokens {
+        if let files = tokenFiles.withLock({ $0 }), let tokens {
             do throws(UserError) {
                 tokens.use(try files.read())
             } catch {

@@ -8,8 +8,8 @@ package enum AccessSettings {
         help: "Authentication mode: none, trusted (the token is the namespace name) or jwt (a signed token names "
             + "the namespace). Several modes are tried in order.")
     package static let jwtSecretFile = Setting(
-        "jwt-secret-file", "FILE", .path, variables: [.secret("A8_JWT_SECRET")],
-        help: "File with the shared secret that verifies HS256 tokens.")
+        "jwt-secret-file", "FILE", .path, list: true, reloadable: true, variables: [.secret("A8_JWT_SECRET")],
+        help: "File with a shared secret that verifies HS256 tokens. Of several, the last one signs new tokens.")
     package static let jwtKeyFile = Setting(
         "jwt-key-file", "FILE", .path,
         help: "File with the public keys that verify tokens (PEM or JWKS).")

@@ -31,6 +31,6 @@ final class OperatorToken: Authenticator {
 
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         guard case .token(let text) = credentials, matches(text) else { return .now(.notRecognised) }
-        return .now(.operator)
+        return .now(.accepted(.operator))
     }
 }

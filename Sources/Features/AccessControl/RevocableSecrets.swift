@@ -1,10 +1,10 @@
 import APISupport
 import HTTPServer
 
-/// The secrets that a reload can replace, and on which open requests therefore depend.
+/// The secrets that a reload can replace or an operator can revoke, and on which open requests therefore depend.
 struct RevocableSecrets: Sendable {
     let operatorToken: OperatorToken?
-    let users: UserDirectory?
+    let logins: UserAuthenticator?
     let tokens: TokenAuthenticator?
     /// The whole chain of authenticators.
     let authenticator: any Authenticator
@@ -15,10 +15,11 @@ struct RevocableSecrets: Sendable {
         case .none, .malformed: return nil
         case .password(let name, let password):
             if name == "root", let validity = operatorToken?.validity(of: password) { return validity }
-            return users?.validity(ofUser: name)
+            return logins?.validity(ofUser: name, password: password)
         case .token(let token):
             let validity =
-                operatorToken?.validity(of: token) ?? users?.validity(ofSession: token) ?? tokens?.validity(of: token)
+                operatorToken?.validity(of: token) ?? logins?.users.validity(ofSession: token)
+                ?? tokens?.validity(of: token)
             if let validity { return validity }
             // The token is a namespace name, or a JWT that is no longer in the cache.
             guard accepts(credentials) else { return .revoked }

@@ -7,23 +7,34 @@ import Synchronization
 
 /// Implements the `jwt` authentication mode, in which a signed token names its namespace.
 final class TokenAuthenticator: Authenticator {
+    /// A token whose signature and claims are valid. It may have been revoked since.
+    private struct Verified: Sendable {
+        let identity: Identity
+        let candidate: RevocationList.Candidate
+    }
+
     private struct State {
         var keys: TokenKeys
         /// Incremented when the keys change, so that a token verified with the old keys is not cached afterwards.
         var generation = 0
-        var cache = TokenCache<AuthenticationVerdict>()
+        var cache = TokenCache<Verified>()
         var refused = 0
     }
 
     private let state: Mutex<State>
     private let requirements: ClaimRequirements
     private let allowsPrefix: Bool
+    private let revocations: RevocationList
     private let clock: RegistryClock
     private let warnings: WarningLimiter
     private let logger: Logger
 
     /// - Parameter allowsPrefix: Whether a token may have the prefix `jwt.`.
-    init(_ keys: TokenKeys, requirements: ClaimRequirements, allowsPrefix: Bool, clock: RegistryClock, logger: Logger) {
+    init(
+        _ keys: TokenKeys, requirements: ClaimRequirements, allowsPrefix: Bool, revocations: RevocationList,
+        clock: RegistryClock, logger: Logger
+    ) {
+        self.revocations = revocations
         self.requirements = requirements
         self.allowsPrefix = allowsPrefix
         state = Mutex(State(keys: keys))
@@ -53,14 +64,42 @@ final class TokenAuthenticator: Authenticator {
         }
     }
 
-    /// The test fails once the token has expired or the keys have been reloaded.
+    /// Returns nil unless a password is a token that one of the keys has signed. Any other may be that of a user.
+    func verdict(onPassword password: String) -> AuthenticationVerdict? {
+        guard Self.mayBeToken(password) else { return nil }
+        do throws(TokenError) {
+            return .accepted(try identity(of: password))
+        } catch {
+            let verdict: AuthenticationVerdict = reject(error)
+            return error.hasValidSignature ? verdict : nil
+        }
+    }
+
+    /// Whether one of the keys has signed a password.
+    func hasSigned(_ password: String) -> Bool {
+        guard Self.mayBeToken(password) else { return false }
+        if state.withLock({ $0.cache.expiry(of: TokenHash(password)) }) != nil { return true }
+        return defect(of: withoutPrefix(password))?.hasValidSignature ?? true
+    }
+
+    /// Returns why a token is rejected, apart from a revocation, or nil if it is not.
+    func defect(of token: String) -> TokenError? {
+        do throws(TokenError) {
+            _ = try state.withLock { $0.keys }.claims(of: token, at: now, requiring: requirements)
+            return nil
+        } catch {
+            return error
+        }
+    }
+
+    /// The test fails once the token has expired, the keys have been reloaded, or any token has been revoked.
     func revalidator(for credentials: Credentials) -> (@Sendable () -> Bool)? {
-        guard case .token(let token) = credentials else { return nil }
-        let hash = TokenHash(token)
-        let (expiry, generation) = state.withLock { ($0.cache.expiry(of: hash), $0.generation) }
-        guard let expiry else { return nil }
+        let checkedAt: Int = revocations.generation
+        guard case .token(let token) = credentials, let (verified, expiry, generation) = cached(token),
+            !revocations.covers(verified.candidate)
+        else { return nil }
         return { [self] in
-            guard Double(clock.unixMilliseconds()) / 1_000 < expiry else { return false }
+            guard now < expiry, revocations.generation == checkedAt else { return false }
             return state.withLock { state in
                 guard state.generation == generation else { return false }
                 state.cache.countHit()
@@ -71,43 +110,73 @@ final class TokenAuthenticator: Authenticator {
 
     /// Returns the validity of a token that was just accepted, or nil if it is not in the cache.
     func validity(of token: String) -> CredentialValidity? {
-        let hash = TokenHash(token)
-        let (expiry, generation) = state.withLock { ($0.cache.expiry(of: hash), $0.generation) }
-        guard let expiry else { return nil }
+        guard let (verified, expiry, generation) = cached(token) else { return nil }
         return CredentialValidity(expiry: expiry) { [self] in
-            guard Double(clock.unixMilliseconds()) / 1_000 < expiry else { return false }
+            guard now < expiry, !revocations.covers(verified.candidate) else { return false }
             if state.withLock({ $0.generation == generation }) { return true }
             return check(token).isTenant
         }
     }
 
-    private func check(_ token: String) -> AuthenticationVerdict {
+    /// The Unix time in seconds.
+    private var now: Double { Double(clock.unixMilliseconds()) / 1_000 }
+
+    private static func mayBeToken(_ password: String) -> Bool {
+        password.utf8.count { $0 == UInt8(ascii: ".") } >= 2
+    }
+
+    private func withoutPrefix(_ token: String) -> String {
+        allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token
+    }
+
+    private func cached(_ token: String) -> (verified: Verified, expiry: Double, generation: Int)? {
         let hash = TokenHash(token)
-        let now = Double(clock.unixMilliseconds()) / 1_000
-        if let cached = state.withLock({ $0.cache.content(of: hash, at: now) }) { return cached }
-        return verify(allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token, cachingAs: hash, at: now)
+        return state.withLock { state in
+            guard let verified = state.cache.lastContent(of: hash), let expiry = state.cache.expiry(of: hash) else {
+                return nil
+            }
+            return (verified, expiry, state.generation)
+        }
+    }
+
+    private func check(_ token: String) -> AuthenticationVerdict {
+        do throws(TokenError) {
+            return .accepted(try identity(of: token))
+        } catch {
+            return reject(error)
+        }
+    }
+
+    private func identity(of token: String) throws(TokenError) -> Identity {
+        let hash = TokenHash(token)
+        let now: Double = now
+        let cached: Verified? = state.withLock { $0.cache.content(of: hash, at: now) }
+        let verified: Verified =
+            if let cached { cached } else { try verify(withoutPrefix(token), cachingAs: hash, at: now) }
+        guard !revocations.covers(verified.candidate) else { throw .revoked(subject: verified.identity.subject) }
+        return verified.identity
     }
 
     /// Verifies a token that is not in the cache, and caches it if it is valid.
-    private func verify(_ token: String, cachingAs hash: TokenHash, at now: Double) -> AuthenticationVerdict {
+    private func verify(_ token: String, cachingAs hash: TokenHash, at now: Double) throws(TokenError) -> Verified {
         let (keys, generation) = state.withLock { ($0.keys, $0.generation) }
-        do throws(TokenError) {
-            // Verify the signature outside the lock, so that other requests are not blocked.
-            let claims = try keys.claims(of: token, at: now, requiring: requirements)
-            let namespace = Namespace(claims.namespace)
-            let verdict: AuthenticationVerdict = claims.scope.map { .scoped(namespace, $0) } ?? .namespace(namespace)
-            state.withLock { state in
-                if state.generation == generation { state.cache.insert(verdict, until: claims.expiry, of: hash) }
-            }
-            return verdict
-        } catch {
-            if error.mayBeAnotherKind {
-                logger.debug("token is not a JWT", metadata: ["reason": "\(error)"])
-                return .notRecognised
-            }
-            state.withLock { $0.refused += 1 }
-            warnings.warn(logger, "token", "rejected token: \(error)")
-            return .refused
+        // Verify the signature outside the lock, so that other requests are not blocked.
+        let claims: TokenKeys.Claims = try keys.claims(of: token, at: now, requiring: requirements)
+        let identity = Identity(in: Namespace(claims.namespace), subject: claims.origin.subject, scope: claims.scope)
+        let verified = Verified(identity: identity, candidate: RevocationList.Candidate(claims))
+        state.withLock { state in
+            if state.generation == generation { state.cache.insert(verified, until: claims.expiry, of: hash) }
         }
+        return verified
+    }
+
+    private func reject(_ error: TokenError) -> AuthenticationVerdict {
+        if error.mayBeAnotherKind {
+            logger.debug("token is not a JWT", metadata: ["reason": "\(error)"])
+            return .notRecognised
+        }
+        state.withLock { $0.refused += 1 }
+        warnings.warn(logger, "token", "rejected token: \(error)")
+        return .refused
     }
 }

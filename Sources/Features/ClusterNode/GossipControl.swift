@@ -224,7 +224,9 @@ extension ClusterMember {
         self.tags = tags.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
         guard peer.isRegdns else { return }
         version = peer.version
-        unmanagedKinds = NodeCapabilities(member).unmanagedKinds
+        let capabilities = NodeCapabilities(member)
+        unmanagedKinds = capabilities.unmanagedKinds
+        hasRevocations = capabilities.hasRevocations
         isReady = state == .alive || state == .suspect ? peer.isReady : false
     }
 }

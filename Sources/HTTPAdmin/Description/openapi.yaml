@@ -22,6 +22,7 @@ tags:
   - {name: lookup, description: 'Resolve a name and explain the result'}
   - {name: definitions, description: 'Per-service documents that exist independently of instances'}
   - {name: transfer, description: 'Export and import everything in a namespace'}
+  - {name: revocations, description: 'Revoked client tokens'}
   - {name: operations, description: 'Liveness, readiness, status and metrics'}
   - {name: sources, description: 'Sources that regdns discovers services from'}
   - {name: cluster, description: 'Cluster membership, gossip keys and replication state. Without --gossip, these routes return 409'}
@@ -681,6 +682,85 @@ paths:
                       properties:
                         status: {type: string, enum: [ok, skipped, failed]}
                         reason: {type: string, description: 'Why the operation was skipped or failed, or a warning'}
+  /api/v1/revocations:
+    get:
+      operationId: Revocations
+      tags: [revocations]
+      summary: List the revocations of all namespaces
+      security: *for-operators
+      responses:
+        <<: *operators
+        '200':
+          description: The revocations, oldest first
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [revocations, older_nodes, unreachable_nodes, knows_all_nodes]
+                properties:
+                  revocations: {type: array, items: {$ref: '#/components/schemas/Revocation'}}
+                  older_nodes: &older-nodes {type: array, items: {type: string}, description: 'The nodes whose release does not enforce revocations'}
+                  unreachable_nodes: &unreachable-nodes {type: array, items: {type: string}, description: 'The members that get new revocations only when they return'}
+                  knows_all_nodes: &knows-all-nodes {type: boolean, description: 'False with an external store, where only the nodes that run checks or Consul agents are known'}
+    post:
+      operationId: Revoke
+      tags: [revocations]
+      summary: Revoke a token, or the tokens of a subject
+      description: Send either token or subject. A server without --auth jwt returns 409.
+      security: *for-operators
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: What to revoke
+              additionalProperties: false
+              properties:
+                token: {type: string, description: 'A JWT'}
+                subject: {type: string, minLength: 1, maxLength: 255, description: 'The sub claim of the tokens'}
+                namespace: {type: string, description: "The subject's namespace; the default is default"}
+                client_time: {type: string, format: date-time, description: "With subject, the time on the machine that issues tokens. It counts if it is ahead of the server's, by up to five minutes"}
+              example: {subject: ci, namespace: team}
+      responses:
+        <<: *operators
+        '200':
+          description: The revocation
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [revocation, warnings, older_nodes, unreachable_nodes, knows_all_nodes]
+                properties:
+                  revocation: {$ref: '#/components/schemas/Revocation'}
+                  warnings: {type: array, items: {type: string}, description: 'Why the token was already invalid, or how far the clocks differ'}
+                  older_nodes: *older-nodes
+                  unreachable_nodes: *unreachable-nodes
+                  knows_all_nodes: *knows-all-nodes
+        '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/revocations/restore:
+    post:
+      operationId: RestoreRevocations
+      tags: [revocations]
+      summary: Add revocations from a backup or another server
+      security: *for-operators
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: A batch of revocations
+              additionalProperties: false
+              required: [revocations]
+              properties:
+                revocations: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Revocation'}}
+              example: {revocations: [{namespace: team, subject: ci, revoked: '2026-01-02T03:04:05Z'}]}
+      responses:
+        <<: *operators
+        '200':
+          description: The number of revocations that the server did not have
+          content: {application/json: {schema: {type: object, required: [added], properties: {added: {type: integer}}}}}
   /uptime:
     get:
       operationId: Uptime
@@ -1530,6 +1610,16 @@ components:
         entries: {type: integer}
         complaints: {type: array, items: {type: string}}
         counts: {type: object, additionalProperties: {type: integer}}
+    Revocation:
+      type: object
+      description: A revoked token or, without token_sha256, the tokens of a subject
+      required: [namespace, revoked]
+      properties:
+        namespace: {type: string, minLength: 1, description: 'The namespace of the tokens'}
+        subject: {type: string, description: 'The sub claim'}
+        token_sha256: {type: string, pattern: '^[0-9a-f]{64}$', description: 'The SHA-256 of the token up to its last dot'}
+        revoked: {type: string, format: date-time, description: "When it was revoked. A subject's later tokens are valid"}
+        expires: {type: string, format: date-time, description: 'When the token expires'}
     URNs:
       type: object
       description: The URNs of the SSDP devices to register, in the format of RackHD's registry.json

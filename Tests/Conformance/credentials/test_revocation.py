@@ -52,7 +52,7 @@ def fetch(address, path, headers, body=None):
         connection.close()
 
 
-class RevocationTest(ServerTest):
+class CredentialTest(ServerTest):
     def setUp(self):
         self.files = self.directory()
         self.pool = ThreadPoolExecutor(32)
@@ -60,12 +60,16 @@ class RevocationTest(ServerTest):
         self.replace("jwt.secret")
         self.operator = self.replace("operator.token")
         (self.files / "users").write_text("")
-        self.node = self.server(
+        self.auth = (
             *("--auth", "jwt", "--etcd", "127.0.0.1:0"),
             *("--jwt-secret-file", self.files / "jwt.secret", "--users-file", self.files / "users"),
             *("--operator-token-file", self.files / "operator.token"),
         )
+        self.node = self.first_node()
         self.connect()
+
+    def first_node(self):
+        return self.server(*self.auth)
 
     def connect(self):
         self.channel = grpc.insecure_channel(self.node.etcd, options=[("grpc.enable_http_proxy", 0)])
@@ -144,6 +148,8 @@ class RevocationTest(ServerTest):
             self.assertEqual(result[0], status, name)
             self.assertIn(text, result[1], name)
 
+
+class RevocationTest(CredentialTest):
     def test_a_new_secret_ends_the_requests_of_old_tokens(self):
         # The default namespace takes a different path through the etcd API.
         waiting = [self.start_everything(self.token(namespace)) for namespace in ("team", "default")]

@@ -20,7 +20,7 @@ struct V3TenantTests {
     /// Treats every token as a tenant's name.
     private struct Gate: EtcdAuthenticator {
         func admit(token: String?) -> EtcdAdmission {
-            token.map { .admitted(.keys(Namespace($0), prefixes: [])) } ?? .refused
+            token.map { .admitted(Identity(in: Namespace($0))) } ?? .refused
         }
         func isOperator(peer: String, field: (_ name: String) -> String?) -> Bool { false }
         func admit(user: String, password: String) async -> EtcdAdmission { .refused }

@@ -17,6 +17,19 @@ package struct SecretFile: Sendable {
     /// Returns nil if the setting is not set.
     package init?(_ setting: Setting<String>, _ values: SettingValues, remedy: String = keyRemedy) {
         guard let path = values.value(setting) else { return nil }
+        self.init(path, of: setting, values, remedy: remedy)
+    }
+
+    /// Returns the files of a list setting. An existing file whose path has a comma is not taken for a list.
+    package static func all(_ setting: Setting<String>, _ values: SettingValues) -> [SecretFile] {
+        let paths: [String] = values.list(setting)
+        guard paths.count > 1, let whole = SecretFile(setting, values), (try? whole.content()) != nil else {
+            return paths.map { SecretFile($0, of: setting, values, remedy: keyRemedy) }
+        }
+        return [whole]
+    }
+
+    private init(_ path: String, of setting: Setting<String>, _ values: SettingValues, remedy: String) {
         self.path = path
         self.remedy = remedy
         secret = values.secrets[path]

@@ -23,6 +23,8 @@ struct TokenCommand: ServerSettingsCommand {
 
             With --service, --key-prefix or --read-only, the token is scoped. It can read every service of its \
             namespace, but no other keys than those under its prefixes, and can write only what it names.
+
+            With --subject, 'regdns revoke --subject' can revoke the token even if you no longer have it.
             """,
             examples: "regdns token --namespace team --expires 24h --jwt-secret-file jwt.secret",
             "regdns token --namespace team --config regdns.yaml --service 'web*'",
@@ -31,6 +33,9 @@ struct TokenCommand: ServerSettingsCommand {
 
     @Option(help: ArgumentHelp("Namespace that the token gives access to.", valueName: "NAME"))
     var namespace: String
+
+    @Option(help: ArgumentHelp("Name of the token's holder (sub claim).", valueName: "NAME"))
+    var subject: String?
 
     @Option(
         parsing: .upToNextOption,
@@ -59,8 +64,10 @@ struct TokenCommand: ServerSettingsCommand {
         completion: .file(extensions: ["yaml", "yml"]))
     var config: String?
 
-    @Option(help: ArgumentHelp("Sign with this shared secret (HS256).", valueName: "FILE"), completion: .file())
-    var jwtSecretFile: String?
+    @Option(
+        help: ArgumentHelp("Sign with this shared secret (HS256); of several, with the last.", valueName: "FILE"),
+        completion: .file())
+    var jwtSecretFile: [String] = []
 
     @Option(
         help: ArgumentHelp("Sign with this private key (PEM; RSA, P-256, P-384 or Ed25519).", valueName: "FILE"),
@@ -82,7 +89,8 @@ struct TokenCommand: ServerSettingsCommand {
 
     func run(table: SettingTable) throws {
         let values = try settings(table, environment: ProcessEnvironment.environment)
-        let token = try issue(values, now: RegistryClock.system.unixMilliseconds() / 1_000)
+        let now: Int64 = RegistryClock.system.unixMilliseconds()
+        let token = try issue(values, now: now / 1_000, millisecond: now % 1_000)
         let auth = AccessSettings.auth
         if config != nil || values.entry(auth.spec.name)?.origin != .byDefault, !values.list(auth).contains("jwt") {
             StandardStreams.printError(
@@ -101,7 +109,7 @@ struct TokenCommand: ServerSettingsCommand {
     /// Resolves the settings with the same precedence as `serve`.
     func settings(_ table: SettingTable, environment: [String: String]) throws(UserError) -> SettingValues {
         let flags = [
-            AccessSettings.jwtSecretFile.spec.name: jwtSecretFile.map { [$0] } ?? [],
+            AccessSettings.jwtSecretFile.spec.name: jwtSecretFile,
             AccessSettings.jwtKeyFile.spec.name: jwtKeyFile.map { [$0] } ?? [],
             AccessSettings.jwtIssuer.spec.name: jwtIssuer.map { [$0] } ?? [],
             AccessSettings.jwtAudience.spec.name: jwtAudience,
@@ -112,8 +120,9 @@ struct TokenCommand: ServerSettingsCommand {
     }
 
     /// - Parameter now: seconds since 1970.
-    func issue(_ values: SettingValues, now: Int64) throws(UserError) -> String {
+    func issue(_ values: SettingValues, now: Int64, millisecond: Int64 = 0) throws(UserError) -> String {
         try checkNamespace()
+        if let subject { try Self.check(subject: subject) }
         let expiry = try lifetimeSeconds().map { now + $0 }
         let hasKeys = [AccessSettings.jwtSecretFile, AccessSettings.jwtKeyFile].contains { values.value($0) != nil }
         let serverKeys = hasKeys ? try TokenFiles(values).read() : nil
@@ -123,7 +132,9 @@ struct TokenCommand: ServerSettingsCommand {
         let signer = try makeSigner(serverKeys)
         let token: String
         do throws(CryptographyError) {
-            token = try signer.token(namespace: namespace, expiry: expiry, meeting: requirements, scope: scope)
+            token = try signer.token(
+                namespace: namespace, expiry: expiry, meeting: requirements, scope: scope,
+                origin: TokenOrigin(subject: subject, issued: now * 1_000 + millisecond))
         } catch {
             throw UserError(what: "token", why: "signing failed (\(error))", remedy: "check the signing key")
         }
@@ -142,7 +153,7 @@ struct TokenCommand: ServerSettingsCommand {
 
     private func makeSigner(_ serverKeys: TokenKeys?) throws(UserError) -> TokenSigner {
         if let signingKey { return try Self.signer(privateKeyFile: signingKey) }
-        if let shared = serverKeys?.keys.compactMap({ TokenSigner($0) }).first { return shared }
+        if let shared = serverKeys?.keys.compactMap({ TokenSigner($0) }).last { return shared }
         throw UserError(
             what: "token", why: serverKeys == nil ? "no signing key is configured" : "a public key cannot sign tokens",
             remedy: serverKeys == nil
@@ -170,6 +181,14 @@ struct TokenCommand: ServerSettingsCommand {
         throw UserError(
             what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace",
             remedy: "use 1 to \(RegistryLimits().maxNamespaceBytes) bytes without control characters")
+    }
+
+    static func check(subject: String) throws(UserError) {
+        let hasControls: Bool = subject.utf8.contains { $0 < 0x20 || $0 == 0x7f }
+        guard hasControls || !(1...Revocation.maxSubjectBytes).contains(subject.utf8.count) else { return }
+        throw UserError(
+            what: "--subject", why: "\(PlainText.quoted(subject)) is not a valid subject",
+            remedy: "use 1 to \(Revocation.maxSubjectBytes) bytes without control characters")
     }
 
     /// Nil if the token has full access to its namespace.

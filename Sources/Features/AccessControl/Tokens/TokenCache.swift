@@ -45,6 +45,9 @@ struct TokenCache<Content: Sendable>: Sendable {
     /// Returns when a token that was just used expires: infinity if it never does, or nil if it is not cached.
     func expiry(of token: TokenHash) -> Double? { newer[token].map { $0.expiry ?? .infinity } }
 
+    /// Returns the content for a token that was just used, without counting a lookup.
+    func lastContent(of token: TokenHash) -> Content? { newer[token]?.content }
+
     /// Counts a use of a cached token that needed no lookup.
     mutating func countHit() { statistics.hits += 1 }
 

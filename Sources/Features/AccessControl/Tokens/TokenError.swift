@@ -15,6 +15,8 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
     case expired(Double)
     /// The token becomes valid in this many seconds (`nbf`).
     case notYetValid(Double)
+    /// An operator has revoked the token, or the tokens of its subject.
+    case revoked(subject: String?)
     /// The named claim is missing or has the wrong type.
     case claim(String, expected: String)
     /// The claim is missing, or holds none of the accepted values.
@@ -24,6 +26,14 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
     package var mayBeAnotherKind: Bool {
         if case .malformed = self { return true }
         return false
+    }
+
+    /// Whether one of the keys has signed the token, although it is rejected.
+    var hasValidSignature: Bool {
+        switch self {
+        case .malformed, .tooLong, .algorithm, .unknownKey, .extensions, .signature: false
+        case .expired, .notYetValid, .revoked, .claim, .unexpectedClaim: true
+        }
     }
 
     package var description: String {
@@ -36,6 +46,7 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
         case .signature: "the signature does not match any configured key"
         case .expired(let seconds): "the token expired \(Self.text(seconds)) ago"
         case .notYetValid(let seconds): "the token is not valid for another \(Self.text(seconds))"
+        case .revoked(let subject): "the token \(subject.map { "of \(Self.quoted($0)) " } ?? "")was revoked"
         case .claim(let name, let expected): "the \(name) claim must be \(expected)"
         case .unexpectedClaim(let name, let found, let accepted):
             "the \(name) claim is \(Self.summary(found)); expected "

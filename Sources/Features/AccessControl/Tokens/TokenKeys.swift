@@ -23,6 +23,9 @@ package struct TokenKeys: Sendable {
         package let expiry: Double?
         /// Nil if the token has full access to its namespace.
         package var scope: TokenScope?
+        package let origin: TokenOrigin
+        /// See `Revocation.tokenHash`.
+        package let hash: String
     }
 
     /// Verifies a token and returns its claims.
@@ -42,7 +45,9 @@ package struct TokenKeys: Sendable {
         guard let namespace = token.claims["namespace"]?.stringValue, !namespace.isEmpty else {
             throw .claim("namespace", expected: "a non-empty string")
         }
-        return Claims(namespace: namespace, expiry: expiry, scope: try ScopeClaim.scope(of: token))
+        return Claims(
+            namespace: namespace, expiry: expiry, scope: try ScopeClaim.scope(of: token),
+            origin: TokenOrigin(token.claims), hash: token.hash)
     }
 
     /// Throws unless one of the keys has signed the token.

@@ -30,13 +30,15 @@ package struct TokenSigner: Sendable {
     /// - Parameters:
     ///   - expiry: the `exp` claim in seconds since 1970; nil omits it, so the token never expires.
     ///   - requirements: supplies the `iss` and `aud` claims.
+    ///   - origin: the holder and the issue time; nil omits them, as in the tokens of releases up to 0.3.0.
     package func token(
-        namespace: String, expiry: Int64?, meeting requirements: ClaimRequirements, scope: TokenScope? = nil
+        namespace: String, expiry: Int64?, meeting requirements: ClaimRequirements, scope: TokenScope? = nil,
+        origin: TokenOrigin? = nil
     ) throws(CryptographyError) -> String {
         var header: [(String, JSONValue)] = [("alg", .string(algorithm)), ("typ", .string("JWT"))]
-        // There is no `iat` claim: some libraries reject it when their clock is behind the issuer's.
         var claims: [(String, JSONValue)] = [("namespace", .string(namespace))] + requirements.claims
         if let expiry { claims.append(("exp", .number(String(expiry)))) }
+        claims += origin?.makeClaims() ?? []
         if let scope {
             header += [("crit", ScopeClaim.extensions), (ScopeClaim.name, .bool(true))]
             claims.append((ScopeClaim.name, ScopeClaim.value(of: scope)))

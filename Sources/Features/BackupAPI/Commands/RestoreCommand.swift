@@ -1,3 +1,4 @@
+import APISupport
 import ArgumentParser
 import Basics
 import CommandSupport
@@ -15,7 +16,8 @@ struct RestoreCommand: AsyncParsableCommand {
             The whole file is validated before anything is written. Entries are written as new versions, so a \
             restore through one node takes effect on every node. Leased and discovered instances, sessions and locks \
             are never changed. Each set of dynamic DNS records in the backup replaces the one on the server. Use \
-            --namespace to restore one namespace of the backup. It is safe to run a restore again.
+            --namespace to restore one namespace of the backup. Revocations are added, and never removed. It is safe \
+            to run a restore again.
             """,
             examples: "regdns restore registry.backup --dry-run",
             "regdns restore registry.backup --token-file operator.token",
@@ -44,7 +46,8 @@ struct RestoreCommand: AsyncParsableCommand {
         }
         let backup = try await BackupFile(path: file, prunes: prune)
         let plans = try selectedPlans(of: backup)
-        var restore = RestoreRun(client: try await BackupClient(client), plans: plans)
+        let server = try await BackupClient(client)
+        var restore = RestoreRun(client: server, plans: plans)
         StandardStreams.printError(
             PlainText.oneLine("verified the backup of node \(backup.header.node) from \(backup.header.created)"))
         try await restore.prepare()
@@ -60,6 +63,8 @@ struct RestoreCommand: AsyncParsableCommand {
         guard !dryRun else { return }
         if needsConfirmation, restore.count(.deleted) > 0 { try confirm(restore.count(.deleted), preview) }
 
+        // First, so that a revoked token cannot use what is restored.
+        try await server.restore(backup.header.revocations.filter { [nil, $0.tenant].contains(client.namespace) })
         try await restore.apply()
         let report = RestoreReport(plans: restore.plans, isDryRun: false)
         report.print(client.format)

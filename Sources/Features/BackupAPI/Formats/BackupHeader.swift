@@ -1,3 +1,4 @@
+import APISupport
 import JSON
 
 /// The first line of a backup file.
@@ -13,6 +14,8 @@ struct BackupHeader: Hashable, Sendable {
     let hasAllNamespaces: Bool
     /// Whether the node may have lacked entries, which makes the backup unsafe for pruning.
     var isIncomplete: Bool = false
+    /// The revoked tokens, if an operator took the backup.
+    var revocations: [Revocation] = []
 }
 
 extension BackupHeader {
@@ -25,17 +28,21 @@ extension BackupHeader {
         guard version != nil, let created = json.member("created")?.stringValue,
             let node = json.member("node")?.stringValue, let hasAll = json.member("all_namespaces")?.boolValue
         else { throw .corrupted(line: 1, reason: "the header is incomplete") }
+        let revocations: [Revocation?] = json.elements("revocations").map(Revocation.init)
+        guard !revocations.contains(nil) else { throw .corrupted(line: 1, reason: "a revocation is invalid") }
         self.init(
             created: created, node: node, hasAllNamespaces: hasAll,
-            isIncomplete: json.member("incomplete")?.boolValue == true)
+            isIncomplete: json.member("incomplete")?.boolValue == true, revocations: revocations.compactMap(\.self))
     }
 
     var line: [UInt8] {
-        let fields: [(String, JSONValue)] = [
+        var fields: [(String, JSONValue)] = [
             ("format", .string(Self.format)), ("version", .number("\(Self.version)")), ("created", .string(created)),
             ("node", .string(node)), ("all_namespaces", .bool(hasAllNamespaces)),
         ]
-        return JSONValue.object(fields + (isIncomplete ? [("incomplete", .bool(true))] : [])).serialized()
+        if isIncomplete { fields.append(("incomplete", .bool(true))) }
+        if !revocations.isEmpty { fields.append(("revocations", .array(revocations.map(\.json)))) }
+        return JSONValue.object(fields).serialized()
     }
 }
 

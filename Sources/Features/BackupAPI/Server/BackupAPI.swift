@@ -76,11 +76,15 @@ struct BackupAPI: Sendable {
         try writer.checkContent(failing: failure)
         let gap = registry.completeness.gap
         let reader = try await RegistryReader(self, only: only, for: .backup)
+        let isOperator: Bool = (isOpen || invocation.visibility != .tenant) && ScopedAccess.current == nil
+        let revocations: [Revocation] = isOperator ? Revocation.all(in: registry) : []
         let header = BackupHeader(
             created: CivilTime(unixMilliseconds: clock.unixMilliseconds() / 1_000 * 1_000).rfc3339,
-            node: registry.node, hasAllNamespaces: only == nil, isIncomplete: gap != nil || ScopedAccess.current != nil)
+            node: registry.node, hasAllNamespaces: only == nil, isIncomplete: gap != nil || ScopedAccess.current != nil,
+            revocations: revocations.filter { [nil, Namespace($0.tenant)].contains(only) })
         return Self.lines(gap: gap) { send in
             var encoder = BackupEncoder(header: header)
+            if encoder.bufferedBytes >= Self.chunkBytes { try await Self.send(encoder.flush(), to: send) }
             for tenant in reader.tenants {
                 encoder.beginNamespace(tenant.tenant)
                 try await reader.forEachEntry(in: tenant) { entry in

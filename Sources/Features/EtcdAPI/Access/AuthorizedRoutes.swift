@@ -50,16 +50,14 @@ struct AuthorizedRoutes: Sendable {
             return .streaming { stream, call throws(GRPCStatus) in
                 let caller = try caller(of: call, requiredLevel)
                 // Reject before the handler starts, because it would not be notified that the call has ended.
-                guard caller.permissions == nil || KeyPermissions.streamingMethods.contains(name) else {
-                    throw .permissionDenied
-                }
+                try caller.scope?.checkStream(name)
                 let output = caller.scope.map { ScopedStream(stream, method: name, $0) } ?? stream
                 var handler = try Self.open(caller.method(path, method), output, forwardedCall(call))
                 handler = revocable(handler, on: stream, call, requiredLevel)
                 if let tenant = caller.tenant { handler = TenantStream(handler, tenant) }
-                guard caller.permissions != nil || caller.scope != nil else { return handler }
+                guard let scope = caller.scope else { return handler }
                 return AuthorizedStream(handler, on: stream) { request throws(GRPCStatus) in
-                    try caller.check(name, request)
+                    try scope.check(name, request)
                 }
             }
         }
@@ -91,7 +89,7 @@ struct AuthorizedRoutes: Sendable {
         let (tenant, call) = (caller.tenant, forwardedCall(call))
         let recording = OwnerRecording(
             keyspace: keyspace, tenant: (tenant?.handler.keyspace ?? keyspace).namespace,
-            scope: caller.scope?.access.scope, grantees: grantees,
+            scope: caller.scope?.access.scope.owner, grantees: grantees,
             context: tenant.map { $0.handler.v3?.context } ?? context)
         return try recording.run(name, request) { request throws(GRPCStatus) in
             try Self.begin(method, request, call, tenant)
@@ -136,19 +134,12 @@ struct AuthorizedRoutes: Sendable {
     private struct Caller {
         /// The tenant's handler, or nil for the default tenant.
         var tenant: EtcdTenants.HandlerReference?
-        /// The caller's key restrictions, or nil if it may access all keys.
-        var permissions: KeyPermissions?
-        /// Nil unless the caller has a scoped token.
+        /// Nil if the caller may access all keys.
         var scope: ScopedCalls?
-
-        func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
-            try scope?.check(method, request)
-            try permissions?.check(method, request)
-        }
 
         /// Checks a unary request, and returns the request to run.
         func admitted(_ request: ByteBuffer, of method: Substring) throws(GRPCStatus) -> ByteBuffer {
-            try check(method, request)
+            try scope?.check(method, request)
             return try scope?.forwarded(request, of: method) ?? request
         }
 
@@ -175,30 +166,25 @@ struct AuthorizedRoutes: Sendable {
         if isLocalOperator(call, requiredLevel) { return Caller() }
         let token = try Self.token(of: call)
         switch authenticator.admit(token: token) {
-        case .admitted(.operators): return Caller()
-        case .admitted(.keys(let namespace, let prefixes)):
-            return try caller(in: namespace, prefixes: prefixes, scope: nil, requiredLevel)
-        case .admitted(.scoped(let namespace, let scope)):
-            return try caller(in: namespace, prefixes: [], scope: scope, requiredLevel)
+        case .admitted(let identity): return try caller(identity, requiredLevel)
         case .refused: throw token == nil ? .userEmpty : .invalidToken
         case .busy: throw .tooManyRequests
         }
     }
 
-    private func caller(
-        in namespace: Namespace, prefixes: [[UInt8]], scope: TokenScope?, _ requiredLevel: EtcdAccessLevel
-    ) throws(GRPCStatus) -> Caller {
+    private func caller(_ identity: Identity, _ requiredLevel: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
+        // The operator reaches the default tenant's keys.
+        guard let namespace = identity.namespace else { return Caller() }
         guard case .tenant = requiredLevel else { throw .permissionDenied }
         var caller = Caller(tenant: try tenantHandlers.handlerReference(for: namespace))
         let otherTenantsKeys = caller.tenant == nil ? otherTenantsKeys : nil
         let context = caller.tenant.map { $0.handler.v3?.context } ?? context
-        if !prefixes.isEmpty || otherTenantsKeys != nil {
-            caller.permissions = KeyPermissions(
-                prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
-        }
+        // Where other tenants' keys are within reach, a whole namespace is a scope too.
+        let scope: TokenScope? = identity.scope ?? otherTenantsKeys.map { _ in TokenScope(userPrefixes: [[]]) }
         caller.scope = scope.map {
             ScopedCalls(
-                access: ScopedAccess($0, in: namespace, of: keyspace.registry), context: context, grantees: grantees)
+                access: ScopedAccess($0, in: namespace, of: keyspace.registry), context: context, grantees: grantees,
+                otherTenantsKeys: otherTenantsKeys)
         }
         return caller
     }

@@ -40,15 +40,17 @@ struct HTTPAuthorizer: Sendable {
 
     private func decision(_ admission: EtcdAdmission, _ requiredLevel: EtcdAccessLevel, _ path: [UInt8]) -> Decision {
         switch admission {
-        case .admitted(.operators): return .admitted(.default)
-        case .admitted(.keys(let namespace, let prefixes)):
+        case .admitted(let identity):
+            guard let namespace = identity.namespace else { return .admitted(.default) }
             guard case .tenant = requiredLevel else { return .refused(Self.unauthorized) }
             let keys = Array("/v2/keys".utf8)
-            guard !prefixes.isEmpty, path.starts(with: keys) else { return .admitted(namespace) }
-            let isAllowed = KeyPermissions.allows(prefixes, path: path[keys.count...])
-            return isAllowed ? .admitted(namespace) : .refused(Self.unauthorized)
-        case .admitted(.scoped(let namespace, let scope)):
-            return requiredLevel == .tenant ? .admitted(namespace, scope) : .refused(Self.unauthorized)
+            // The prefix `/a/` also covers the directory `/a` itself.
+            if let scope = identity.scope, scope.isUser, path.starts(with: keys),
+                !scope.includes(key: Array(path[keys.count...]) + "/".utf8)
+            {
+                return .refused(Self.unauthorized)
+            }
+            return .admitted(namespace, identity.scope)
         case .refused: return .refused(Self.unauthorized)
         case .busy:
             var response = Self.errorResponse(429, "Too many requests")

@@ -38,6 +38,20 @@ extension KeysRequest {
         }
     }
 
+    /// Returns the response to a user who may not write this value. `HTTPAuthorizer` has checked the key.
+    func denial(ofValueIn parameters: KeysParameters, _ access: ScopedAccess) -> EtcdResponse? {
+        do throws(RegistryError) {
+            if method == "PUT" { try access.checkUserValue(parameters.value, of: key) }
+            if method == "POST" { try access.checkUserValue(parameters.value, of: key + "/0".utf8) }
+            return nil
+        } catch {
+            var response: EtcdResponse = HTTPAuthorizer.unauthorized
+            let cause = String(decoding: keyspace.v2Error(error).cause, as: UTF8.self)
+            response.body = JSONWriter.etcdObject { $0.member("message", "Insufficient credentials: \(cause)") }
+            return response
+        }
+    }
+
     private func isDirectory(_ below: KeyRange) -> Bool {
         if case .directory? = keyspace.find(key) { return true }
         // Keys that are not clean paths have no node, but are deleted with the directory.

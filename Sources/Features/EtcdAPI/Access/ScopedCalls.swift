@@ -6,23 +6,42 @@ import NIOCore
 import RegistryStore
 import SwiftProtobuf
 
-/// Applies a scoped token to v3 calls: it checks each request, and filters the values in each response.
+/// Applies a scope to v3 calls: it checks each request, and filters the values in each response.
 struct ScopedCalls: Sendable {
     let access: ScopedAccess
     /// Nil if an external cluster holds the leases.
     let context: V3Context?
     let grantees: LeaseGrantees
+    /// The range that holds other tenants' keys, or nil if the served keys include none.
+    var otherTenantsKeys: KeyRange?
+
+    /// The KV service rejects transactions that are nested more deeply too.
+    private static let maxDepth: Int = 16
+
+    private var isUser: Bool { access.scope.isUser }
+    /// Whether the caller may use only the methods whose requests name every key that they touch.
+    private var isLimitedToKeys: Bool { isUser || otherTenantsKeys != nil }
 
     // MARK: Requests
+
+    /// Throws `permissionDenied` if the caller cannot use a streaming method, whatever its requests.
+    func checkStream(_ method: Substring) throws(GRPCStatus) {
+        if isLimitedToKeys, !["RangeStream", "Watch", "LeaseKeepAlive"].contains(method) { throw .permissionDenied }
+    }
 
     /// Throws `permissionDenied` unless the request is known to stay within the scope.
     func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
         func check<Request: Message>(_ body: (Request) throws(RegistryError) -> Void) throws(GRPCStatus) {
             let message: Request = try Messages.read(request)
-            do throws(RegistryError) { try body(message) } catch { throw GRPCStatus(error) }
+            do throws(RegistryError) { try body(message) } catch {
+                throw error == .outsidePrefixes ? .permissionDenied : GRPCStatus(error)
+            }
         }
+        if isLimitedToKeys, try !namesItsKeys(method, request) { throw .permissionDenied }
         switch method {
         case "Range": try check(checkRange)
+        // Its responses are not filtered.
+        case "RangeStream" where isUser: try check(checkRange)
         case "Put": try check(checkPut)
         case "DeleteRange": try check(checkDelete)
         case "Txn": try check { (txn: EtcdTxnRequest) throws(RegistryError) in try checkTxn(txn, depth: 0) }
@@ -59,32 +78,51 @@ struct ScopedCalls: Sendable {
         }
     }
 
+    private func namesItsKeys(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) -> Bool {
+        switch method {
+        case "Range", "RangeStream", "Put", "DeleteRange", "Txn", "Watch", "LeaseGrant", "LeaseKeepAlive", "MemberList":
+            return true
+        case "LeaseRevoke":
+            let lease: Int64 = (try Messages.read(request) as EtcdLeaseRevokeRequest).id
+            return context?.keys(ofLease: lease).allSatisfy(access.scope.includes(key:)) ?? false
+        case "LeaseTimeToLive": return !(try Messages.read(request) as EtcdLeaseTimeToLiveRequest).keys
+        default: return false
+        }
+    }
+
+    /// Returns the range of a request's `key` and `range_end`. Throws if it reaches another tenant's keys.
+    private func keys(_ key: Data, _ end: Data = Data()) throws(RegistryError) -> KeyRange {
+        let range = KeyRange(key: Array(key), end: Array(end))
+        guard otherTenantsKeys?.common(with: range) == nil else { throw .outsidePrefixes }
+        return range
+    }
+
     private func checkRange(_ request: EtcdRangeRequest) throws(RegistryError) {
-        let range = KeyRange(key: Array(request.key), end: Array(request.rangeEnd))
+        let range = try keys(request.key, request.rangeEnd)
         try access.checkRead(range)
         if request.sortTarget == .value { try checkIsNotFiltered(range) }
     }
 
     private func checkPut(_ request: EtcdPutRequest) throws(RegistryError) {
-        try access.checkWrite(key: Array(request.key), value: request.ignoreValue ? nil : Array(request.value))
+        try access.checkWrite(key: keys(request.key).lower, value: request.ignoreValue ? nil : Array(request.value))
         try checkLease(request.lease)
     }
 
     private func checkDelete(_ request: EtcdDeleteRangeRequest) throws(RegistryError) {
-        try access.checkWrite(KeyRange(key: Array(request.key), end: Array(request.rangeEnd)))
+        try access.checkWrite(keys(request.key, request.rangeEnd))
     }
 
     private func checkWatch(_ request: EtcdWatchRequest) throws(RegistryError) {
         guard case .createRequest(let watch)? = request.requestUnion else { return }
-        try access.checkRead(KeyRange(key: Array(watch.key), end: Array(watch.rangeEnd)))
+        try access.checkRead(keys(watch.key, watch.rangeEnd))
     }
 
     private func checkTxn(_ request: EtcdTxnRequest, depth: Int) throws(RegistryError) {
-        guard depth < KeyPermissions.maxDepth else {
-            throw .needsUnscopedToken("a transaction that is nested so deeply")
+        guard depth < Self.maxDepth else {
+            throw isUser ? .outsidePrefixes : .needsUnscopedToken("a transaction that is nested so deeply")
         }
         for compare in request.compare {
-            let range = KeyRange(key: Array(compare.key), end: Array(compare.rangeEnd))
+            let range = try keys(compare.key, compare.rangeEnd)
             try access.checkRead(range)
             if compare.target == .value { try checkIsNotFiltered(range) }
         }
@@ -125,7 +163,8 @@ struct ScopedCalls: Sendable {
     private static let randomBits: Int = 39
 
     private func checkLease(_ number: Int64) throws(RegistryError) {
-        guard number != 0 else { return }
+        // A user may renew or attach to any lease whose ID it knows.
+        guard number != 0, !isUser else { return }
         guard context != nil || number >> Self.randomBits == leaseIDPrefix else {
             throw .needsUnscopedToken("with --store etcd, a lease ID that was not generated for this scope")
         }
@@ -136,7 +175,7 @@ struct ScopedCalls: Sendable {
 
     /// Returns the request to pass on, which differs only in the ID of a new lease in an external cluster.
     func forwarded(_ request: ByteBuffer, of method: Substring) throws(GRPCStatus) -> ByteBuffer {
-        guard context == nil, method == "LeaseGrant" else { return request }
+        guard context == nil, method == "LeaseGrant", !isUser else { return request }
         var grant: EtcdLeaseGrantRequest = try Messages.read(request)
         if grant.id == 0 { grant.id = leaseIDPrefix << Self.randomBits | .random(in: 0..<(1 << Self.randomBits)) }
         return try Messages.write(grant)
@@ -151,6 +190,7 @@ struct ScopedCalls: Sendable {
             body(&message)
             return try Messages.write(message)
         }
+        guard !isUser else { return response }
         switch method {
         case "Range": return try edit(filterRange)
         case "Txn": return try edit(filterTxn)

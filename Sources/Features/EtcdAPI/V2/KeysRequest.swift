@@ -15,7 +15,7 @@ struct KeysRequest {
     /// The `Content-Type` header, or an empty string if there is none.
     let contentType: String
     let body: [UInt8]
-    /// Nil unless the request has a scoped token.
+    /// Nil unless the request's credential has a scope.
     let access: ScopedAccess?
 
     private static let methods = ["HEAD", "GET", "PUT", "POST", "DELETE"]
@@ -23,7 +23,7 @@ struct KeysRequest {
     /// Handles the request. The response is deferred for large results and for writes that wait for the disk or an
     /// external cluster.
     func respond() -> PendingEtcdResponse {
-        guard let access, method == "GET" else { return unfilteredResponse() }
+        guard let access, !access.scope.isUser, method == "GET" else { return unfilteredResponse() }
         return unfilteredResponse().map { $0.filtered(by: access) }
     }
 
@@ -34,7 +34,11 @@ struct KeysRequest {
                 throw V2Error(.tooLarge, cause: "body: more than \(EtcdHTTPHandler.maxBodyBytes) bytes")
             }
             let parameters = try KeysParameters(method: method, form: form())
-            if let access { try check(parameters, access) }
+            if let access, access.scope.isUser {
+                if let denial = denial(ofValueIn: parameters, access) { return .now(denial) }
+            } else if let access {
+                try check(parameters, access)
+            }
             if parameters.wait { return .now(try wait(parameters)) }
             let action = action(parameters)
             let withNodes = !(parameters.noValueOnSuccess && action.writesValue)
@@ -177,7 +181,7 @@ struct KeysRequest {
     private func operation(_ action: KeyspaceEvent.Action, _ parameters: KeysParameters) -> KeyspaceOperation? {
         let write = KeyspaceWrite(
             value: parameters.value, ttl: parameters.ttl, refresh: parameters.refresh, directory: parameters.directory,
-            scope: access?.scope)
+            scope: access?.scope.owner)
         let comparison = KeyspaceComparison(value: parameters.previousValue, index: parameters.previousIndex)
         switch action {
         case .set: return .set(key, write)

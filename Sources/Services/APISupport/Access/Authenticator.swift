@@ -3,12 +3,7 @@ package import RegistryStore
 
 /// The result of authenticating a request.
 package enum AuthenticationVerdict: Sendable {
-    /// The tenant the request acts for.
-    case namespace(Namespace)
-    /// A tenant whose token has limited rights.
-    case scoped(Namespace, TokenScope)
-    /// The operator token, which may act for any namespace (see `NamespaceHeader`).
-    case `operator`
+    case accepted(Identity)
     /// Credentials are needed and none were given.
     case missing
     /// The credentials are invalid. No further authenticator is tried.
@@ -18,16 +13,19 @@ package enum AuthenticationVerdict: Sendable {
     /// The credentials cannot be verified right now.
     case unavailable
 
-    /// Whether the credentials are those of a tenant.
-    package var isTenant: Bool {
-        switch self {
-        case .namespace, .scoped: true
-        case .operator, .missing, .refused, .notRecognised, .unavailable: false
-        }
+    /// Accepts a tenant with full access to its namespace.
+    package static func namespace(_ namespace: Namespace) -> AuthenticationVerdict {
+        .accepted(Identity(in: namespace))
     }
+
+    /// Nil unless the credentials were accepted.
+    package var identity: Identity? { if case .accepted(let identity) = self { identity } else { nil } }
+
+    /// Whether the credentials are those of a tenant.
+    package var isTenant: Bool { identity?.namespace != nil }
 }
 
-/// Maps credentials to a namespace. There is one implementation per `--auth` mode, and they can be chained.
+/// Maps credentials to an identity. There is one implementation per `--auth` mode, and they can be chained.
 package protocol Authenticator: Sendable {
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict>
 

@@ -1,5 +1,3 @@
-package import RegistryStore
-
 /// Authenticates callers of the etcd API. It is consulted before any key is accessed. Without one, every caller has
 /// full access.
 package protocol EtcdAuthenticator: Sendable {
@@ -29,7 +27,7 @@ extension EtcdAuthenticator {
 
 /// The result of authenticating a token or a password.
 package enum EtcdAdmission: Sendable {
-    case admitted(EtcdAccess)
+    case admitted(Identity)
     case refused
     /// The tenant is rate-limited, or too many password checks are queued.
     case busy
@@ -39,14 +37,4 @@ package enum EtcdAdmission: Sendable {
 package enum EtcdSession: Sendable {
     case open(token: String)
     case refused, busy
-}
-
-/// What a caller may do.
-package enum EtcdAccess: Sendable, Equatable {
-    /// Access to operations that affect all tenants, and to the default tenant's keys.
-    case operators
-    /// Access to the keys of a namespace that start with one of `prefixes`, or to all its keys if `prefixes` is empty.
-    case keys(Namespace, prefixes: [[UInt8]])
-    /// The access of a scoped token.
-    case scoped(Namespace, TokenScope)
 }

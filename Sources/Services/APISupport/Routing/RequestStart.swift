@@ -7,13 +7,12 @@ struct RequestStart: Sendable {
     let trace: RequestTrace?
     /// `OpenRequests.generation` before the request was authenticated.
     var generation: Int?
-    /// Set once the request has been authenticated with a scoped token.
-    var scope: TokenScope?
+    /// Set once the request has been authenticated.
+    var identity: Identity?
 
-    func scoped(by verdict: AuthenticationVerdict) -> RequestStart {
-        guard case .scoped(_, let scope) = verdict else { return self }
+    func identified(by verdict: AuthenticationVerdict) -> RequestStart {
         var start = self
-        start.scope = scope
+        start.identity = verdict.identity
         return start
     }
 

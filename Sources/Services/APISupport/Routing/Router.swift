@@ -77,8 +77,8 @@ package final class Router: HTTPResponder {
             return .respond(reject(.contentType, of: head, operation, start))
         }
         let reusesAuthorization = operators == nil && !operation.admitsOperators && dialect.usesOnlyBearerTokens
-        if reusesAuthorization, let subject = head.origin.acceptedAuthorization.subject(of: head.headers) as? Subject {
-            return plan(operation, after: subject.verdict, parameters, head, start, .tenant)
+        if reusesAuthorization, let last = head.origin.acceptedAuthorization.subject(of: head.headers) as? Remembered {
+            return plan(operation, after: last.verdict, parameters, head, start, .tenant)
         }
         let credentials = dialect.credentials(of: head, parameters)
         if credentials == .malformed { return .respond(reject(.malformedCredentials, of: head, operation, start)) }
@@ -99,7 +99,7 @@ package final class Router: HTTPResponder {
         switch authenticator.authenticate(credentials) {
         case .now(let verdict):
             if reusesAuthorization, verdict.isTenant, let revalidator = authenticator.revalidator(for: credentials) {
-                head.origin.acceptedAuthorization.remember(head.headers, as: Subject(verdict), while: revalidator)
+                head.origin.acceptedAuthorization.remember(head.headers, as: Remembered(verdict), while: revalidator)
             }
             return plan(operation, after: verdict, parameters, head, start, visibility)
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
@@ -108,7 +108,7 @@ package final class Router: HTTPResponder {
                 let validity = rules.openRequests?.validity(credentials)
                 let response: @Sendable () async -> HTTPResponse = { [self] in
                     let verdict = await wait()
-                    let start = start.scoped(by: verdict)
+                    let start = start.identified(by: verdict)
                     switch namespace(verdict, call) {
                     case .success(let namespace):
                         let invocation = Invocation(
@@ -130,7 +130,8 @@ package final class Router: HTTPResponder {
         _ start: RequestStart, _ visibility: Invocation.Visibility
     ) -> HTTPPlan {
         switch namespace(verdict, head) {
-        case .success(let namespace): plan(operation, for: namespace, parameters, start.scoped(by: verdict), visibility)
+        case .success(let namespace):
+            plan(operation, for: namespace, parameters, start.identified(by: verdict), visibility)
         case .failure(let error): .respond(reject(error.rejection, of: head, operation, start))
         }
     }
@@ -147,7 +148,7 @@ package final class Router: HTTPResponder {
     }
 
     /// What a connection remembers about its last accepted token.
-    private final class Subject: Sendable {
+    private final class Remembered: Sendable {
         let verdict: AuthenticationVerdict
         init(_ verdict: AuthenticationVerdict) { self.verdict = verdict }
     }
@@ -158,16 +159,17 @@ package final class Router: HTTPResponder {
     /// Returns the namespace that the request acts for, after checking `NamespaceHeader` and the tenant's quota.
     private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, RejectionError> {
         switch verdict {
-        case .operator:
-            // Operators do not use up a tenant's request quota.
+        case .accepted(let identity):
+            // The routes of this port cannot be limited to a user's key prefixes.
+            if identity.scope?.isUser == true { return .failure(RejectionError(rejection: .refusedCredentials)) }
+            let namespace: Namespace
             do throws(APIError) {
-                return .success(try NamespaceHeader.value(in: call.headers) ?? .default)
-            } catch {
-                return .failure(RejectionError(rejection: .namespaceRejected(error)))
-            }
-        case .namespace(let namespace), .scoped(let namespace, _):
-            do throws(APIError) {
-                try NamespaceHeader.check(call.headers, matches: namespace)
+                // Operators do not use up a tenant's request quota.
+                guard let own = identity.namespace else {
+                    return .success(try NamespaceHeader.value(in: call.headers) ?? .default)
+                }
+                try NamespaceHeader.check(call.headers, matches: own)
+                namespace = own
             } catch {
                 return .failure(RejectionError(rejection: .namespaceRejected(error)))
             }
@@ -194,7 +196,8 @@ package final class Router: HTTPResponder {
         let namespace = invocation.namespace
         return
             switch revocable(
-                start.withTrace({ begin(operation, invocation, start.scope) }), operation, invocation, validity)
+                start.withTrace({ begin(operation, invocation, start.identity?.scope) }), operation, invocation,
+                validity)
         {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
         case .later(let wait):
@@ -328,7 +331,7 @@ package final class Router: HTTPResponder {
                     "client": "\(call.origin.peer ?? "-")", "method": "\(operation)", "verb": "\(call.method)",
                     "returncode": "\(response.status.code)", "byteswritten": "\(response.bytes.count)",
                     "elapsedtime": "\(Duration(elapsed))", "sd-request-id": "\(response.headers[.requestID] ?? "-")",
-                    "error": "\(response.headers[.errorDetail] ?? "")",
+                    "error": "\(response.headers[.errorDetail] ?? "")", "subject": "\(start.identity?.subject ?? "-")",
                 ])
         }
         guard let trace = start.trace, trace.isSampled else { return }

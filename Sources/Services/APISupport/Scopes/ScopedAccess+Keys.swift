@@ -9,6 +9,7 @@ extension ScopedAccess {
 
     /// Throws unless the range may be read. Its values must then pass through `visible(_:of:)`.
     package func checkRead(_ range: KeyRange) throws(RegistryError) {
+        if scope.isUser { return try checkUserKeys(range) }
         for plain in range.without(serviceKeys) where !scope.includes(keys: plain) { throw .denied(key: plain.lower) }
     }
 
@@ -41,6 +42,10 @@ extension ScopedAccess {
     ///
     /// - Parameter value: The new value, if the write sets one.
     package func checkWrite(key: [UInt8], value: [UInt8]? = nil) throws(RegistryError) {
+        if scope.isUser {
+            try checkUserKeys(KeyRange(key: key, end: []))
+            return try checkUserValue(value, of: key)
+        }
         try checkIsWritable()
         guard serviceKeys.contains(key) else {
             guard scope.includes(key: key) || storedKeys.allowed.withLock({ $0.contains(key) }) else {
@@ -92,6 +97,7 @@ extension ScopedAccess {
 
     /// Throws unless all present and future keys of the range may be deleted.
     package func checkWrite(_ range: KeyRange) throws(RegistryError) {
+        if scope.isUser { return try checkUserKeys(range) }
         guard !range.isOneKey else { return try checkWrite(key: range.lower) }
         try checkIsWritable()
         guard range.common(with: serviceKeys) != nil else {

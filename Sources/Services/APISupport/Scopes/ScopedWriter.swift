@@ -6,9 +6,12 @@ package struct ScopedWriter: RegistryWriter {
 
     package init(_ base: any RegistryWriter) { self.base = base }
 
+    /// Nil for a user, whose requests name only keys and are checked as a whole.
+    private var access: ScopedAccess? { ScopedAccess.current.flatMap { $0.scope.isUser ? nil : $0 } }
+
     @discardableResult
     package func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
-        if let access = ScopedAccess.current {
+        if let access {
             // The mirror of an external store may not have the instance whose ID this write would take.
             for case .put(let namespace, _, .registration(let registration)?, _, _) in intents {
                 if let id = registration.instance?.id { try await fetch(id, in: namespace, access) }
@@ -23,7 +26,7 @@ package struct ScopedWriter: RegistryWriter {
     }
 
     package func renew(namespace: Namespace, id: String) async throws(RegistryError) {
-        if let access = ScopedAccess.current {
+        if let access {
             try await fetch(id, in: namespace, access)
             try access.check(instanceID: id)
         }
@@ -31,7 +34,7 @@ package struct ScopedWriter: RegistryWriter {
     }
 
     package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
-        if let access = ScopedAccess.current {
+        if let access {
             guard let entry = access.registry.entryIfUnlocked(namespace: namespace, id: id) else { return false }
             try access.check(instance: entry)
         }
@@ -41,18 +44,18 @@ package struct ScopedWriter: RegistryWriter {
     package func grantLease(
         id: LeaseID?, milliseconds: Int64, in namespace: Namespace
     ) async throws(RegistryError) -> LeaseInfo {
-        try ScopedAccess.current?.checkIsWritable()
+        try access?.checkIsWritable()
         return try await base.grantLease(id: id, milliseconds: milliseconds, in: namespace)
     }
 
     @discardableResult
     package func revokeLease(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> Receipt {
-        try ScopedAccess.current?.check(lease: id)
+        try access?.check(lease: id)
         return try await base.revokeLease(id, in: namespace)
     }
 
     package func keepAlive(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo {
-        try ScopedAccess.current?.check(lease: id)
+        try access?.check(lease: id)
         return try await base.keepAlive(id, in: namespace)
     }
 

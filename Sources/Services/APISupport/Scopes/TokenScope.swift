@@ -3,12 +3,18 @@ package import RegistryStore
 
 /// What a scoped token may do within its namespace. It may read every service, and write the services and the keys that
 /// it names. It may read only the plain keys that it names.
+///
+/// A user with key prefixes has a scope too, which covers only those keys.
 package final class TokenScope: Equatable, Sendable {
     /// Service names, or prefixes followed by `*`.
     package let services: [String]
     /// Key prefixes as the etcd API shows them.
     package let keyPrefixes: [String]
     package let isReadOnly: Bool
+    /// Whether this is the scope of a user. Its prefixes also count below the SkyDNS prefix, and limit all reads.
+    package let isUser: Bool
+    /// `keyPrefixes`, or a user's prefixes, which need not be text.
+    private let prefixes: [[UInt8]]
     /// `services` in the form that every heartbeat is checked against.
     private let patterns: [(start: [UInt8], isPrefix: Bool)]
 
@@ -16,14 +22,28 @@ package final class TokenScope: Equatable, Sendable {
         self.services = services
         self.keyPrefixes = keyPrefixes
         self.isReadOnly = isReadOnly
+        isUser = false
+        prefixes = keyPrefixes.map { Array($0.utf8) }
         patterns = services.map { pattern in
             let isPrefix: Bool = pattern.utf8.last == UInt8(ascii: "*")
             return (Array(pattern.utf8.dropLast(isPrefix ? 1 : 0)), isPrefix)
         }
     }
 
+    package init(userPrefixes: [[UInt8]]) {
+        services = []
+        keyPrefixes = []
+        isReadOnly = false
+        isUser = true
+        prefixes = userPrefixes
+        patterns = []
+    }
+
+    /// The scope that is stored as the owner of what this one writes. Nil for a user, whose keys the operator chose.
+    package var owner: TokenScope? { isUser ? nil : self }
+
     package static func == (a: TokenScope, b: TokenScope) -> Bool {
-        a.services == b.services && a.keyPrefixes == b.keyPrefixes && a.isReadOnly == b.isReadOnly
+        a.services == b.services && a.prefixes == b.prefixes && a.isReadOnly == b.isReadOnly && a.isUser == b.isUser
     }
 
     /// Whether a pattern is a name or a prefix followed by `*`.
@@ -51,7 +71,7 @@ package final class TokenScope: Equatable, Sendable {
 
     /// Whether this scope has every service and key of another.
     package func includes(_ other: TokenScope) -> Bool {
-        other.keyPrefixes.allSatisfy { includes(key: Array($0.utf8)) }
+        other.prefixes.allSatisfy { includes(key: $0) }
             && other.patterns.allSatisfy { theirs in
                 patterns.contains { $0.isPrefix ? theirs.start.starts(with: $0.start) : $0 == theirs }
             }
@@ -59,10 +79,10 @@ package final class TokenScope: Equatable, Sendable {
 
     /// Whether one prefix covers the whole range.
     package func includes(keys range: KeyRange) -> Bool {
-        keyPrefixes.contains { range.without(KeyRange(prefix: Array($0.utf8))).isEmpty }
+        prefixes.contains { range.without(KeyRange(prefix: $0)).isEmpty }
     }
 
-    package func includes(key: [UInt8]) -> Bool { keyPrefixes.contains { key.starts(with: $0.utf8) } }
+    package func includes(key: [UInt8]) -> Bool { prefixes.contains { key.starts(with: $0) } }
 }
 
 /// The denials of a scoped token. Each names the missing right as an option of `regdns token`.

@@ -1,0 +1,192 @@
+import APISupport
+import Basics
+import FeatureAPI
+import HTTPServer
+import JSON
+import Logging
+import RegistryStore
+
+/// Serves `/api/v1/revocations`, where operators revoke tokens and list the revocations.
+struct RevocationAPI: Sendable {
+    let registry: Registry
+    let writer: any RegistryWriter
+    let list: RevocationList
+    /// Nil unless this node verifies tokens.
+    let tokens: TokenAuthenticator?
+    /// Nil without gossip.
+    let cluster: (any ClusterControl)?
+    let clock: RegistryClock
+    let logger: Logger
+    /// The most that all records may take, so that they fit in the first line of a backup.
+    var maxBytes: Int = 12 << 20
+
+    /// How long a record outlasts its token, in case clocks differ.
+    private static let retentionMilliseconds: Int64 = 7 * 86_400_000
+    /// How far the client's clock may move the time of a subject's revocation ahead.
+    private static let maxLeadMilliseconds: Int64 = 300_000
+    /// The most obsolete records that one request removes, and the most that it examines.
+    private static let maxRemovals: Int = 8
+    private static let maxExamined: Int = 64
+    private static let failure = APIError(.badRequest, "Failed to revoke", detail: "")
+
+    func addRoutes(to routes: inout RouteTable<Operation>) {
+        routes.add(.get, Revocation.path, Operation("Revocations", access: .tenant, handle: read).forOperators)
+        routes.add(.post, Revocation.path, Operation("Revoke", access: .tenant, handle: revoke).forOperators)
+        routes.add(
+            .post, Revocation.restorePath,
+            Operation("RestoreRevocations", access: .tenant, handle: restore).forOperators)
+    }
+
+    private func read(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        try writer.checkContent(failing: "Failed to list the revocations")
+        let records: [JSONValue] = Revocation.all(in: registry).map(\.json)
+        return .json(.ok, .object([("revocations", .array(records))] + (await lackingNodes())))
+    }
+
+    private func revoke(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        guard let tokens else {
+            throw APIError(.conflict, Self.failure.message, detail: "this server does not run with --auth jwt")
+        }
+        let body: JSONValue = try Self.object(invocation.call.body)
+        let (revocation, warning) = try body.member("token") == nil ? subject(in: body) : token(in: body, tokens)
+        if try await store(revocation) {
+            logger.notice(
+                revocation.tokenHash == nil ? "revoked the tokens of a subject" : "revoked a token",
+                metadata: [
+                    "namespace": "\(revocation.tenant)", "subject": "\(revocation.subject ?? "-")",
+                    "client": "\(invocation.call.origin.peer ?? "-")",
+                ])
+        }
+        let stored: Revocation? = registry.entry(namespace: Revocation.namespace, key: revocation.key)
+            .flatMap(Revocation.init)
+        let fields: [(String, JSONValue)] = [
+            ("revocation", (stored ?? revocation).json), ("warnings", .array(warning.map { [.string($0)] } ?? [])),
+        ]
+        return .json(.ok, .object(fields + (await lackingNodes())))
+    }
+
+    private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let body: JSONValue = try Self.object(invocation.call.body)
+        try Self.check(body, hasOnly: ["revocations"])
+        guard let items = body.member("revocations")?.arrayValue, items.count <= Revocation.batchLimit else {
+            throw Self.failure.with(detail: "revocations: expected a list of at most \(Revocation.batchLimit)")
+        }
+        let revocations: [Revocation?] = items.map(Revocation.init)
+        if let index = revocations.firstIndex(of: nil) {
+            throw Self.failure.with(detail: "revocations[\(index)]: expected a revocation as the server lists it")
+        }
+        var added = 0
+        for case let revocation? in revocations where try await store(revocation) { added += 1 }
+        return .json(.ok, .object([("added", .integer(added))]))
+    }
+
+    // MARK: Request bodies
+
+    private static func object(_ bytes: [UInt8]) throws(APIError) -> JSONValue {
+        guard let body = try? JSONValue.parse(bytes), body.objectValue != nil else {
+            throw failure.with(detail: "body: expected a JSON object")
+        }
+        return body
+    }
+
+    private static func check(_ body: JSONValue, hasOnly names: [String]) throws(APIError) {
+        guard let (name, _) = body.objectValue?.first(where: { !names.contains($0.0) }) else { return }
+        throw failure.with(
+            detail: "body: has the field \(PlainText.quoted(name)), expected only \(names.joined(separator: ", "))")
+    }
+
+    /// A token that this node rejects is revoked too, because it may be valid on another node or later.
+    private func token(in body: JSONValue, _ tokens: TokenAuthenticator) throws(APIError) -> (Revocation, String?) {
+        try Self.check(body, hasOnly: ["token"])
+        let text = String(body.text("token").trimmingPrefix("jwt."))
+        guard let revocation = (try? SignedToken(text))?.revocation(at: clock.unixMilliseconds()) else {
+            throw Self.failure.with(detail: "token: expected a JWT with a namespace claim")
+        }
+        return (revocation, tokens.defect(of: text).map { "this server already rejects the token: \($0)" })
+    }
+
+    private func subject(in body: JSONValue) throws(APIError) -> (Revocation, String?) {
+        try Self.check(body, hasOnly: ["subject", "namespace", "client_time"])
+        let subject: String = body.text("subject")
+        guard (1...Revocation.maxSubjectBytes).contains(subject.utf8.count) else {
+            throw Self.failure.with(
+                detail: "body: expected a token, or a subject of 1 to \(Revocation.maxSubjectBytes) bytes")
+        }
+        let namespace: Namespace = body.member("namespace") == nil ? .default : Namespace(body.text("namespace"))
+        do throws(RegistryError) {
+            try namespace.checkName()
+        } catch {
+            throw APIError(error, failing: Self.failure.message)
+        }
+        let now: Int64 = clock.unixMilliseconds()
+        let given: String? = body.member("client_time").map { $0.stringValue ?? "" }
+        guard let clientTime = given.map(CivilTime.unixMilliseconds(rfc3339:)) ?? now else {
+            throw Self.failure.with(detail: "client_time: \(PlainText.quoted(given ?? "")), expected an RFC 3339 time")
+        }
+        // Tokens are dated by the clock of the machine that issued them, which is usually the client's.
+        let time: Int64 = min(max(now, clientTime), now + Self.maxLeadMilliseconds)
+        var warning: String?
+        if clientTime > time {
+            warning =
+                "the client's clock is \((clientTime - now) / 1_000) s ahead, so tokens that it issued since "
+                + "\(CivilTime(unixMilliseconds: time).rfc3339) remain valid"
+        } else if now - clientTime > 5_000 {
+            warning =
+                "the client's clock is \((now - clientTime) / 1_000) s behind, so the tokens that it issues for "
+                + "this subject within that time are rejected too"
+        }
+        return (Revocation(subject: subject, in: namespace.tenant, at: time), warning)
+    }
+
+    // MARK: Writing
+
+    /// Returns false if the store already has the record, or a later one for its subject.
+    private func store(_ revocation: Revocation) async throws(APIError) -> Bool {
+        try writer.checkContent(failing: Self.failure.message)
+        let entry: Entry? = registry.entry(namespace: Revocation.namespace, key: revocation.key)
+        guard entry.flatMap(Revocation.init) == nil, !list.isObsolete(revocation, at: .min) else { return false }
+        await removeObsoleteRecords(from: revocation.key)
+        guard list.stored.bytes < maxBytes else {
+            throw APIError(
+                .serviceUnavailable, Self.failure.message,
+                detail: "the revocations exceed the limit of \(maxBytes) bytes; replace the signing key instead")
+        }
+        try await writer.apply([revocation.put], failing: Self.failure.message)
+        return true
+    }
+
+    /// Examines the records around a new key. Keys are hashes, so in time that reaches all of them.
+    private func removeObsoleteRecords(from key: [UInt8]) async {
+        let limit: Int = list.stored.bytes < maxBytes ? Self.maxExamined : .max
+        // The records of one subject differ only in the time at the end of their keys.
+        let start = Array(key.dropLast(16))
+        var entries: [Entry] = registry.range(namespace: Revocation.namespace, lower: start, upper: nil, limit: limit)
+            .entries
+        entries +=
+            registry.range(
+                namespace: Revocation.namespace, lower: [], upper: start, limit: limit - entries.count
+            ).entries
+        let time: Int64 = clock.unixMilliseconds() - Self.retentionMilliseconds
+        let obsolete: [Entry] = entries.filter { Revocation($0).map { list.isObsolete($0, at: time) } ?? false }
+        for entry in obsolete.prefix(Self.maxRemovals) {
+            // A record that remains does no harm.
+            _ = try? await writer.apply([.delete(namespace: entry.namespace, key: entry.key)])
+        }
+    }
+
+    // MARK: Other nodes
+
+    /// Returns the fields that name the nodes on which a revocation has no effect now.
+    private func lackingNodes() async -> [(String, JSONValue)] {
+        let members: [ClusterMember] = ((try? await cluster?.members()) ?? []).filter {
+            $0.role == "regdns" && !$0.isSelf && $0.state != .left
+        }
+        var older = Set(members.filter { !$0.hasRevocations }.map(\.name))
+        if registry.isMirror { older.formUnion(EnforcementMark.olderNodes(in: registry)) }
+        return [
+            ("older_nodes", .array(older.sorted().map(JSONValue.string))),
+            ("unreachable_nodes", .array(members.filter { $0.state != .alive }.map { .string($0.name) })),
+            ("knows_all_nodes", .bool(!registry.isMirror)),
+        ]
+    }
+}
