@@ -19,9 +19,9 @@ struct UserDirectoryTests {
         users = try UserFile(UserFile.line(name: "a", password: hash, namespace: "team", prefixes: []))
     }
 
-    private func directory(maxPendingChecks: Int = 64) -> UserDirectory {
+    private func directory(limits: UserDirectory.Queue.Limits = .init()) -> UserDirectory {
         UserDirectory(
-            users, operatorToken: OperatorToken(SecretBytes("operators".utf8)), maxPendingChecks: maxPendingChecks,
+            users, operatorToken: OperatorToken(SecretBytes("operators".utf8)), limits: limits,
             now: { [clock] in Double(clock.now) / 1_000 })
     }
 
@@ -84,7 +84,7 @@ struct UserDirectoryTests {
 
     @Test("Excess concurrent password checks are refused without hashing")
     func bound() async {
-        guard case .busy = await directory(maxPendingChecks: 0).check("a", "good") else {
+        guard case .busy = await directory(limits: .init(checks: 0)).check("a", "good") else {
             Issue.record("the excess password check was not refused")
             return
         }

@@ -178,6 +178,7 @@ package final class AccessControl: ServerPart {
                 .counter("regdns_passwords_refused_total", "Rejected passwords.", counts.refused),
             ]
         }
+        families += users?.metrics ?? []
         if let counts = openRequests?.counts {
             families += [
                 .gauge(

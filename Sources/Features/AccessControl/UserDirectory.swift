@@ -1,13 +1,14 @@
 import APISupport
 import Cryptography
 import Dispatch
+import Metrics
 import Synchronization
 
 /// Verifies the passwords of etcd users and manages their session tokens.
 ///
-/// Checking a password takes about 100 ms, so checks run one at a time on a dedicated queue. Once `maxPendingChecks`
-/// checks are pending, further ones get `busy`. Correct passwords are cached for a few minutes, because etcd v2 clients
-/// send theirs with every request.
+/// Checking a password takes about 100 ms, so checks run one at a time on a dedicated thread, in the order that
+/// `PasswordQueue` decides. Their results are cached for a few minutes, because etcd v2 and Eureka clients send their
+/// password with every request.
 final class UserDirectory: Sendable {
     /// The identity that a verified password or a session token belongs to.
     enum Identity: Hashable, Sendable {
@@ -22,37 +23,41 @@ final class UserDirectory: Sendable {
         case refused, busy
     }
 
+    /// A waiter gets nil if the users changed during its check.
+    typealias Queue = PasswordQueue<CheckedContinuation<Verdict?, Never>>
+
     private struct State {
         var users: UserFile
+        var queue: Queue
+        /// Whether a thread is working through `queue`.
+        var isHashing = false
         /// Incremented when the users or the operator token change, which invalidates checks that are in progress.
         var generation = 0
         var passwords = TokenCache<Identity>(capacity: 16_384)
+        /// Separate from `passwords`, so that wrong passwords cannot evict correct ones.
+        var wrongPasswords = TokenCache<Void>(capacity: 16_384)
         var sessions = TokenCache<Identity>()
-        /// The number of password checks that are running or queued.
-        var waiting = 0
         var refused = 0
+        var busy = 0
+        var hashes = 0
     }
 
-    /// How long an unused session token stays valid, as in etcd. Also how long a correct password is cached.
+    /// How long an unused session token stays valid, as in etcd. Also how long the result of a check is cached.
     private static let sessionSeconds = 300.0
     /// The prefix of session tokens. It keeps an expired one from being mistaken for another kind of token.
     private static let sessionPrefix = "session."
 
     private let state: Mutex<State>
-    private let queue = DispatchQueue(label: "passwords")
+    private let hashing = DispatchQueue(label: "passwords")
     private let operatorToken: OperatorToken?
-    private let maxPendingChecks: Int
     private let now: @Sendable () -> Double
 
-    /// - Parameters:
-    ///   - maxPendingChecks: The maximum number of password checks that may be running or queued.
-    ///   - now: Returns the Unix time in seconds.
+    /// - Parameter now: Returns the Unix time in seconds.
     init(
-        _ users: UserFile, operatorToken: OperatorToken?, maxPendingChecks: Int = 64,
+        _ users: UserFile, operatorToken: OperatorToken?, limits: Queue.Limits = Queue.Limits(),
         now: @escaping @Sendable () -> Double
     ) {
-        self.maxPendingChecks = maxPendingChecks
-        state = Mutex(State(users: users))
+        state = Mutex(State(users: users, queue: Queue(limits: limits)))
         self.operatorToken = operatorToken
         self.now = now
     }
@@ -65,13 +70,24 @@ final class UserDirectory: Sendable {
             state.users = users ?? state.users
             state.generation += 1
             state.passwords.clear()
+            state.wrongPasswords.clear()
             state.sessions.clear()
         }
     }
 
     func user(_ name: String) -> UserFile.User? { state.withLock { $0.users.users[name] } }
 
-    var counts: (waiting: Int, refused: Int) { state.withLock { ($0.waiting, $0.refused) } }
+    var counts: (waiting: Int, refused: Int) { state.withLock { ($0.queue.count, $0.refused) } }
+
+    /// The metrics besides `counts`.
+    var metrics: [MetricFamily] {
+        let (hashes, busy, wrong) = state.withLock { ($0.hashes, $0.busy, $0.wrongPasswords.counts.cached) }
+        return [
+            .counter("regdns_passwords_hashes_total", "Password hashes that were computed.", hashes),
+            .counter("regdns_passwords_busy_total", "Passwords that got no result because of overload.", busy),
+            .gauge("regdns_passwords_known_wrong", "Wrong passwords that are rejected without another check.", wrong),
+        ]
+    }
 
     // MARK: Open requests
 
@@ -99,52 +115,84 @@ final class UserDirectory: Sendable {
     // MARK: Passwords
 
     func check(_ name: String, _ password: String) async -> Verdict {
-        let hash = TokenHash("\(name)\0\(password)")
-        let now = now()
-        let (cached, user, generation, isBusy) = state.withLock { state in
-            let cached = state.passwords.content(of: hash, at: now)
-            let isBusy = cached == nil && state.waiting >= maxPendingChecks
-            if cached == nil, !isBusy { state.waiting += 1 }
-            return (cached, state.users.users[name], state.generation, isBusy)
-        }
-        if let cached { return .known(cached) }
-        if isBusy { return .busy }
-        let verdict = await verdict(user, name, password)
-        let isCurrent = state.withLock { state in
-            state.waiting -= 1
-            guard state.generation == generation else { return false }
-            switch verdict {
-            case .known(let identity): state.passwords.insert(identity, until: now + Self.sessionSeconds, of: hash)
-            case .refused: state.refused += 1
-            case .busy: break
-            }
-            return true
-        }
-        // If the users changed during the check, repeat it against the new ones.
-        return isCurrent ? verdict : await check(name, password)
-    }
-
-    private func verdict(_ user: UserFile.User?, _ name: String, _ password: String) async -> Verdict {
         // `root` with the operator token as its password needs no entry in the user file. This is the only way for
         // etcd's own tools to send that token.
-        if user == nil, name == "root", operatorToken?.matches(password) ?? false { return .known(.operators) }
-        return await withCheckedContinuation { continuation in
-            queue.async {
-                do throws(CryptographyError) {
-                    // Check a dummy hash for unknown users, so that timing does not reveal which users exist.
-                    let isValid = try (user?.password ?? Self.dummyHash)?.matches(password) ?? false
-                    continuation.resume(returning: isValid && user != nil ? .known(.user(name)) : .refused)
-                } catch {
-                    // scrypt ran out of memory.
-                    continuation.resume(returning: .busy)
+        if name == "root", user(name) == nil, operatorToken?.matches(password) ?? false { return .known(.operators) }
+        let hash = TokenHash("\(name.utf8.count) \(name)\(password)")
+        let now = now()
+        if let verdict = state.withLock({ Self.cachedVerdict(of: hash, in: &$0, at: now) }) { return verdict }
+        let verdict: Verdict? = await withCheckedContinuation { waiter in
+            state.withLock { state in
+                // An identical check may have ended in the meantime.
+                if let verdict = Self.cachedVerdict(of: hash, in: &state, at: now) {
+                    return waiter.resume(returning: verdict)
                 }
+                let attempt = Queue.Attempt(
+                    hash: hash, generation: state.generation, name: name, password: password,
+                    user: state.users.users[name])
+                Self.deliver(state.queue.add(attempt, waiter: waiter), in: &state, at: now)
+                guard !state.isHashing else { return }
+                state.isHashing = true
+                hashing.async { self.hashUntilIdle() }
+            }
+        }
+        // If the users changed during the check, repeat it against the new ones.
+        if let verdict { return verdict }
+        return await check(name, password)
+    }
+
+    private static func cachedVerdict(of hash: TokenHash, in state: inout State, at now: Double) -> Verdict? {
+        if let identity = state.passwords.content(of: hash, at: now) { return .known(identity) }
+        // Without users, there are no names to hide.
+        guard state.users.users.isEmpty || state.wrongPasswords.content(of: hash, at: now) != nil else { return nil }
+        state.refused += 1
+        return .refused
+    }
+
+    private func hashUntilIdle() {
+        while let (step, hash) = beginStep() {
+            // scrypt fails only if it runs out of memory, which the queue reports as `busy`.
+            let matches: Bool? = try? hash?.matches(step.attempt.password) ?? false
+            let now = now()
+            state.withLock { state in
+                state.hashes += 1
+                Self.deliver(state.queue.finish(step, matches: matches), in: &state, at: now)
             }
         }
     }
 
-    /// A dummy hash that matches no password.
-    private static let dummyHash = PasswordHash(
-        "$scrypt$ln=15,r=8,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")
+    /// Returns the next step, with the hash to compare its password with.
+    private func beginStep() -> (Queue.Step, PasswordHash?)? {
+        state.withLock { state in
+            guard let step = state.queue.beginStep() else {
+                state.isHashing = false
+                return nil
+            }
+            return (step, step.isDecoy ? state.users.typicalHash : step.attempt.user?.password)
+        }
+    }
+
+    /// Caches the results of checks, and resumes their waiters.
+    private static func deliver(_ completions: [Queue.Completion], in state: inout State, at now: Double) {
+        for completion in completions {
+            let attempt: Queue.Attempt = completion.attempt
+            let verdict: Verdict?
+            switch completion.outcome {
+            case .busy:
+                state.busy += completion.waiters.count
+                verdict = .busy
+            case _ where attempt.generation != state.generation: verdict = nil
+            case .accepted:
+                state.passwords.insert(.user(attempt.name), until: now + sessionSeconds, of: attempt.hash)
+                verdict = .known(.user(attempt.name))
+            case .refused:
+                state.wrongPasswords.insert((), until: now + sessionSeconds, of: attempt.hash)
+                state.refused += completion.waiters.count
+                verdict = .refused
+            }
+            for waiter in completion.waiters { waiter.resume(returning: verdict) }
+        }
+    }
 
     // MARK: Sessions
 

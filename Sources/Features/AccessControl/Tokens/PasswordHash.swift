@@ -50,6 +50,12 @@ package struct PasswordHash: Equatable, Sendable, CustomStringConvertible {
         self.init(15, 8, 1, salt, key)
     }
 
+    /// The memory that `matches` takes, in bytes.
+    var memoryBytes: Int { 128 * blockSize << log2Cost }
+
+    /// A number that is proportional to the time that `matches` takes.
+    var work: Int { memoryBytes * parallelism }
+
     /// Returns whether `password` matches this hash. This is slow, so do not call it on an event loop.
     package func matches(_ password: String) throws(CryptographyError) -> Bool {
         let scrypt = Scrypt(rounds: 1 << log2Cost, blockSize: blockSize, parallelism: parallelism)

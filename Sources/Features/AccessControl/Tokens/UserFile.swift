@@ -18,9 +18,14 @@ package struct UserFile: Sendable {
     }
 
     package let users: [String: User]
+    /// A hash with the cost that most users have, to be computed for unknown names. Nil if there are no users.
+    let typicalHash: PasswordHash?
 
     /// Creates an empty set of users.
-    package init() { users = [:] }
+    package init() {
+        users = [:]
+        typicalHash = nil
+    }
 
     package init(_ text: String) throws(ParseError) {
         var users: [String: User] = [:]
@@ -44,6 +49,9 @@ package struct UserFile: Sendable {
             users[name] = User(password: password, namespace: namespace, prefixes: Array(decoded.dropFirst(3)))
         }
         self.users = users
+        typicalHash =
+            Dictionary(grouping: users.values.map(\.password), by: \.work).values
+            .max { $0.count < $1.count }?.first
     }
 
     /// Formats a user as one line of the file.
