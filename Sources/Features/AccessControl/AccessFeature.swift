@@ -24,6 +24,7 @@ package struct AccessFeature: Feature {
 
     package func warnings(_ values: SettingValues, plan: ServerPlan) -> [String] {
         AccessConfiguration.warnings(values) + AccessConfiguration.openListenerWarnings(plan.apiListeners, values)
+            + (configuration.users?.memoryWarnings(plan.memory) ?? [])
     }
 
     package mutating func connect(_ server: Server, dns: DNSPart) throws(UserError) {

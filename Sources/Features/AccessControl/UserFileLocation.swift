@@ -1,4 +1,5 @@
 import Files
+import ServerRuntime
 import Settings
 
 /// The file that defines etcd users.
@@ -14,6 +15,19 @@ struct UserFileLocation: Sendable {
             line.first { $0 > UInt8(ascii: " ") } == UInt8(ascii: "#") ? [] : Array(line)
         }
         return String(decoding: try TextDecoder.decode(Array(lines.joined(separator: [0x0a]))), as: UTF8.self)
+    }
+
+    /// Returns a warning if a full server has no room for the costliest password check.
+    func memoryWarnings(_ plan: MemoryPlan) -> [String] {
+        // An unreadable file is reported as an error elsewhere.
+        guard let limit = plan.limit, let bytes = (try? read())?.users.values.map(\.password.memoryBytes).max(),
+            case let needed = MemoryPlan.limit(reserving: bytes), limit < needed
+        else { return [] }
+        return [
+            "\(file.location): a password check takes \(ByteSize.format(bytes)), for which the memory limit of "
+                + "\(ByteSize.format(limit)) has no room when the server is full; raise --memory-limit to "
+                + "\(ByteSize.format(needed)), or use tokens"
+        ]
     }
 
     /// Reads and parses the file.

@@ -86,3 +86,30 @@ class Queue(PasswordTest):
 
     def test_unknown_names(self):
         self.assert_others_log_in_during(lambda number: (f"nobody{number}", PASSWORD), ["b1", "b2", "a1"])
+
+
+class Memory(PasswordTest):
+    def test_a_limit_without_room_for_a_check_causes_a_warning(self):
+        warning = "a password check takes"
+        small = self.start("--memory-limit", "128MiB")
+        self.assertRegex(small.log(), f"{warning} 32 ?MiB.* raise --memory-limit to 256 ?MiB")
+        without_users = self.server("--auth", "trusted", "--memory-limit", "128MiB")
+        limit = "regdns_memory_registry_limit_bytes"
+        self.assertEqual(small.metric(limit), without_users.metric(limit))
+        for server in (without_users, self.start("--memory-limit", "256MiB"), self.start("--memory-limit", "off")):
+            self.assertNotIn(warning, server.log())
+        self.write_users(PASSWORD, log2_cost=16)
+        self.assertRegex(self.start("--memory-limit", "256MiB").log(), f"{warning} 64 ?MiB")
+
+    def test_a_full_registry_refuses_no_login(self):
+        node = self.start("--memory-limit", "64MiB")
+        statuses = (
+            node.request("PUT", f"/v1/kv/{number}", "x" * 100_000, {"Authorization": f"Bearer t{number}"})[0]
+            for number in range(1000)
+        )
+        self.assertIn(503, statuses)
+        self.assertEqual(self.login("a1", PASSWORD), 200)
+
+    def test_a_server_without_users_computes_no_hash(self):
+        self.node = self.server("--auth", "trusted")
+        self.assertEqual((self.login("a1", PASSWORD), self.count("hashes_total")), (401, 0))

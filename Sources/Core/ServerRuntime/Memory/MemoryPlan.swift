@@ -36,6 +36,8 @@ package struct MemoryPlan: Equatable, Sendable {
     private static let fixedReserve = 32 << 20
     /// The allocator's free lists and fragmentation take one part in this many of the limit.
     private static let slackDivisor = 10
+    /// One part in this many of the limit can be taken from the reserve for a moment.
+    private static let temporaryDivisor = 8
 
     /// - Parameter limit: Raised to `minLimit` if it is lower.
     package init(limit: Int?, unused: Set<MemoryShare> = [], copies: Set<RegistryCopy> = []) {
@@ -70,7 +72,10 @@ package struct MemoryPlan: Equatable, Sendable {
 
     /// The most memory that the parsed form of one request may take, in bytes. It comes out of the reserve, because
     /// only one such request runs at a time.
-    package var parsedRequestBytes: Int { limit.map { $0 / 8 } ?? .max }
+    package var parsedRequestBytes: Int { limit.map { $0 / Self.temporaryDivisor } ?? .max }
+
+    /// Returns the smallest limit whose reserve has room for a temporary allocation of `bytes`.
+    package static func limit(reserving bytes: Int) -> Int { bytes * temporaryDivisor }
 
     /// The limit without the reserve.
     private var divisibleBytes: Int? { limit.map { $0 - Self.fixedReserve - $0 / Self.slackDivisor } }
