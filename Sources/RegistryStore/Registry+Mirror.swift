@@ -75,6 +75,8 @@ extension Registry {
     /// Returns the writes that `intents` would cause, without changing anything. Throws the same errors as the built-in
     /// store would.
     package func plan(_ intents: [Intent]) throws(RegistryError) -> [PlannedWrite] {
-        try locked { (state) throws(RegistryError) in try state.core.dryRun(intents, now: clock.now) }
+        try locked { (state) throws(RegistryError) in
+            try state.core.dryRun(intents, isOperatorRestore: OperatorRestore.isActive, now: clock.now)
+        }
     }
 }

@@ -95,7 +95,9 @@ package final class Registry: Sendable {
     package func apply(_ intents: [Intent]) throws(RegistryError) -> Receipt {
         let values =
             intents.haveLongValue ? LongValues(intents.lazy.compactMap(\.written), reader) : LongValues()
-        return try write(values) { (core, now) throws(RegistryError) in try core.apply(intents, now: now) }
+        return try write(values) { (core, now) throws(RegistryError) in
+            try core.apply(intents, isOperatorRestore: OperatorRestore.isActive, now: now)
+        }
     }
 
     /// Handles a heartbeat for an instance ID: renews the entry's lease, if it has one, without publishing a change.

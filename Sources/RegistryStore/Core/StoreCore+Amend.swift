@@ -24,8 +24,12 @@ extension StoreCore {
         let growth = current.cost - previous.cost
         let maxBytes = isMirror ? limits.maxMemoryBytes : limits.remoteMemoryBytes
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, maxBytes) }
-        try checkAmendQuota(of: index.namespace, growth: growth)
-        try checkCeiling(for: current, over: previous, usesReserve: true)
+        if batch.isOperatorRestore {
+            try checkCeiling(forRestored: current, over: previous)
+        } else {
+            try checkAmendQuota(of: index.namespace, growth: growth)
+            try checkCeiling(for: current, over: previous, usesReserve: true)
+        }
         let before = batch.changes.count
         if replica != nil {
             let dot: Dot = previous.version.dot

@@ -1,7 +1,10 @@
 extension StoreCore {
     /// Applies a batch of intents atomically. O(log n) per intent and per deleted key.
-    mutating func apply(_ intents: [Intent], now: Moment) throws(RegistryError) -> Outcome {
+    mutating func apply(
+        _ intents: [Intent], isOperatorRestore: Bool = false, now: Moment
+    ) throws(RegistryError) -> Outcome {
         var batch = beginBatch(of: intents)
+        batch.isOperatorRestore = isOperatorRestore
         do throws(RegistryError) {
             try Validation.checkLimit("intents", intents.count, limits.maxIntentsPerBatch)
             // Use a span, because copying an intent would retain every reference in it.
@@ -195,8 +198,12 @@ extension StoreCore {
             putCount: (previous?.putCount ?? 0) &+ 1,
             registeredAt: draft.isSame ? previous?.registeredAt ?? now.unix : now.unix,
             derivedIdentity: resolution.identity)
-        try checkCeiling(for: current, over: previous, usesReserve: batch.usesReserve)
-        try checkRoom(for: current, over: previous, in: index)
+        if batch.isOperatorRestore {
+            try checkCeiling(forRestored: current, over: previous)
+        } else {
+            try checkCeiling(for: current, over: previous, usesReserve: batch.usesReserve)
+        }
+        try checkRoom(for: current, over: previous, in: index, hasShare: !batch.isOperatorRestore)
         replace(previous, by: current, beside: neighbor, isFree: resolution.isFree, in: index, &batch)
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(namespace: namespace, key: key, reason: reason)
@@ -230,13 +237,13 @@ extension StoreCore {
     }
 
     private func checkRoom(
-        for current: Entry, over previous: Entry?, in index: NamespaceIndex
+        for current: Entry, over previous: Entry?, in index: NamespaceIndex, hasShare: Bool
     ) throws(RegistryError) {
         guard !limits.apis.releasesLock(current), index.namespace.memoryRule != .urgent else { return }
         let growth = current.cost - (previous?.cost ?? 0)
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
         if previous == nil { try Validation.checkLimit("entries", entryCount + 1, limits.maxEntries) }
-        try checkQuotas(for: current, over: previous, in: index)
+        try checkQuotas(for: current, over: previous, in: index, hasShare: hasShare)
     }
 
     // MARK: Leases of puts

@@ -203,10 +203,13 @@ extension StoreCore {
 
     /// Plans intents by applying them and rolling them back, so they are rejected for the same reasons as in the
     /// built-in store.
-    mutating func dryRun(_ intents: [Intent], now: Moment) throws(RegistryError) -> [PlannedWrite] {
+    mutating func dryRun(
+        _ intents: [Intent], isOperatorRestore: Bool = false, now: Moment
+    ) throws(RegistryError) -> [PlannedWrite] {
         let countersBefore = counters
         var batch = beginBatch()
         batch.isDryRun = true
+        batch.isOperatorRestore = isOperatorRestore
         batch.usesReserve = usesReserve(intents)
         var plan: [PlannedWrite] = []
         var failure: RegistryError?

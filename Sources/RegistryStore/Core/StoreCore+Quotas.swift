@@ -4,12 +4,17 @@ extension StoreCore {
     static let shareFactor = 7
 
     /// Throws `limitExceeded` if the put would exceed the namespace capacity or the tenant's share of the store.
-    func checkQuotas(for current: Entry, over previous: Entry?, in index: NamespaceIndex) throws(RegistryError) {
+    ///
+    /// - Parameter hasShare: False to check only the capacity.
+    func checkQuotas(
+        for current: Entry, over previous: Entry?, in index: NamespaceIndex, hasShare: Bool
+    ) throws(RegistryError) {
         // Sources are configured by the operator, so their entries are exempt.
         guard !current.isFromSource else { return }
         if limits.namespaceCapacity >= 0, let count = capacityUsed(by: current, over: previous, in: index) {
             try Validation.checkLimit("namespace_capacity", count + 1, limits.namespaceCapacity)
         }
+        guard hasShare else { return }
         // Deleting a v2 directory writes a marker, and deletes must always work. Directories have their own limit.
         guard limits.hasTenants, index.namespace.kind != .directories, index.namespace.kind != .settings else { return }
         let tenant = index.namespace

@@ -178,6 +178,8 @@ struct StoreCore: ~Copyable {
         var ignoresPersistenceFailure = false
         /// Whether the batch's puts may use `MemoryCeilings.reserveBytes`.
         var usesReserve = false
+        /// Whether the batch is part of an `OperatorRestore`.
+        var isOperatorRestore = false
         /// The number of changes made by `Intent.amend` and `Intent.expire`, whose versions do not use the clock.
         var clocklessChanges = 0
         /// The greatest timestamp of an `Intent.expire`, which a later put of the same key must exceed.

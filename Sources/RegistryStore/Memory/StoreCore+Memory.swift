@@ -6,6 +6,8 @@ extension StoreCore {
     private static let maxStatusGrowth = 8_192
     /// How far urgent entries may exceed the reserve. Replicated ones get twice as much, because nodes differ a little.
     private static let urgentBytes: Int = 256 << 10
+    /// How far a restore may exceed the reserve, because the estimate of a write's growth is not exact.
+    private static let restoreToleranceBytes = 64 << 10
 
     /// The estimated memory of the entries, services and leases, in bytes.
     var usedBytes: Int {
@@ -41,6 +43,20 @@ extension StoreCore {
         }
         try Validation.checkLimit(MemoryCeilings.limitName, usedBytes + growth, clientBytes)
         if hasShare { try checkShare(of: current.namespace, growth: growth, ceilings) }
+    }
+
+    /// Throws `limitExceeded` if a write of an `OperatorRestore` does not fit in this node, including its reserve.
+    func checkCeiling(forRestored current: Entry, over previous: Entry?) throws(RegistryError) {
+        guard let ceilings = limits.ceilings else { return }
+        let growth = growth(from: previous, to: current) + drainGrowth(from: previous, to: current)
+        guard growth > 0 else { return }
+        lendFreeMemory(ceilings)
+        // Peers, or this node's own mirror, would drop a write beyond their ceiling and become incomplete.
+        let limit: Int =
+            isMirror || replica != nil
+            ? replicatedCeiling(in: current.namespace, isNew: previous == nil, ceilings)
+            : reserveStart(ceilings) + ceilings.reserveBytes + Self.restoreToleranceBytes
+        try Validation.checkLimit(MemoryCeilings.limitName, usedBytes + growth, limit)
     }
 
     /// Offers `borrower` three quarters of the free memory, so that writes always keep some room.
@@ -84,11 +100,15 @@ extension StoreCore {
         guard let ceilings = limits.ceilings, growth > 0, usedBytes + growth > ceilings.replicatedBytes else {
             return true
         }
+        return usedBytes + growth <= replicatedCeiling(in: namespace, isNew: isNew, ceilings)
+    }
+
+    private func replicatedCeiling(in namespace: Namespace, isNew: Bool, _ ceilings: MemoryCeilings) -> Int {
         if namespace.memoryRule == .urgent {
-            return usedBytes + growth <= reserveStart(ceilings) + ceilings.reserveBytes + 2 * Self.urgentBytes
+            return reserveStart(ceilings) + ceilings.reserveBytes + 2 * Self.urgentBytes
         }
-        guard !isNew || namespace.isBookkeeping else { return false }
-        return usedBytes + growth <= reserveStart(ceilings) + ceilings.reserveBytes / 2
+        guard !isNew || namespace.isBookkeeping else { return ceilings.replicatedBytes }
+        return reserveStart(ceilings) + ceilings.reserveBytes / 2
     }
 
     /// Returns an upper bound on the growth of `usedBytes`, apart from a new service, when `current` is stored.

@@ -143,7 +143,8 @@ struct BackupAPI: Sendable {
         }
         try writer.checkContent(failing: failure.message)
         let results = try await NamespaceWriter(
-            api: self, tenant: tenant, isLocalClient: call.isFromLocalProgram, isDryRun: isDryRun
+            api: self, tenant: tenant, isLocalClient: call.isFromLocalProgram, isDryRun: isDryRun,
+            isOperator: isOpen || invocation.visibility == .all
         )
         .restore(operations)
         return HTTPResponse(

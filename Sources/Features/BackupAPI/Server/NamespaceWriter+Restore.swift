@@ -71,7 +71,9 @@ extension NamespaceWriter {
         var results = [Result<RestoreResult, APIError>](repeating: .success(RestoreResult(.ok)), count: requests.count)
         await withTaskGroup(of: (Int, Result<RestoreResult, APIError>).self) { group in
             for (index, request) in requests.enumerated() {
-                group.addTask { (index, await result(of: request)) }
+                group.addTask {
+                    (index, await OperatorRestore.$isActive.withValue(isOperator) { await result(of: request) })
+                }
             }
             for await (index, result) in group { results[index] = result }
         }

@@ -16,6 +16,8 @@ struct NamespaceWriter: Sendable {
     /// Whether the client connected from this machine.
     let isLocalClient: Bool
     var isDryRun: Bool = false
+    /// Whether a restore is an `OperatorRestore`.
+    var isOperator: Bool = false
 
     var registry: Registry { api.registry }
     private var health: HealthService { api.health }
