@@ -129,8 +129,18 @@ package struct OperationsAPI: Sendable {
             json.name("ready")
             json.bool(reasons.isEmpty)
             json.member("reasons", reasons)
-            let degradations = providers.degradations()
-            if !degradations.isEmpty { json.member("degraded", degradations.map { "\($0.what): \($0.why)" }) }
+            let degradations = publicDegradations()
+            if !degradations.isEmpty { json.member("degraded", degradations) }
+        }
+    }
+
+    /// The degradations as a client without a token may see them.
+    private func publicDegradations() -> [String] {
+        var hidden: Set<String> = []
+        return providers.degradations().compactMap { degradation in
+            let what: String = degradation.what
+            guard degradation.quotesTenantData, registry.limits.hasTenants else { return "\(what): \(degradation.why)" }
+            return hidden.insert(what).inserted ? "\(what): run 'regdns status' as the operator for details" : nil
         }
     }
 

@@ -117,7 +117,10 @@ package struct ExternalStoreService: Service, ServerPart {
             list.append(
                 .init(what: "store", why: "out of sync for \(Int(seconds)) s, serving cached data\(why)"))
         }
-        if let problem = status.writeProblem { list.append(.init(what: "store", why: "writes fail: \(problem)")) }
+        if let problem = status.writeProblem {
+            // The store's error can name the key that it refused.
+            list.append(.init(what: "store", why: "writes fail: \(problem)", quotesTenantData: true))
+        }
         if let problem = tls?.problem { list.append(.init(what: "certificates", why: problem)) }
         return list
     }

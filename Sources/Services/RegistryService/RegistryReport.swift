@@ -81,14 +81,17 @@ package struct RegistryReport: Service, ServerPart {
         ] + all
     }
 
+    /// A tenant must not be able to degrade the node, so with tenants an invalid value is only a warning.
     package var degradations: [Degradation] {
+        registry.limits.hasTenants ? [] : invalidValues.map { Degradation(what: "values", why: $0) }
+    }
+
+    package var statusWarnings: [String] { registry.limits.hasTenants ? invalidValues : [] }
+
+    private var invalidValues: [String] {
         let skipped = registry.counts().skippedValues
         guard skipped > 0 else { return [] }
-        return [
-            .init(
-                what: "values",
-                why: "stored values that are not valid service records: \(skipped) (see GET /api/v1/skipped)")
-        ]
+        return ["stored values that are not valid service records: \(skipped) (see GET /api/v1/skipped)"]
     }
 
     package func metrics() -> [MetricFamily] { RegistryMetrics.provider(registry)() }

@@ -147,7 +147,9 @@ package final class ServiceFilePart: Service, ServerPart {
     }
 
     package var degradations: [Degradation] {
-        state.withLock { $0.errors }.prefix(Self.reportLimit).map { Degradation(what: "consul-config-dir", why: $0) }
+        state.withLock { $0.errors }.prefix(Self.reportLimit).map {
+            Degradation(what: "consul-config-dir", why: $0, quotesTenantData: true)
+        }
     }
 
     package func metrics() -> [MetricFamily] {

@@ -30,7 +30,8 @@ package struct ForwardingFeature: Feature {
     }
 
     package mutating func prepare(_ server: Server) {
-        part = ForwardingPart(configuration, context: server.context, taps: server.forwarderTaps)
+        part = ForwardingPart(
+            configuration, context: server.context, taps: server.forwarderTaps, hasTenants: !server.plan.isOpen)
         part?.connect(to: &server.http.status)
         server.forwarding = part
         server.add(part)

@@ -20,6 +20,8 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     private let usesSystemResolvers: Bool
     /// Whether the open file limit allows fewer queries in flight than the settings.
     private let isLimitedByFiles: Bool
+    /// Whether stub zones belong to tenants. Their servers then do not degrade the node.
+    private let hasTenants: Bool
     private let loopDetector: LoopDetector
     private let rotation: RotationWarning
     private let logger: Logger
@@ -27,7 +29,10 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     /// The forwarder has no upstreams until `loadUpstreams` is called.
     ///
     /// - Parameter taps: Observers of every forwarded query.
-    package init(_ settings: ForwardingConfiguration, context: ServerContext, taps: [QueryRecorderFactory]) {
+    package init(
+        _ settings: ForwardingConfiguration, context: ServerContext, taps: [QueryRecorderFactory], hasTenants: Bool
+    ) {
+        self.hasTenants = hasTenants
         var configuration = Self.configuration(settings)
         configuration.taps = taps
         configuration.maxInFlight = settings.maxInFlight(memory: context.memory)
@@ -150,7 +155,7 @@ package struct ForwardingPart: Service, ServerPart, ForwardingProvider {
     }
 
     package var degradations: [Degradation] {
-        let failures = upstreams.compactMap(\.problem)
+        let failures = (hasTenants ? forwarder.upstreamStatistics : upstreams).compactMap(\.problem)
         let loops = loopDetector.loops.map(\.description)
         return ([provider.degradation].compactMap { $0 } + loops + failures).map { .init(what: "forwarding", why: $0) }
     }

@@ -134,7 +134,9 @@ package final class HealthService: Service, ServerPart {
         let count = statistics.unreachableCount
         let moved: String = "cannot connect to instances that other nodes reach (\(count)); their checks have moved"
         return [
-            statistics.writeProblem.map { Degradation(what: "health checks", why: "cannot store results: \($0)") },
+            statistics.writeProblem.map {
+                Degradation(what: "health checks", why: "cannot store results: \($0)", quotesTenantData: true)
+            },
             count == 0 ? nil : Degradation(what: "health checks", why: moved, code: .checksMoved),
         ].compactMap { $0 }
     }
