@@ -7,7 +7,8 @@ import ServerRuntime
 /// A scrape counts the instances, so that writes have no counters to maintain. O(instances).
 package struct ServiceMetrics: ServerPart {
     /// The maximum number of services with their own series, which keeps scrapes small. As many further services get a
-    /// series of healthy instances while that is 0, so that the limit does not hide an outage.
+    /// series of healthy instances while that is 0, so that the limit does not hide an outage. Namespaces
+    /// get fair shares of both.
     static let maxServices: Int = 1000
 
     private let registry: Registry
@@ -28,21 +29,31 @@ package struct ServiceMetrics: ServerPart {
 
     package func metrics() -> [MetricFamily] {
         var (all, healthy, returned): ([MetricSample], [MetricSample], [MetricSample]) = ([], [], [])
-        for namespace in registry.namespaces() where healthy.count < 2 * Self.maxServices {
+        let namespaces: [Namespace] = registry.namespaces()
+        let sizes: [Int] = namespaces.map { registry.serviceSizes(namespace: $0, limit: Self.maxServices).count }
+        // For each namespace, the services beyond its share that have no healthy instance.
+        var outages: [[MetricSample]] = []
+        for (namespace, share) in zip(namespaces, FairShares.divide(Self.maxServices, among: sizes)) {
+            let end: Int = all.count + share
+            var down: [MetricSample] = []
             Self.forEachService(in: viewed(registry.instances(namespace: namespace))) { service, instances in
                 func sample(_ count: Int) -> MetricSample {
                     MetricSample(count, labels: [("namespace", namespace.tenant), ("service", service)])
                 }
-                if all.count < Self.maxServices {
+                if all.count < end {
                     all.append(sample(instances.count))
                     healthy.append(sample(instances.count(where: \.isHealthy)))
                     if let count = countReturned(Array(instances)) { returned.append(sample(count)) }
-                } else if healthy.count < 2 * Self.maxServices, !instances.contains(where: \.isHealthy) {
-                    healthy.append(sample(0))
+                } else if down.count < Self.maxServices, !instances.contains(where: \.isHealthy) {
+                    down.append(sample(0))
                 }
             }
+            outages.append(down)
         }
-        let limit: String = "Limited to the first \(Self.maxServices) services by namespace and name"
+        for (down, share) in zip(outages, FairShares.divide(Self.maxServices, among: outages.map(\.count))) {
+            healthy += down.prefix(share)
+        }
+        let limit: String = "Limited to \(Self.maxServices) services, of which each namespace gets a fair share"
         return [
             MetricFamily(
                 "regdns_registry_service_instances", .gauge, help: "Instances per service, in any status. \(limit).",

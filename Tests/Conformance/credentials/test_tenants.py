@@ -1,7 +1,9 @@
 """What one tenant stores neither degrades the node, nor shows without a token, nor takes another's metrics."""
 
 import json
+import re
 import socket
+from collections import Counter
 from urllib.parse import quote
 
 import dnsraw
@@ -64,3 +66,19 @@ class Readiness(ServerTest):
         self.assertEqual(len(self.degraded()), 1)
         for path in ("/readyz", "/healthz", "/uptime"):
             self.assertNotIn("merger", json.dumps(self.node.call("GET", path)))
+
+
+class ServiceMetrics(ServerTest):
+    def test_namespaces_share_the_series(self):
+        node = self.server("--auth", "trusted")
+        for tenant, count in (("a", 2100), ("b", 10), ("c", 600)):
+            for number in range(count):
+                body = {"service_name": f"s{number}", "endpoint": {"type": "tcp", "value": "10.0.0.1:80"}}
+                node.call("POST", "/api/v1/instances", {**body, "status": "STARTING", "lease": "never"}, login(tenant))
+        page = node.call("GET", "/metrics")
+
+        def series(name):
+            return Counter(re.findall(rf'^regdns_registry_service_{name}{{namespace="(\w+)"', page, re.MULTILINE))
+
+        self.assertEqual(series("instances"), {"a": 495, "b": 10, "c": 495})
+        self.assertEqual(series("healthy_instances"), {"a": 1390, "b": 10, "c": 600})
