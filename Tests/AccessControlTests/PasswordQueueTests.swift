@@ -102,7 +102,7 @@ struct PasswordQueueTests {
         #expect(harness.results == ["1": "accepted at 1", "2": "accepted at 1", "3": "busy at 0"])
     }
 
-    @Test("A hash that cannot be computed refuses nobody")
+    @Test("A hash that cannot be computed makes its check busy")
     func outOfMemory() throws {
         var harness = Harness(users: ["a"])
         for name in ["a", "b"] { try harness.add(name, "good") }
