@@ -68,8 +68,9 @@ package typealias ExternalKeys = (registry: Registry, writer: any RegistryWriter
 
 /// Access to an external etcd cluster on behalf of this node's etcd clients.
 package struct ExternalEtcd: Sendable {
-    /// Creates a mirror of all the cluster's keys that is not running yet.
-    package typealias MakeMirror = @Sendable ([MirrorKeyMapping]) -> (registry: Registry, store: any ExternalStore)
+    /// Creates a mirror of all the cluster's keys that is not running yet. Of `skipped`, it has only the mapped keys.
+    package typealias MakeMirror =
+        @Sendable ([MirrorKeyMapping], _ skipped: KeyRange?) -> (registry: Registry, store: any ExternalStore)
 
     /// The v3 gRPC services, proxied to the cluster.
     package let v3: GRPCRoutes

@@ -30,6 +30,8 @@ package struct EtcdStoreConfiguration: Sendable {
     /// The key prefix for non-default tenants, such as `/skydns/_regdns/tenants/`. If nil, their keys are not mirrored
     /// and their writes are rejected.
     package var tenants: [UInt8]?
+    /// The ranges under `prefix` that are not mirrored.
+    package var skippedRanges: [KeyRange] = []
     /// Whether `proxyRoutes` are used.
     package var proxiesCalls = true
     /// The maximum number of keys to mirror. `maxBytes` limits the size of their keys and values. A cluster that

@@ -67,10 +67,17 @@ package struct EtcdStoreFeature: Feature {
     }
 
     private static func fullMirror(of cluster: EtcdCluster, _ server: Server) -> ExternalEtcd.MakeMirror {
-        { [registry = server.registry, context = server.context, clock = server.clock] keyMappings in
+        { [registry = server.registry, context = server.context, clock = server.clock] keyMappings, skipped in
             var configuration = cluster.configuration(prefix: Array("/".utf8))
             configuration.keyMappings = keyMappings
-            configuration.tenants = EtcdStoreConfiguration.tenants(below: registry.layout.prefixBytes)
+            if let skipped {
+                configuration.skippedRanges = keyMappings.reduce([skipped]) { ranges, mapping in
+                    ranges.flatMap { $0.without(KeyRange(prefix: mapping.storePrefix)) }
+                }
+            } else {
+                // The fence of a recovery is there too. A mirror that lacks some leases must not write it.
+                configuration.tenants = EtcdStoreConfiguration.tenants(below: registry.layout.prefixBytes)
+            }
             configuration.maxKeys = context.memory.scaled(maxMirroredKeys, like: .etcdKeyspace)
             configuration.maxBytes = context.memory.bytes(for: .etcdKeyspace)
             configuration.client.maxMessageBytes = maxPageBytes(configuration, context.memory)

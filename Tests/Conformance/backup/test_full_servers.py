@@ -6,7 +6,7 @@ import subprocess
 from urllib.parse import quote
 
 from copies import CopyTest
-from memory.ballast import SMALL, UNLIMITED, start_store
+from memory.ballast import SMALL, UNLIMITED, define, start_store
 from servers import wait_for
 from workload import send
 
@@ -102,12 +102,27 @@ class FullServers(CopyTest):
                 full, empty = (self.node(*SMALL, *start_store(self, store)) for _ in range(2))
                 for tenant in ("b", "a"):
                     self.fill(full, instance, tenant)
-                # One namespace at a time, because a backup of `default` needs a second copy of all of etcd's keys.
-                for tenant in ("a", "b"):
-                    self.cli(full, "backup", tenant, "--namespace", tenant)
-                    self.cli(empty, "restore", tenant)
+                self.cli(full, "backup", store)
+                self.cli(empty, "restore", store)
+                self.assertEqual(self.entries(empty), self.entries(full))
                 for server in (full, empty):
                     self.assertTrue(server.call("GET", "/readyz")["ready"])
+
+    def test_etcd_keys_outside_the_prefix_are_saved_beside_a_large_registry(self):
+        stores = [start_store(self, "etcd") for _ in range(2)]
+        full, empty = (self.server(*SMALL, *store) for store in stores)
+        for path, form in (("app/color", "value=blue"), ("app/empty", "dir=true"), ("skydns/empty", "dir=true")):
+            full.call("PUT", f"/v2/keys/{path}", form, {"Content-Type": "application/x-www-form-urlencoded"})
+        full.kill()
+        full.start()
+        for number in range(10):
+            self.assertLess(define(full, f"large{number}", 400_000)[0], 300)
+        self.cli(full, "backup", "first")
+        self.cli(empty, "restore", "first")
+        self.cli(empty, "backup", "second")
+        first, second = ((self.folder / name).read_text().splitlines()[1:-1] for name in ("first", "second"))
+        self.assertEqual(first, second)
+        self.assertEqual(sum(path in line for line in first for path in ("/app/color", "/empty")), 3)
 
     def oversized_backup(self):
         large = self.node(*UNLIMITED)

@@ -124,7 +124,8 @@ struct RegistryReader: Sendable {
         // etcd v3 allows a key at or above a directory. The v2 API can create such a directory only before the key.
         func isShadowed(_ directory: Directory) -> Bool {
             DirectoryMarker.ancestors(of: directory.path).contains {
-                keyspace(of: tenant).entry(namespace: tenant, key: $0) != nil
+                snapshot.entry(namespace: tenant, key: $0) != nil
+                    || keyspace(of: tenant).entry(namespace: tenant, key: $0) != nil
             }
         }
 
@@ -196,7 +197,7 @@ struct RegistryReader: Sendable {
         namespaces.flatMap { snapshot.entries(in: $0) }.filter(\.isKeyOfAPI)
     }
 
-    /// Returns the snapshot that has all of a tenant's etcd keys and directories.
+    /// Returns the snapshot that has all of a tenant's directories, and its keys outside the SkyDNS prefix.
     private func keyspace(of tenant: Namespace) -> RegistrySnapshot {
         tenant == .default ? outside?.snapshot ?? snapshot : snapshot
     }

@@ -44,9 +44,14 @@ package struct EtcdFeature: Feature {
                 clock: server.clock),
             .writers)
         server.add(server.externalStore.map { ExternalDirectoryExpiry(tenants: part.tenants, writer: $0.store) })
-        if let keyspace = access?.fullKeyspace {
-            server.add(FullKeyspacePart(keyspace), .externalStore)
-            server.externalKeys = { () async throws(APIError) in try await Self.keys(of: keyspace) }
+        if let full = access?.fullKeyspace, let makeMirror = server.externalEtcd?.makeFullMirror {
+            let outside: FullKeyspace = Self.fullKeyspace(makeMirror, server, skipsPrefix: true)
+            for keyspace in [full, outside] { server.add(FullKeyspacePart(keyspace), .externalStore) }
+            server.externalKeys = { () async throws(APIError) in
+                // The full mirror has a second copy of the registry, which fits only while that is small.
+                if !outside.counts.isFollowed, let keys = try? await Self.keys(of: full) { return keys }
+                return try await Self.keys(of: outside)
+            }
         }
     }
 
@@ -61,12 +66,14 @@ package struct EtcdFeature: Feature {
         }
     }
 
-    private static func fullKeyspace(_ makeMirror: @escaping ExternalEtcd.MakeMirror, _ server: Server) -> FullKeyspace
-    {
+    private static func fullKeyspace(
+        _ makeMirror: @escaping ExternalEtcd.MakeMirror, _ server: Server, skipsPrefix: Bool = false
+    ) -> FullKeyspace {
         let (registry, clock) = (server.registry, server.clock)
         let prefix: [UInt8] = registry.layout.prefixBytes
         return FullKeyspace(besides: prefix, clock: clock, revision: { registry.revision }) {
-            let (copy, store) = makeMirror(FullKeyspace.keyMappings(besides: prefix))
+            let (copy, store) = makeMirror(
+                FullKeyspace.keyMappings(besides: prefix), skipsPrefix ? KeyRange(prefix: prefix) : nil)
             return FullKeyspace.Source(
                 keyspace: Keyspace(
                     registry: copy, writer: store, externallyExpiredPrefix: prefix, numbers: .clusters, clock: clock),

@@ -47,6 +47,7 @@ actor Follower {
         endpoints = configuration.endpoints.shuffled()
         let range = KeyRange(prefix: configuration.prefix)
         core = FollowerCore(endpoints: endpoints.count, range: range, timings: configuration.timings)
+        core.skippedRanges = configuration.skippedRanges
         core.maxKeys = configuration.maxKeys
         core.maxBytes = configuration.maxBytes
         table = ClusterMirror(registry: registry, keys: ClusterKeyMapping(configuration))

@@ -38,6 +38,8 @@ extension FollowerCore {
         return request
     }
 
+    func skippedRange(of key: Data) -> KeyRange? { skippedRanges.first { $0.contains(Array(key)) } }
+
     /// Adds a page to the list in progress, then requests the next page or completes the list.
     mutating func take(
         _ page: EtcdRangeResponse, isAudit: Bool, now: Int64, random: inout some RandomNumberGenerator
@@ -50,9 +52,10 @@ extension FollowerCore {
                 + restartList(now: now)
         }
         if listing.revision == 0 { listing.revision = page.header.revision }
-        listing.values += page.kvs.map { MirroredValue($0) }
-        listing.bytes += page.kvs.reduce(0) { $0 + $1.key.count + $1.value.count }
-        if page.count > maxKeys || listing.values.count > maxKeys || listing.bytes > maxBytes {
+        let pairs: [EtcdKeyValue] = page.kvs.filter { skippedRange(of: $0.key) == nil }
+        listing.values += pairs.map { MirroredValue($0) }
+        listing.bytes += pairs.reduce(0) { $0 + $1.key.count + $1.value.count }
+        if page.count > maxKeys && skippedRanges.isEmpty || listing.values.count > maxKeys || listing.bytes > maxBytes {
             let status = GRPCStatus(.resourceExhausted, "more than \(maxKeys) keys or \(maxBytes) bytes")
             lackRoom(now: now)
             // The watch continues after a failed audit, so that deletes still make room.
@@ -61,7 +64,7 @@ extension FollowerCore {
         }
         if page.more, let last = page.kvs.last {
             // Appending a zero byte gives the smallest key after the last one.
-            listing.next = last.key + [0]
+            listing.next = skippedRange(of: last.key)?.upper.map { Data($0) } ?? last.key + [0]
             self.listing = listing
             return [.list(request(for: listing), isAudit: isAudit, epoch: epoch)]
         }

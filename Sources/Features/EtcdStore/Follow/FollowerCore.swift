@@ -73,6 +73,8 @@ struct FollowerCore {
 
     let endpoints: Int
     let range: KeyRange
+    /// The parts of `range` whose keys are ignored.
+    var skippedRanges: [KeyRange] = []
     let timings: FollowerTimings
     /// The limits on the size of a list.
     var maxKeys = Int.max
@@ -282,7 +284,8 @@ struct FollowerCore {
         var changes: [MirrorChange] = []
         var revision = position
         func close() {
-            if !changes.isEmpty { batches.append(Batch(revision: revision, changes: changes)) }
+            // A batch of skipped keys has no changes, but advances the revision.
+            if revision > position { batches.append(Batch(revision: revision, changes: changes)) }
             changes = []
         }
         for event in events where event.kv.modRevision > position {
@@ -293,6 +296,7 @@ struct FollowerCore {
                 revision = event.kv.modRevision
             }
             let key = Array(event.kv.key)
+            guard skippedRange(of: event.kv.key) == nil else { continue }
             switch event.type {
             case .delete:
                 listing?.deletions[key] = revision
