@@ -104,9 +104,10 @@ extension Session {
 
 extension KeyValues {
     /// Throws unless the request's token allows the operations, whether or not they turn out to change anything.
+    /// Any prefix may be listed, because lists pass through `readable(_:)`.
     func checkScope(of operations: [KeyOperation], in tenant: Namespace) throws(APIError) {
         try ScopedAccess.require { access throws(RegistryError) in
-            for operation in operations {
+            for operation in operations where operation.verb != .getTree {
                 let key: [UInt8] = Self.fullKey(of: operation.key.utf8)
                 guard access.scope.includes(key: key) else { throw .denied(key: key) }
                 guard operation.verb?.isWrite == true else { continue }
@@ -114,5 +115,11 @@ extension KeyValues {
                 if operation.verb == .lock { try session(operation.session, tenant)?.checkOwner(access) }
             }
         }
+    }
+
+    /// Returns the value entries that the request's token may read.
+    static func readable(_ entries: [Entry]) -> [Entry] {
+        guard let scope = ScopedAccess.current?.scope else { return entries }
+        return entries.filter { scope.includes(key: fullKey(of: name(of: $0))) }
     }
 }

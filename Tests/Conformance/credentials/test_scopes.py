@@ -236,8 +236,6 @@ class Writes(ScopeTest):
         put = {"KV": {"Verb": "set", "Key": "app/a", "Value": "eA=="}}
         self.assert_denied(self.web, [
             (KEY, "GET", "/v1/kv/db/password"),
-            (KEY, "GET", "/v1/kv/?recurse"),
-            (KEY, "GET", "/v1/kv/app?keys"),
             (KEY, "PUT", "/v1/kv/db/password", "x"),
             (KEY, "DELETE", "/v1/kv/?recurse"),
             (KEY, "PUT", "/v1/txn", [put, {"KV": {"Verb": "get", "Key": "db/password"}}]),

@@ -84,14 +84,14 @@ struct KeyTransaction {
         return slot.current?.attributes ?? slot.leftover
     }
 
-    /// Returns the keys with a prefix, in byte order.
+    /// Returns the readable keys with a prefix, in byte order.
     mutating func list(prefix: [UInt8]) -> [KeyRecord] {
         let source = snapshot ?? keys.registry.snapshot()
         let range = KeyValues.ranges(prefix: prefix).values
         let entries = source.entries(in: values, range: range)
         reads.insert(ReadKeys(namespace: values, range: range, entries: entries))
         var found = slots.values.compactMap(\.current).filter { $0.name.starts(with: prefix) }
-        for entry in entries {
+        for entry in KeyValues.readable(entries) {
             let name = Array(KeyValues.name(of: entry))
             guard name.starts(with: prefix), slots[name] == nil, !isInDeletedPrefix(name) else { continue }
             let attributes = source.entry(namespace: records, key: KeyValues.attributesKey(of: name))

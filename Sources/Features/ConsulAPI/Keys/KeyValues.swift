@@ -77,13 +77,12 @@ struct KeyValues: Sendable {
         guard isPrefix ? !entries(under: request).isEmpty : entry(request) != nil else { throw ConsulPath.notClean }
     }
 
-    /// Returns the value entries whose names start with the request's, in the order of their names.
+    /// Returns the readable value entries whose names start with the request's, in the order of their names.
     private func entries(under request: ConsulRequest) -> [Entry] {
         let prefix = Array(request.name.utf8)
         let range = Self.ranges(prefix: prefix).values
-        let found = registry.range(
-            namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
-        ).entries
+        let found: [Entry] = Self.readable(
+            registry.range(namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper).entries)
         guard prefix.count > LongKey.headBytes || found.contains(where: { LongKey.expand($0) != nil }) else {
             return found
         }

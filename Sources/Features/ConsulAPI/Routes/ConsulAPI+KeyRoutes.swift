@@ -5,7 +5,8 @@ extension ConsulAPI {
     func addKeyRoutes(to routes: inout RouteTable<Operation>) {
         let confirmation = LockConfirmation(keys: keys)
         addSettled(.get, "/v1/kv/{key...}", "GetKey", to: &routes) { request throws(APIError) in
-            try keys.checkScope(of: [KeyOperation(verbText: "get", key: request.name)], in: request.namespace)
+            let verb: KeyOperation.Verb = KeyValues.isListing(request) ? .getTree : .get
+            try keys.checkScope(of: [KeyOperation(verbText: verb.rawValue, key: request.name)], in: request.namespace)
             try keys.checkPath(request, isPrefix: KeyValues.isListing(request))
             return try await confirmation.respond(to: request) { () throws(APIError) in
                 try await index.respond(request, { keys.topics(request) }) { () throws(APIError) in
