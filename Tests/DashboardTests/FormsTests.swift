@@ -120,16 +120,16 @@ struct AccessTests {
         #expect(await fixture.load("/ui/service?name=pear&ns=theirs", token: "operator").text.contains("10.0.0.2:80"))
     }
 
-    @Test("The operator token cannot change instances")
+    @Test("The operator token can change the instances of any namespace")
     func operators() async throws {
         let fixture = try DashboardFixture(hasTenants: true)
         let id = try await fixture.register("apple", token: "mine")
         for path in ["/ui/register", "/ui/change?id=\(id)&to=gone&ns=mine"] {
-            #expect(await fixture.load(path, token: "operator").status == .forbidden)
+            #expect(await fixture.load(path, token: "operator").status == .ok)
         }
         let form: KeyValuePairs = ["form": "mark", "id": id, "to": "gone", "ns": "mine"]
-        #expect(await fixture.send("/ui/change?ns=mine", form, token: "operator").status == .forbidden)
-        #expect(fixture.registry.entry(namespace: Namespace("mine"), id: id) != nil)
+        #expect(await fixture.send("/ui/change?ns=mine", form, token: "operator").status == .seeOther)
+        #expect(fixture.registry.entry(namespace: Namespace("mine"), id: id) == nil)
     }
 
     @Test("Signing in sets a cookie for the dashboard only and redirects to the previous page")

@@ -86,19 +86,19 @@ struct HostsTests {
         #expect(await load("/ui/drains").rows.isEmpty)
     }
 
-    @Test("Forms need the CSRF token, write access and a valid host")
+    @Test("Forms need the CSRF token and a valid host")
     func rejections() async {
         for path in ["/ui/drain", "/ui/undrain"] {
             #expect(
                 await fixture.send(path, ["form": "other", "host": "10.0.0.9"], token: "mine").status == .forbidden)
             #expect(
-                await fixture.send(path, ["form": "mark", "host": "10.0.0.9"], token: "operator").status == .forbidden)
+                await fixture.send(path, ["form": "other", "host": "10.0.0.9"], token: "operator").status == .forbidden)
         }
         for host in ["", "10.0.0.9:80", "10.0.0.9:0", "10.0.0.256", "../instances/w1"] {
             #expect(await drain(host) == .badRequest)
             #expect(await load("/ui/drain?host=\(host)").status == .badRequest)
         }
-        #expect(await !fixture.load("/ui/host?address=10.0.0.9&ns=mine", token: "operator").text.contains("Drain host"))
+        #expect(await fixture.load("/ui/host?address=10.0.0.9&ns=mine", token: "operator").text.contains("Drain host"))
         #expect(await load("/ui/drains").rows.isEmpty)
     }
 }

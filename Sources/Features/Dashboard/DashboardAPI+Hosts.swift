@@ -90,8 +90,10 @@ extension DashboardAPI {
         let form = try PostedForm(pageRequest.call)
         let target = try Self.target(host: form["host"], instance: form.untrimmed("instance"))
         try await api.undrain(target, in: pageRequest.namespace)
-        guard case .host(let host) = target else { return .redirect(to: Link(.drains, ["done": "undrained"]).text) }
-        return .redirect(to: Link(.host, ["address": host.text, "done": "undrained"]).text)
+        guard case .host(let host) = target else {
+            return .redirect(to: pageRequest.link(.drains, ["done": "undrained"]).text)
+        }
+        return .redirect(to: pageRequest.link(.host, ["address": host.text, "done": "undrained"]).text)
     }
 
     /// A second drain would silently replace the reason that someone else gave.

@@ -5,12 +5,20 @@ import RegistryStore
 
 /// The handlers for forms that register, change, drain and deregister instances.
 extension DashboardAPI {
+    /// Throws unless the user may write, and the request names a namespace that the user can write to.
     func requireWriteAccess(_ pageRequest: PageRequest) throws(APIError) {
         try ScopedAccess.require { access throws(RegistryError) in try access.checkIsWritable() }
-        guard !pageRequest.mayWrite else { return }
-        throw APIError(
-            .forbidden, "Read-only access",
-            detail: "The operator token cannot change instances. Sign in with a namespace token.")
+        let requested: String = pageRequest.untrimmed("ns")
+        // The user may have signed in with another token since the form was opened.
+        guard requested.isEmpty || Namespace(requested) == pageRequest.namespace else {
+            throw APIError(
+                .forbidden, "Namespace not allowed", detail: "Selecting a namespace requires the operator token.")
+        }
+        do throws(RegistryError) {
+            try pageRequest.namespace.checkName()
+        } catch {
+            throw APIError(error, failing: "Invalid namespace")
+        }
     }
 
     func instance(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
@@ -50,7 +58,8 @@ extension DashboardAPI {
             let json: JSONValue? = try? JSONValue.parse(response.bytes)
             let replaced: String? = json?.member("replaced")?.member("service_name")?.stringValue
             return .redirect(
-                to: Link(.instance, ["id": json?.text("id"), "done": "registered", "replaced": replaced]).text)
+                to: pageRequest.link(.instance, ["id": json?.text("id"), "done": "registered", "replaced": replaced])
+                    .text)
         } catch {
             return await registration(pageRequest, problem: error) { form[$0] }
         }
@@ -96,7 +105,7 @@ extension DashboardAPI {
         switch change {
         case .deregister:
             try await instance.deregister(api)
-            return .redirect(to: Link(.service, ["name": instance.service]).text)
+            return .redirect(to: pageRequest.link(.service, ["name": instance.service]).text)
         case .status(let status):
             try await instance.change(to: status, api)
             done = "changed"
@@ -108,6 +117,6 @@ extension DashboardAPI {
             try await api.undrain(host.map { .host($0) } ?? .instance(id: instance.id), in: pageRequest.namespace)
             done = "undrained"
         }
-        return .redirect(to: Link(.instance, ["id": instance.id, "done": done]).text)
+        return .redirect(to: pageRequest.link(.instance, ["id": instance.id, "done": done]).text)
     }
 }

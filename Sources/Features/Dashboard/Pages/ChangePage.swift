@@ -77,6 +77,7 @@ struct ChangePage {
 
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: title)
+        html.affectedNamespace(pageRequest)
         html.add(.dl, .class("facts")) { html in
             html.property("Service") { $0.text(instance.service) }
             html.property("Instance") { $0.text(instance.id) }
@@ -84,13 +85,13 @@ struct ChangePage {
             html.property("Status") { $0.status(instance.displayStatus) }
         }
         html.add(.p, text: effect)
-        html.form(Link(.change), pageRequest) { html in
+        html.form(pageRequest.link(.change), pageRequest) { html in
             html.hidden("id", instance.id)
             html.hidden("to", change.parameter)
             if change == .drain { html.drainReasonField() }
             html.add(.div, .class("actions")) { html in
                 html.add(.button, .class(change == .deregister ? "main danger" : "main"), text: change.label)
-                html.add(.a, .class("button"), .href(Link(.instance, ["id": instance.id])), text: "Cancel")
+                html.add(.a, .class("button"), .href(pageRequest.link(.instance, ["id": instance.id])), text: "Cancel")
             }
         }
     }

@@ -32,6 +32,7 @@ struct DrainPage {
 
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: title)
+        html.affectedNamespace(pageRequest)
         html.add(.p, .class("lead"), text: explanation)
         if let drain {
             html.add(.dl, .class("facts")) { html in
@@ -44,7 +45,7 @@ struct DrainPage {
             let subject: String = outages.count == 1 ? outages[0].service : counted(outages.count, "service")
             html.add(.p, .class("error"), .init(.role, "alert"), text: "\(subject) will have no healthy instance.")
         }
-        html.form(Link(drain == nil ? .drain : .undrain), pageRequest) { html in
+        html.form(pageRequest.link(drain == nil ? .drain : .undrain), pageRequest) { html in
             let cancel: Link
             switch target {
             case .host(let host):
@@ -52,7 +53,7 @@ struct DrainPage {
                 cancel = .host(host, in: pageRequest.namespace, pageRequest)
             case .instance(let id):
                 html.hidden("instance", id)
-                cancel = Link(.drains)
+                cancel = pageRequest.link(.drains)
             }
             if drain == nil { html.drainReasonField() }
             html.add(.div, .class("actions")) { html in
@@ -84,7 +85,8 @@ struct DrainPage {
                 for effect in effects.prefix(ListPage.rows) {
                     html.row(effect.service) { html in
                         html.cell(Self.service) { html in
-                            html.add(.a, .href(Link(.service, ["name": effect.service])), text: effect.service)
+                            let link: Link = pageRequest.link(.service, ["name": effect.service])
+                            html.add(.a, .href(link), text: effect.service)
                         }
                         html.cell(Self.affected, grouped(effect.affected))
                         html.cell(Self.others) { html in
@@ -101,6 +103,12 @@ struct DrainPage {
 }
 
 extension HTMLWriter {
+    /// Shows an operator which namespace a change applies to.
+    mutating func affectedNamespace(_ pageRequest: PageRequest) {
+        guard let name = pageRequest.namespaceParameter(pageRequest.namespace) else { return }
+        add(.p, .class("hint"), text: "Namespace \(name)")
+    }
+
     mutating func drainReasonField() {
         add(.div, .class("fields")) { html in
             html.add(.label) { html in

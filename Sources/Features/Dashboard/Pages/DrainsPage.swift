@@ -94,8 +94,8 @@ struct DrainsPage {
     /// Returns nil if the user's token cannot end the drain here.
     private func undrainLink(_ row: Row) -> Link? {
         switch (row.record.target, ScopedAccess.current) {
-        case (.host(let host), nil): Link(.undrain, ["host": host.text])
-        case (.instance(let id), nil): Link(.undrain, ["instance": id])
+        case (.host(let host), nil): pageRequest.link(.undrain, ["host": host.text], in: row.namespace)
+        case (.instance(let id), nil): pageRequest.link(.undrain, ["instance": id], in: row.namespace)
         case (.instance(let id), let access?) where row.instances.contains(where: access.scope.includes):
             Link(.change, ["id": id, "to": InstanceChange.undrain.parameter])
         default: nil

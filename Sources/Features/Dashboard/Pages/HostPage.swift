@@ -15,7 +15,7 @@ struct HostPage {
             html.add(.h1, text: host.text)
             if drain == nil, table.list.total > 0 { html.health(table.list.health) }
             html.add(.span, .class("hint"), text: table.countText)
-            if pageRequest.mayDrainHosts { html.hostButton(host, isDrained: drain != nil) }
+            if pageRequest.mayDrainHosts { html.hostButton(host, isDrained: drain != nil, pageRequest) }
         }
         if let drain {
             html.add(.p, .class("drained"), .init(.role, "status")) { html in
@@ -33,8 +33,8 @@ struct HostPage {
 
 extension HTMLWriter {
     /// Adds the link to the page that confirms draining a host, or ending its drain.
-    mutating func hostButton(_ host: ServiceHost, isDrained: Bool) {
-        let link = Link(isDrained ? .undrain : .drain, ["host": host.text])
+    mutating func hostButton(_ host: ServiceHost, isDrained: Bool, _ pageRequest: PageRequest) {
+        let link: Link = pageRequest.link(isDrained ? .undrain : .drain, ["host": host.text])
         add(.a, .class("button"), .href(link), text: isDrained ? "Undrain host…" : "Drain host…")
     }
 }

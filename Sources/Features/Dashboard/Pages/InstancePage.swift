@@ -93,7 +93,7 @@ struct InstancePage {
             }
             for change in [InstanceChange.drain, .undrain] where instance.allows(change) { button(change, &html) }
             if pageRequest.mayDrainHosts, let host = instance.entry.host, host != .none {
-                html.hostButton(host, isDrained: isHostDrained)
+                html.hostButton(host, isDrained: isHostDrained, pageRequest)
             }
             if instance.allows(.deregister) { button(.deregister, &html) }
         }
@@ -101,7 +101,7 @@ struct InstancePage {
     }
 
     private func button(_ change: InstanceChange, _ html: inout HTMLWriter) {
-        let link = Link(.change, ["id": instance.id, "to": change.parameter])
+        let link: Link = pageRequest.link(.change, ["id": instance.id, "to": change.parameter])
         html.add(.a, .class(change == .deregister ? "button danger" : "button"), .href(link), text: change.label + "…")
     }
 }

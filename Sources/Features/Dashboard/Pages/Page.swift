@@ -111,7 +111,7 @@ struct Page: Sendable {
             var parts: [String] = []
             if let status = server.status { parts.append("regdns \(status.text("version"))") }
             if pageRequest.visibility == .all {
-                parts.append("Operator token: read-only access to all namespaces")
+                parts.append("Operator token: all namespaces")
             }
             if pageRequest.visibility != .all, pageRequest.isSignedIn {
                 parts.append("Namespace \(pageRequest.namespace.tenant)")

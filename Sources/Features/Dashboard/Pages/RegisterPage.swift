@@ -1,5 +1,7 @@
+import APISupport
 import HTTPServer
 import JSON
+import RegistryStore
 
 /// The form for registering an instance manually.
 struct RegisterPage {
@@ -14,7 +16,10 @@ struct RegisterPage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Register an instance")
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
-        html.form(Link(.register), pageRequest, .class("fields")) { html in
+        html.form(pageRequest.link(.register), pageRequest, .class("fields")) { html in
+            if pageRequest.visibility == .all {
+                field("ns", "Namespace", &html, hint: "The tenant that the instance belongs to", isRequired: true)
+            }
             field("service", "Service", &html, hint: "Determines the DNS name", isRequired: true)
             field(
                 "endpoint", "Endpoint", &html, hint: "For example, 10.0.0.7:8000 or http://host:8000", isRequired: true)
@@ -36,7 +41,8 @@ struct RegisterPage {
             }
             html.add(.div, .class("actions")) { html in
                 html.add(.button, .class("main"), text: "Register")
-                html.add(.a, .class("button"), .href(Link(.services)), text: "Cancel")
+                html.add(
+                    .a, .class("button"), .href(Link(.services, ["ns": pageRequest.selectedNamespace])), text: "Cancel")
             }
         }
     }
@@ -49,10 +55,11 @@ struct RegisterPage {
     private func field(
         _ name: String, _ title: String, _ html: inout HTMLWriter, hint: String, isRequired: Bool = false
     ) {
+        let text: String = name == "ns" ? pageRequest.namespace.tenant : value(name)
         html.add(.label) { html in
             html.add(.span, text: title)
             html.add(
-                .input, .init(.name, name), .init(.value, value(name)), .flag(.required, isRequired),
+                .input, .init(.name, name), .init(.value, text), .flag(.required, isRequired),
                 .init(.autocomplete, "off"), .init(.spellcheck, "false"))
             html.add(.span, .class("hint"), text: hint)
         }

@@ -18,8 +18,8 @@ struct ServicePage {
             let namespaceParameter: String? = pageRequest.namespaceParameter(pageRequest.namespace)
             html.add(.a, .href(Link(.changes, ["service": service, "ns": namespaceParameter])), text: "Changes")
             if pageRequest.mayWrite {
-                html.add(
-                    .a, .class("button"), .href(Link(.register, ["service": service])), text: "Add an instance")
+                let link: Link = pageRequest.link(.register, ["service": service])
+                html.add(.a, .class("button"), .href(link), text: "Add an instance")
             }
         }
         html.add(.p, .class("names")) { html in

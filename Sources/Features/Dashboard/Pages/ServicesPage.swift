@@ -38,7 +38,8 @@ struct ServicesPage {
                     let matchCount = filter.isEmpty ? "" : "\(grouped(list.matching.count)) of "
                     html.add(.span, .class("hint"), text: matchCount + counted(list.services, "service"))
                     if pageRequest.mayWrite {
-                        html.add(.a, .class("button"), .href(Link(.register)), text: "Register an instance")
+                        let link = Link(.register, ["ns": pageRequest.selectedNamespace])
+                        html.add(.a, .class("button"), .href(link), text: "Register an instance")
                     }
                 }
                 FilterForm(
@@ -65,7 +66,8 @@ struct ServicesPage {
         html.add(.div, .class("start")) { html in
             let isOneNamespace = pageRequest.visibility == .all && !pageRequest.untrimmed("ns").isEmpty
             html.add(.h2, text: isOneNamespace ? "No services in this namespace" : "No services yet")
-            let how = pageRequest.mayWrite ? "from the command line" : "with the token of a namespace"
+            let isOwn: Bool = pageRequest.mayWrite && !isOneNamespace
+            let how = isOwn ? "from the command line" : "with the token of a namespace"
             html.add(.p, text: "Register an instance \(how), and it appears here:")
             html.add(.pre) { $0.add(.code, text: "regdns add web 10.0.0.7:8080 --lease never \(options)") }
             html.add(

@@ -23,7 +23,9 @@ struct PageRequest: Sendable {
         guard let query = URLText.queryItems(call.query ?? "") else {
             throw APIError(.badRequest, "Invalid URL", detail: "query: \(URLText.invalidEncodingDetail)")
         }
-        self.query = query
+        // A form can name the namespace in a field, which overrides the URL.
+        let fields = call.method == .post ? try PostedForm.read(call) : []
+        self.query = query + fields.filter { $0.name == "ns" && !$0.value.isEmpty }
         let known = Cookies.value(Cookies.form, in: call)
         csrfToken = known ?? PostedForm.newCSRFToken()
         isNewCSRFToken = known == nil
@@ -52,8 +54,15 @@ struct PageRequest: Sendable {
     /// Returns the `ns` parameter for links; nil if the user sees only one namespace.
     func namespaceParameter(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
 
-    /// Whether the user may change instances. The operator token can read all namespaces but write none.
-    var mayWrite: Bool { visibility != .all && ScopedAccess.current?.scope.isReadOnly != true }
+    /// Returns a link that stays in the namespace that is shown, or leads to another one.
+    func link(
+        _ destination: Link.Destination, _ query: KeyValuePairs<String, String?> = [:], in other: Namespace? = nil
+    ) -> Link {
+        Link(destination, query.map { ($0.key, $0.value) } + [("ns", namespaceParameter(other ?? namespace))])
+    }
+
+    /// Whether the user may change instances.
+    var mayWrite: Bool { ScopedAccess.current?.scope.isReadOnly != true }
 
     /// Whether the user may drain hosts, which affects every service on them.
     var mayDrainHosts: Bool { mayWrite && ScopedAccess.current == nil }
