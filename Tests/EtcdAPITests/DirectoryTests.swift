@@ -178,4 +178,15 @@ struct DirectoryTests {
         again.expireDirectories()
         #expect(api.registry.entry(namespace: .default, key: Array("/t/k".utf8)) == nil)
     }
+
+    @Test("A directory that another node creates during the planning of a write is not created again")
+    func lateMarker() throws {
+        let api = try EtcdFixture()
+        let (path, write) = (Array("/one".utf8), KeyspaceWrite(value: [], directory: true))
+        _ = try api.keyspace.write(.create(path, write))
+        for action in [KeyspaceEvent.Action.create, .set] {
+            let planned = try api.keyspace.putDirectory(path, write, V2WriteContext(action: action, key: path))
+            #expect(throws: RegistryError.self) { try api.registry.apply(planned.intents) }
+        }
+    }
 }

@@ -62,10 +62,12 @@ extension Keyspace {
         }
         let services: [String]? = path.starts(with: registry.layout.prefixBytes) ? write.scope?.services : nil
         let value = DirectoryMarker(end: end, ttlMilliseconds: write.ttl.map { $0 &* 1000 }, services: services).value
+        // The caller has found no directory unless it updates one, but a mirror may have received the marker since.
+        let current: Entry? = writeContext.action == .update || writeContext.existing != nil ? marker(path) : nil
         intents.append(
             .put(
                 namespace: markers, key: DirectoryMarker.key(of: path), value: .bytes(value), lease: .permanent,
-                preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
+                preconditions: [current.map { .modRevision($0.modRevision) } ?? .absent]))
         return PlannedKeyspaceWrite(intents: intents + operationIntents(writeContext), writeContext: writeContext) {
             [self, writeContext] receipt throws(V2Error) in
             if writeContext.existing != nil { dropCreatedIndex(of: path) }
