@@ -259,6 +259,12 @@ class OthersInRedis(OwnershipTest):
     test_a_drain_belongs_to_the_service_that_had_the_id = Others.test_a_drain_belongs_to_the_service_that_had_the_id
     test_a_vip_address_returns_to_its_service = Others.test_a_vip_address_returns_to_its_service
 
+    def test_a_lease_id_gets_the_error_of_the_store(self):
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY, lease=60))
+        for lease in (1, 2):
+            status, text = self.send(self.shop, "POST", "/v3/kv/put", self.put("shop/x1", SHOP, lease=lease))
+            self.assertEqual((status, "does not support etcd keys" in text), (400, True), text)
+
 
 class Interleaved(OwnershipTest):
     """Two scoped clients use each other's names as tags, directories and VIP addresses, and restart all the time."""

@@ -57,7 +57,7 @@ struct ScopedCalls: Sendable {
             try check { (call: EtcdLeaseRevokeRequest) throws(RegistryError) in try checkLease(call.id) }
         case "LeaseTimeToLive":
             try check { (call: EtcdLeaseTimeToLiveRequest) throws(RegistryError) in
-                if call.keys { try checkLease(call.id) }
+                if call.keys { try checkOwns(lease: call.id) }
             }
         case "Lock":
             try check { (call: EtcdLockRequest) throws(RegistryError) in try checkQueue(call.name, call.lease) }
@@ -162,7 +162,12 @@ struct ScopedCalls: Sendable {
 
     private static let randomBits: Int = 39
 
+    /// Checks a write that uses a lease. With Redis, the store rejects all of them, and its error explains why.
     private func checkLease(_ number: Int64) throws(RegistryError) {
+        if context?.keyspace.writer?.takesSingleWrites != true { try checkOwns(lease: number) }
+    }
+
+    private func checkOwns(lease number: Int64) throws(RegistryError) {
         // A user may renew or attach to any lease whose ID it knows.
         guard number != 0, !isUser else { return }
         guard context != nil || number >> Self.randomBits == leaseIDPrefix else {

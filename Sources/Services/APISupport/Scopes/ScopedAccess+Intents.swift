@@ -65,9 +65,8 @@ extension ScopedAccess {
             try check(registration, over: previous)
         case .service: try check(service: KeyLayout.decode(key))
         case .drain:
-            guard case .instance(let id)? = DrainRecord.Target(key: key) else {
-                throw .needsUnscopedToken("draining a host")
-            }
+            guard let drained = DrainRecord.Target(key: key) else { throw Self.internalWrite }
+            guard case .instance(let id) = drained else { throw .needsUnscopedToken("draining a host") }
             guard let entry = registry.entry(namespace: namespace, id: id) else {
                 throw .needsUnscopedToken("the drain of an instance that is not registered")
             }
