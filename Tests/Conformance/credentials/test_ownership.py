@@ -94,6 +94,7 @@ class Keys(OwnershipTest):
             ("pay/shop/x2", SHOP, 2, 403),
             ("shop/x3", SHOP, 2, 403),
             ("pay/shop/x4", "a.b.shop.test", 2, 201),
+            ("shop", "a.b.shop.test", 1, 403),
         ):
             self.assertEqual(self.v2(self.shop, path, value=json.dumps({"host": host, "targetstrip": strip})), status)
 

@@ -67,10 +67,6 @@ extension ScopedAccess {
         }
         guard let registration = value.flatMap({ try? SkyDNSMessage.decode($0) }) else { return }
         if names.tags.isEmpty { try checkNotTagName(id: names.id, service: names.service) }
-        // With `--subtree-answers false`, such a key belongs to its parent, which here is the domain.
-        if registration.targetStrip == 1, self.names(ofKey: key + "/x1".utf8)?.tags.isEmpty == true {
-            throw .needsUnscopedToken("targetstrip in a key directly below the domain")
-        }
         let isBelowDomain: Bool = self.names(ofKey: key + "/x1".utf8)?.tags.isEmpty == true
         let ownDirectories: Int = names.tags.prefix { scope.includes(service: $0) }.count
         try checkTargetStrip(of: registration, levels: isBelowDomain ? 0 : 1 + ownDirectories)

@@ -149,13 +149,17 @@ package final class ScopedAccess: Sendable {
         .denied(service: service, "the name \(PlainText.quoted(name)) belongs to another service, and")
     }
 
-    /// Throws if `targetstrip` would give the registration's address to a name outside the scope, in the additional
-    /// section of SRV responses.
+    /// Throws if `targetstrip` would give the registration to a name outside the scope.
     ///
     /// - Parameter levels: The number of names above the registration that are in the scope.
     func checkTargetStrip(of registration: Registration, levels: Int) throws(RegistryError) {
+        // With `--subtree-answers false`, such a key of any type belongs to its parent, which here is the domain.
+        if levels == 0, registration.targetStrip == 1 {
+            throw .needsUnscopedToken("targetstrip in a key directly below the domain")
+        }
         switch registration.host {
         case .ipv4, .ipv6:
+            // SRV responses have the address in their additional section, under the stripped name.
             guard registration.targetStrip > levels else { return }
             throw .needsUnscopedToken("an address with a targetstrip above \(levels)")
         case .name, .none: return
