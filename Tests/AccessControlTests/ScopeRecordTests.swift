@@ -7,6 +7,7 @@ import Testing
 @Suite struct ScopeRecordTests {
     private final class Fixture: Sendable {
         let now = Atomic<Int64>(1_000)
+        let missingMembers = Mutex<[String]>([])
         let registry: Registry
 
         init() throws {
@@ -17,7 +18,8 @@ import Testing
             let clock = RegistryClock(
                 monotonicMilliseconds: { self.now.load(ordering: .relaxed) }, unixMilliseconds: { 0 })
             return ScopeRecordSweeper(
-                .confinedKeys(of: registry), registry: registry, writer: registry, clock: clock, maxUnused: maxUnused)
+                .confinedKeys(of: registry), registry: registry, writer: registry, clock: clock, maxUnused: maxUnused,
+                missingMembers: { self.missingMembers.withLock { $0 } })
         }
 
         func key(_ number: Int) -> [UInt8] { Array("/skydns/test/pay/shop/x\(number)".utf8) }
@@ -62,6 +64,24 @@ import Testing
             await sweeper.sweep()
         }
         #expect(fixture.confined == [2, 3])
+    }
+
+    @Test(arguments: [true, false])
+    func aRecordWaitsForAMissingMember(returns: Bool) async throws {
+        let fixture = try Fixture()
+        let sweeper = fixture.sweeper()
+        func sweep(after milliseconds: Int64) async -> [Int] {
+            fixture.now.add(milliseconds, ordering: .relaxed)
+            await sweeper.sweep()
+            return fixture.confined
+        }
+        try fixture.confine(1)
+        fixture.missingMembers.withLock { $0 = ["n2"] }
+        #expect(await sweep(after: 0) == [1])
+        #expect(await sweep(after: returns ? 3_600_000 : 7 * 24 * 3_600_000 - 1) == [1])
+        if returns { fixture.missingMembers.withLock { $0 = [] } }
+        #expect(await sweep(after: 299_999) == [1])
+        #expect(await sweep(after: 1) == [])
     }
 
     @Test func anIncompleteNodeRemovesNothing() async throws {

@@ -21,9 +21,6 @@ package struct EurekaFeature: Feature {
         server.http.statusEditors.append(api)
         server.add(EurekaPart(api: api))
         server.add(VIPMonitor(api.vips, writer: services.writer), .writers)
-        server.add(
-            ScopeRecordSweeper(
-                api.vips.sweptKind, registry: server.registry, writer: services.writer, clock: server.clock),
-            .writers)
+        server.addSweeper(of: api.vips.sweptKind, services)
     }
 }

@@ -38,11 +38,7 @@ package struct EtcdFeature: Feature {
         part.tenants.addRoutes(to: &server.http.routes, requiresTokens: !server.plan.isOpen)
         server.add(part, .apis)
         server.deadlines.append(part.tenants)
-        server.add(
-            ScopeRecordSweeper(
-                .confinedKeys(of: server.registry), registry: server.registry, writer: services.writer,
-                clock: server.clock),
-            .writers)
+        server.addSweeper(of: .confinedKeys(of: server.registry), services)
         server.add(server.externalStore.map { ExternalDirectoryExpiry(tenants: part.tenants, writer: $0.store) })
         if let full = access?.fullKeyspace, let makeMirror = server.externalEtcd?.makeFullMirror {
             let outside: FullKeyspace = Self.fullKeyspace(makeMirror, server, skipsPrefix: true)

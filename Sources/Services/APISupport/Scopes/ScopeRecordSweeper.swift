@@ -7,7 +7,8 @@ import Synchronization
 /// Removes the `ScopeRecord`s of one kind once their subject has been gone for a while.
 ///
 /// Every node does so by its own clock. A removal is an expiry of the record as it was read, so it loses to a client
-/// that writes the record again.
+/// that writes the record again. Nothing expires while a cluster member is missing, because the subject may live on
+/// there, and return without a client's write.
 package final class ScopeRecordSweeper: Service, ServerPart {
     /// One kind of record.
     package struct Kind: Sendable {
@@ -44,24 +45,41 @@ package final class ScopeRecordSweeper: Service, ServerPart {
         let since: Int64
     }
 
+    private struct Absences {
+        /// When each missing member was first missed.
+        var since: [String: Int64] = [:]
+        /// The time until which records are retained for members that are missing or have just returned.
+        var holdEnd: Int64 = .min
+    }
+
     private static let interval: Duration = .seconds(30)
+    /// How long to wait for a member, which may have been removed for good.
+    private static let maxAbsenceMilliseconds: Int64 = 7 * 24 * 3_600_000
+    /// How long a member that has returned may take to sync.
+    private static let syncMilliseconds: Int64 = 300_000
 
     private let kind: Kind
     private let registry: Registry
     private let writer: any RegistryWriter
     private let clock: RegistryClock
     private let maxUnused: Int
+    private let missingMembers: @Sendable () -> [String]
+    private let absences = Mutex(Absences())
     private let unused = Mutex<[Namespace: [[UInt8]: Unused]]>([:])
 
-    /// - Parameter maxUnused: The most unused records of a namespace. Beyond it, the oldest are removed early.
+    /// - Parameters:
+    ///   - maxUnused: The most unused records of a namespace. Beyond it, the oldest are removed early.
+    ///   - missingMembers: Returns the names of the cluster members that this node is not in contact with.
     package init(
-        _ kind: Kind, registry: Registry, writer: any RegistryWriter, clock: RegistryClock, maxUnused: Int = 10_000
+        _ kind: Kind, registry: Registry, writer: any RegistryWriter, clock: RegistryClock, maxUnused: Int = 10_000,
+        missingMembers: @escaping @Sendable () -> [String] = { [] }
     ) {
         self.kind = kind
         self.registry = registry
         self.writer = writer
         self.clock = clock
         self.maxUnused = maxUnused
+        self.missingMembers = missingMembers
     }
 
     package func run() async throws {
@@ -73,6 +91,7 @@ package final class ScopeRecordSweeper: Service, ServerPart {
     /// Removes the records that are due.
     package func sweep() async {
         let previous = unused.withLock { exchange(&$0, with: [:]) }
+        let retention: Int64 = isWaitingForMembers() ? .max : kind.retentionMilliseconds
         // An incomplete node cannot know that a subject is gone.
         guard writer.hasContent, registry.completeness.gap == nil else { return }
         for namespace in registry.namespaces() where namespace.kind == .health {
@@ -85,12 +104,23 @@ package final class ScopeRecordSweeper: Service, ServerPart {
             }
             // A record that was first seen now may belong to a write that is still in progress.
             for (key, record) in found.sorted(by: { $0.value.since < $1.value.since })
-            where now - record.since >= kind.retentionMilliseconds || found.count > maxUnused && record.since < now {
+            where now - record.since >= retention || found.count > maxUnused && record.since < now {
                 let expiry = Intent.expire(namespace: namespace, key: key, modRevision: record.modRevision)
                 // The next sweep tries again.
                 if (try? await writer.apply([expiry])) != nil { found[key] = nil }
             }
             unused.withLock { [found] in $0[namespace] = found }
+        }
+    }
+
+    private func isWaitingForMembers() -> Bool {
+        let (missing, now): ([String], Int64) = (missingMembers(), clock.monotonicMilliseconds())
+        return absences.withLock { absences in
+            absences.since = Dictionary(missing.map { ($0, absences.since[$0] ?? now) }) { first, _ in first }
+            if absences.since.values.contains(where: { now - $0 < Self.maxAbsenceMilliseconds }) {
+                absences.holdEnd = now + Self.syncMilliseconds
+            }
+            return now < absences.holdEnd
         }
     }
 
