@@ -278,9 +278,14 @@ final class EventHistory: RegistryObserver {
         // them.
         let skippedCount = state.watches.isEmpty ? max(0, batch.changes.count - limits.events) : 0
         if skippedCount > 0 { skip(batch.changes.prefix(skippedCount), at: index, &state) }
+        let expiring: [UInt8]? =
+            ownContext?.action == .expire
+            ? ownContext?.key : ScopedExpiry.directory(announcedIn: batch, of: lookups.namespace)
         for change in batch.changes.dropFirst(skippedCount) where isVisibleInV2(change) {
             let event: HistoryEvent
-            if let writeContext = ownContext ?? state.pendingWrites.writeContext(of: change),
+            if let expiring, change.current == nil, Self.isBelow(change.key, expiring) {
+                event = self.event(of: change, .expire, over: change.previous.map(nodeSource), index)
+            } else if let writeContext = ownContext ?? state.pendingWrites.writeContext(of: change),
                 writeContext.key == change.key
             {
                 event = self.event(of: change, writeContext, index)

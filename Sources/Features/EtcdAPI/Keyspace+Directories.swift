@@ -1,5 +1,6 @@
 import APISupport
 package import RegistryStore
+import Synchronization
 
 /// Explicitly created directories.
 ///
@@ -209,42 +210,17 @@ extension Keyspace {
     /// Whether this key space has a directory to expire.
     var hasDirectoriesToExpire: Bool { withDirectoryTree { $0.hasExpiringDirectories } }
 
-    private func firstExpired(now: Int64) -> [UInt8]? { withDirectoryTree { $0.firstExpired(now: now) } }
+    private func firstExpired(now: Int64) -> [UInt8]? {
+        let path: [UInt8]? = withDirectoryTree { $0.firstExpired(now: now) }
+        if path == nil { scopedExpiry.withLock { $0 = nil } }
+        return path
+    }
 
     /// Plans the removal of an expired directory.
     private func planExpiry(_ path: [UInt8], now: Int64) throws(V2Error) -> PlannedKeyspaceWrite {
         // The directory may have been refreshed or deleted in the meantime.
         guard firstExpired(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }
         return marker(path).flatMap { planScopedExpiry(path, marker: $0) } ?? deleteDirectory(path, .expire)
-    }
-
-    /// The keys in one batch of `planScopedExpiry`. An external cluster limits the size of a transaction.
-    private static let maxScopedExpiries = 16
-
-    /// Plans the next step in the expiry of a scoped token's directory that also holds the keys or directories of other
-    /// services. The token's keys expire individually, and then the directory loses its TTL. Nil for other directories.
-    private func planScopedExpiry(_ path: [UInt8], marker: Entry) -> PlannedKeyspaceWrite? {
-        guard let services = DirectoryMarker(marker).services else { return nil }
-        let scope = TokenScope(services: services, keyPrefixes: [], isReadOnly: false)
-        func isOwn(_ key: [UInt8]) -> Bool {
-            registry.names(ofKey: key, in: namespace).map { scope.includes(service: $0.service) } ?? false
-        }
-        let bounds = Self.bounds(below: path)
-        let entries = registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper).entries
-        let own = entries.filter { $0.isVisibleInstance ? scope.includes($0) : isOwn($0.key) }
-        let directories = DirectoryMarker.all(in: registry, of: markers, at: path).compactMap {
-            DirectoryMarker.path(of: $0.key)
-        }
-        guard own.count < entries.count || !directories.allSatisfy({ isOwn($0 + "/x1".utf8) }) else { return nil }
-        var intents: [Intent] = [.require(ReadKeys(namespace: markers, key: marker.key, entry: marker))]
-        intents += own.prefix(Self.maxScopedExpiries).map {
-            .delete(namespace: namespace, key: $0.key, preconditions: [.modRevision($0.modRevision)])
-        }
-        if own.count <= Self.maxScopedExpiries { intents.append(.delete(namespace: markers, key: marker.key)) }
-        let before = directoryNode(path)
-        return PlannedKeyspaceWrite(intents: intents, writeContext: V2WriteContext(action: .expire, key: path)) {
-            [self] receipt throws(V2Error) in removal(of: before, .expire, revision: receipt.revision)
-        }
     }
 
     // MARK: Applying marker changes

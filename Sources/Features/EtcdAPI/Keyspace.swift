@@ -44,6 +44,8 @@ package final class Keyspace: Sendable {
     private let writerLock = Mutex<Void>(())
     /// Serializes the creation of in-order keys (v2 `POST`, named by the next index) in an external cluster.
     let inOrderWriteLock = WriterQueue()
+    /// The expiry of a scoped token's directory that is in progress.
+    let scopedExpiry = Mutex<ScopedExpiry?>(nil)
     /// Hold this lock only for short lookups, which may call the store.
     private let tree: Mutex<DirectoryTree>
     /// The directory changes that have not been applied to `tree` yet.
