@@ -120,6 +120,29 @@ class Keys(OwnershipTest):
         wait_for(lambda: remaining() == (None, [f"{SKY}/shop/pay"]), "only the directory of pay remains")
         self.resolves("pay.shop", PAY)
 
+    def test_watchers_see_the_keys_of_a_shared_directory_expire(self):
+        self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)
+        keys = [f"shop/x{number}" for number in range(40)]
+        for key in keys:
+            self.v2(self.shop, key, SHOP)
+        self.v2(self.pay, "shop/pay/x1", PAY)
+        nodes, streams = [self.node, *([self.server(*self.auth, *self.flags)] if self.flags else [])], []
+        for self.node in nodes:
+            streams.append(self.connect(self.full, "GET", f"/v2/keys{SKY}/shop?wait=true&recursive=true&stream=true"))
+        self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=1, prevExist="true"), 200)
+        for stream in streams:
+            events = [json.loads(stream.readline()) for _ in range(1 + len(keys))][1:]
+            seen = sorted((event["action"], event["node"]["key"]) for event in events)
+            self.assertEqual(seen, sorted(("expire", f"{SKY}/{key}") for key in keys))
+
+    def test_scoped_levels_is_rejected_where_it_has_no_effect(self):
+        lines = [{"key": key, "value": "v"} for key in ("/app/a", "/consul/kv/a")] + [{"instance": at("a", "a1", PAY)}]
+        for line in ({**line, "scoped_levels": 1} for line in lines):
+            status, text = self.send(self.full, "POST", "/api/v1/import", line)
+            self.assertEqual((status, "scoped_levels" in text), (400, True), text)
+            text = self.send(self.full, "POST", "/api/v1/restore", {"operations": [{"put": json.dumps(line)}]})[1]
+            self.assertRegex(text, "failed.*scoped_levels")
+
     def test_an_empty_directory_belongs_to_its_service(self):
         self.assertEqual(self.v2(self.pay, "shop/pay", dir="true"), 201)
         self.assertEqual(self.v2(self.shop, "shop/pay", ttl=1, prevExist="true"), 403)

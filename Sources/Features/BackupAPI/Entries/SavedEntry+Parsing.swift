@@ -39,6 +39,9 @@ extension SavedEntry {
     }
 
     private init(_ json: JSONValue) throws(ParseError) {
+        if json.member("scoped_levels") != nil, json.member("key") ?? json.member("key_base64") == nil {
+            throw .expected("\"scoped_levels\" only together with \"key\"")
+        }
         if let instance = json.member("instance") {
             let details = try json.member("details").map { value throws(ParseError) in try InstanceDetails(value) }
             let id = instance.member("instance_id")

@@ -41,8 +41,12 @@ struct NamespaceWriter: Sendable {
         return try api.section(of: owner)
     }
 
-    /// Returns the section of the API that a key belongs to.
+    /// Returns the section of the API that a key belongs to. Throws if its line has a field that does not apply to it.
     func section(of key: SavedEntry.Key) throws(APIError) -> (any BackupSection)? {
+        guard key.scopedLevels == nil || key.key.starts(with: registry.layout.prefixBytes) else {
+            let prefix = String(decoding: registry.layout.prefixBytes, as: UTF8.self)
+            throw Self.failure.with(detail: "scoped_levels: expected a key below \(prefix)")
+        }
         if let section = try api.section(of: .owner(ofKey: key.key)) { return section }
         guard key.consul == nil else { throw Self.failure.with(detail: "consul: expected a key below /consul/kv/") }
         return nil
