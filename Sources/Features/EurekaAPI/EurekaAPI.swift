@@ -101,13 +101,7 @@ package struct EurekaAPI: Sendable {
 
     private func addCommonRoutes(_ mount: Mount, to routes: inout RouteTable<Operation>) {
         add(.post, "/apps/{app}", "Register", mount, to: &routes) { request throws(APIError) in
-            let instance = try await changes.register(request)
-            if ScopedAccess.current == nil {
-                let releases: [Intent] = vips.releases(by: instance, in: request.namespace)
-                if !releases.isEmpty {
-                    try await changes.writer.apply(releases, failing: EurekaInstance.failed.message)
-                }
-            }
+            try await register(request, with: changes)
             return HTTPResponse(status: .noContent)
         }
         add(.get, "/apps", "ListApplications", mount, isList: true, to: &routes) { request throws(APIError) in

@@ -92,10 +92,7 @@ struct InstanceChanges: Sendable {
 
     // MARK: Leases
 
-    /// Returns the instance as its client sent it.
-    @discardableResult
-    func register(_ request: EurekaRequest) async throws(APIError) -> EurekaInstance {
-        let instance = try EurekaInstance(parsing: request.body, app: request.name, in: request.dialect)
+    func register(_ instance: EurekaInstance, _ request: EurekaRequest) async throws(APIError) {
         let length = leases.milliseconds(requestedSeconds: instance.leaseSeconds)
         guard request.dialect == .netflix else {
             let registration = instance.registration
@@ -105,7 +102,7 @@ struct InstanceChanges: Sendable {
             try await writer.apply(
                 [.put(namespace: request.namespace, key: key, value: .registration(registration), lease: lease)],
                 failing: EurekaInstance.failed.message)
-            return instance
+            return
         }
         try await change(request, failing: EurekaInstance.failed.message) {
             // Do not replace instances from other APIs: their clients would register them again.
@@ -121,7 +118,6 @@ struct InstanceChanges: Sendable {
             }
             return (instance.registration, .own(milliseconds: length))
         }
-        return instance
     }
 
     func renew(_ request: EurekaRequest) async throws(APIError) {

@@ -16,6 +16,8 @@ struct InstanceDetails: Sendable, Equatable {
     var dns: Registration?
     /// Whether the lease is suspended, if the status does not imply it.
     var isSuspended: Bool?
+    /// See `ScopedAccess.Rule.savedClaims`.
+    var claims: [JSONValue] = []
 
     init() {}
 
@@ -39,6 +41,10 @@ struct InstanceDetails: Sendable, Equatable {
             isSuspended = suspended.boolValue
             guard isSuspended != nil else { throw .expected("true or false in \"details\".\"suspended\"") }
         }
+        if let list = json.member("claims") {
+            guard let claims = list.arrayValue else { throw .expected("an array in \"details\".\"claims\"") }
+            self.claims = claims
+        }
     }
 
     private static func compact(_ text: [UInt8]?, _ field: String) throws(SavedEntry.ParseError) -> [UInt8]? {
@@ -51,6 +57,7 @@ struct InstanceDetails: Sendable, Equatable {
         var fields: [(String, JSONValue)] = [("origin", .string(origin))]
         if let dns, let value = try? JSONValue.parse(SkyDNSMessage.encode(dns)) { fields.append(("dns", value)) }
         if let isSuspended { fields.append(("suspended", .bool(isSuspended))) }
+        if !claims.isEmpty { fields.append(("claims", .array(claims))) }
         if let metadata { fields.append(JSONValue.field("metadata_text", bytes: metadata)) }
         if let extra {
             let value = Self.embeddable(extra).flatMap { $0.serialized() == extra ? $0 : nil }

@@ -24,6 +24,8 @@ struct BackupAPI: Sendable {
     let isOpen: Bool
     /// The sections of the APIs that this build has.
     var sections: [StoredAPI: any BackupSection] = [:]
+    /// The rules of the APIs that this build has, which know the claims of their instances.
+    var scopeRules: [any ScopedAccess.Rule] = []
     /// Returns the etcd store's keys outside the SkyDNS prefix, or nil for other stores.
     var externalKeys: @Sendable () async throws(APIError) -> ExternalKeys? = { nil }
 

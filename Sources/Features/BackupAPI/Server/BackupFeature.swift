@@ -14,7 +14,7 @@ package struct BackupFeature: Feature {
         BackupAPI(
             registry: server.registry, writer: services.writer, health: services.health, leases: server.leases,
             clock: server.clock, isOpen: server.plan.isOpen, sections: server.backupSections,
-            externalKeys: server.externalKeys
+            scopeRules: server.http.scopeRules, externalKeys: server.externalKeys
         ).addRoutes(to: &server.http.routes)
         // Room for the largest value of the store, even if JSON has to escape every byte.
         server.http.bodyLimits[BackupAPI.importPath] = 10 << 20

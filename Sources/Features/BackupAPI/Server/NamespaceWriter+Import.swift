@@ -39,6 +39,7 @@ extension NamespaceWriter {
         let isSuspended = details?.isSuspended ?? instance.suspendsLease
         let lease: LeaseRequest =
             length.map { isSuspended ? .suspended(milliseconds: $0) : .own(milliseconds: $0) } ?? .permanent
+        try await write(claims: claims(in: details, of: registration))
         if let section {
             return try await section.importInstance(
                 registration, lease: lease, isLocalClient: isLocalClient, in: tenant)

@@ -107,7 +107,10 @@ extension NamespaceWriter {
             }
         case .instance(_, let details):
             let registration = try entry.registration(details)
-            return try await commit { () throws(APIError) in try planPut(registration, of: entry) }
+            let claims: [Intent] = try claims(in: details, of: registration)
+            let result = try await commit { () throws(APIError) in try planPut(registration, of: entry) }
+            if result.status == .ok { try await write(claims: claims) }
+            return result
         case .drain(let record):
             guard !isDryRun else { return RestoreResult(.ok) }
             // A backup has the drains of leased instances, but not the instances.

@@ -123,6 +123,24 @@ struct NamespaceWriter: Sendable {
         return intent.map { [$0] } ?? []
     }
 
+    /// Returns the writes of the claims in an instance's line. With a scoped token, its own scope decides instead.
+    func claims(in details: InstanceDetails?, of registration: Registration) throws(APIError) -> [Intent] {
+        guard let details, let instance = registration.instance else { return [] }
+        let intents: [Intent] = try details.claims.map { saved throws(APIError) in
+            for rule in api.scopeRules {
+                if let intent = rule.record(ofSavedClaim: saved, by: instance, in: tenant) { return intent }
+            }
+            throw Self.failure.with(
+                detail: "claims: expected claims to the instance's VIP addresses, and a server with the Eureka API")
+        }
+        return ScopedAccess.current == nil ? intents : []
+    }
+
+    /// Applies writes separately from their instance, because Redis cannot do both in one batch.
+    func write(claims: [Intent]) async throws(APIError) {
+        if !claims.isEmpty, !isDryRun { try await api.writer.apply(claims, failing: Self.failure.message) }
+    }
+
     /// Returns the write of a routing policy. A dry run does not check the limit on their number.
     func put(_ policy: RoutingPolicy, of service: String) throws(APIError) -> Intent {
         try policy.put(of: service, in: tenant, registry, limit: isDryRun ? nil : RoutingPolicy.maxPerNamespace)

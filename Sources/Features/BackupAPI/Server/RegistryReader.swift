@@ -264,6 +264,7 @@ struct RegistryReader: Sendable {
             details.origin = instance.origin
             details.extra =
                 try api.section(of: .owner(ofOrigin: instance.origin))?.exportedExtra(of: entry) ?? instance.extra
+            details.claims = api.scopeRules.flatMap { $0.savedClaims(of: entry, in: snapshot) }
         }
         let metadata = instance.metadata.flatMap(InstanceDetails.losslessValue)
         if metadata == nil || metadata == .null { details.metadata = instance.metadata }

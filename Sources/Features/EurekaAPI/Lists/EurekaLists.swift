@@ -70,11 +70,14 @@ struct EurekaLists: Sendable {
             // The response shows the revision, so every write outdates it.
             let (revision, vip): (Int64, String) = (registry.revision, request.name)
             sources.add(holding: 0) { [registry] in registry.revision(mayWait: $0) == revision }
+            // `VIPMonitor` may not have corrected the intruders yet, or may do so while they are being listed.
+            var intruders = Set(vipOwners.intruders(at: [vip], in: request.namespace).map(\.entry.key))
             var found: [Entry] = try await find(vip.uppercased(), in: isSecure ? secureVIPs : vips, request.namespace) {
                 $0.has(vip: vip, isSecure: isSecure, in: request.dialect)
             }
-            // `VIPMonitor` may not have corrected them yet.
-            let intruders = Set(vipOwners.intruders(at: [vip], in: request.namespace).map(\.entry.key))
+            if registry.revision != revision {
+                intruders.formUnion(vipOwners.intruders(at: [vip], in: request.namespace).map(\.entry.key))
+            }
             if !intruders.isEmpty { found.removeAll { intruders.contains($0.key) } }
             if found.isEmpty { try registry.checkSources(of: vip, in: request.namespace) }
             sources.addLeases(of: found)

@@ -5,6 +5,7 @@ import RegistryStore
 struct VIPDirectory: Sendable {
     let registry: Registry
     let clock: RegistryClock
+    let formerHolders = FormerVIPHolders()
     private let index: LazyIndex<VIPHolders>
 
     init(of registry: Registry, clock: RegistryClock, in memory: IndexMemory) {
@@ -36,6 +37,10 @@ struct VIPDirectory: Sendable {
         registry.firstEntry(namespace: tenant.with(.health), keyPrefix: VIPClaim.recordPrefix) != nil
     }
 
+    private func isClaimed(_ address: String, in tenant: Namespace) -> Bool {
+        registry.firstEntry(namespace: tenant.with(.health), keyPrefix: VIPClaim.recordPrefix(of: address)) != nil
+    }
+
     /// Returns the service that a claim yields to, or nil if it holds.
     func owner(overriding claim: VIPClaim, among holders: [VIPHolders.Holder], in tenant: Namespace) -> String? {
         holders.first { claim.yields(to: $0, claiming: self.claim(of: claim.address, by: $0.service, in: tenant)) }?
@@ -46,9 +51,7 @@ struct VIPDirectory: Sendable {
     /// case.
     func intruders(at addresses: Set<String>, in tenant: Namespace) -> [(entry: Entry, addresses: Set<String>)] {
         guard hasClaims(in: tenant) else { return [] }
-        let claimed: [String] = addresses.filter {
-            registry.firstEntry(namespace: tenant.with(.health), keyPrefix: VIPClaim.recordPrefix(of: $0)) != nil
-        }
+        let claimed: [String] = addresses.filter { isClaimed($0, in: tenant) }
         var found: [[UInt8]: (entry: Entry, addresses: Set<String>)] = [:]
         for (address, holders) in zip(claimed, holders(of: claimed, in: tenant)) where holders.count > 1 {
             for service in Set(holders.map(\.service)) {
@@ -63,12 +66,31 @@ struct VIPDirectory: Sendable {
         return Array(found.values)
     }
 
-    /// Returns the deletes of the claims that an unscoped registration makes obsolete.
-    func releases(by registered: EurekaInstance, in tenant: Namespace) -> [Intent] {
-        guard hasClaims(in: tenant), let instance = registered.registration.instance else { return [] }
-        return Set(Self.addresses(of: instance).map { VIPClaim.recordKey(of: $0, service: instance.service) })
-            .filter { registry.entry(namespace: tenant.with(.health), key: $0) != nil }
-            .map { .delete(namespace: tenant.with(.health), key: $0) }
+    /// Returns the writes that record the addresses which an instance has by right.
+    ///
+    /// - Parameter scope: Nil for a credential without one.
+    /// - Returns: The writes that replace weaker claims of the service, which must precede the instance, and those of
+    ///   new claims, which must not take its room.
+    func rights(of instance: InstanceAttributes, writtenWith scope: TokenScope?, in tenant: Namespace)
+        -> (replacing: [Intent], new: [Intent])
+    {
+        var writes: (replacing: [Intent], new: [Intent]) = ([], [])
+        for address in Self.claimableAddresses(of: instance)
+        where scope?.includes(service: address, origin: EurekaInstance.origin) != false {
+            let put: Intent = VIPClaim(address: address, service: instance.service).put(in: tenant)
+            if let stored = claim(of: address, by: instance.service, in: tenant) {
+                if stored.since != nil { writes.replacing.append(put) }
+            } else if isClaimed(address, in: tenant) || !registry.isMoreThanHalfFull {
+                writes.new.append(put)
+            }
+        }
+        return writes
+    }
+
+    /// The addresses that an instance declares, without repetitions and without the name of its service.
+    static func claimableAddresses(of instance: InstanceAttributes) -> [String] {
+        var seen: Set<String> = [instance.service.uppercased()]
+        return addresses(of: instance).filter { seen.insert($0.uppercased()).inserted }
     }
 
     /// The addresses that an instance declares.
@@ -82,7 +104,7 @@ struct VIPDirectory: Sendable {
     var sweptKind: ScopeRecordSweeper.Kind {
         ScopeRecordSweeper.Kind(
             prefix: VIPClaim.recordPrefix, retentionMilliseconds: 24 * 3_600_000,
-            gauge: ("regdns_eureka_vip_claims", "VIP addresses that scoped tokens have registered outside their scope.")
+            gauge: ("regdns_eureka_vip_claims", "Records of which service may use a Eureka VIP address.")
         ) { record, tenant in
             VIPClaim(record).map { isInUse($0, in: tenant) } ?? false
         }

@@ -1,5 +1,6 @@
 import Basics
 package import HTTPServer
+package import JSON
 package import RegistryStore
 import Synchronization
 
@@ -19,6 +20,10 @@ package final class ScopedAccess: Sendable {
             throws(RegistryError) -> Bool
         /// Returns the writes of the `ScopeRecord`s for an instance that has passed `check`.
         func records(for registration: Registration, _ access: ScopedAccess) -> [Intent]
+        /// Returns an instance's `ScopeRecord`s for a backup or an export.
+        func savedClaims(of entry: Entry, in snapshot: RegistrySnapshot) -> [JSONValue]
+        /// Returns the write that restores one of the `savedClaims`, or nil if the instance cannot have it.
+        func record(ofSavedClaim saved: JSONValue, by instance: InstanceAttributes, in tenant: Namespace) -> Intent?
     }
 
     /// Nil unless the task serves a request with a scoped token.
@@ -186,4 +191,10 @@ package final class ScopedAccess: Sendable {
 
 extension ScopedAccess.Rule {
     package func records(for registration: Registration, _ access: ScopedAccess) -> [Intent] { [] }
+    package func savedClaims(of entry: Entry, in snapshot: RegistrySnapshot) -> [JSONValue] { [] }
+
+    package func record(ofSavedClaim saved: JSONValue, by instance: InstanceAttributes, in tenant: Namespace) -> Intent?
+    {
+        nil
+    }
 }
