@@ -109,6 +109,7 @@ class FullServers(CopyTest):
                     self.assertTrue(server.call("GET", "/readyz")["ready"])
 
     def test_etcd_keys_outside_the_prefix_are_saved_beside_a_large_registry(self):
+        (self.folder / "operator").write_text("default")
         stores = [start_store(self, "etcd") for _ in range(2)]
         full, empty = (self.server(*SMALL, *store) for store in stores)
         for path, form in (("app/color", "value=blue"), ("app/empty", "dir=true"), ("skydns/empty", "dir=true")):
