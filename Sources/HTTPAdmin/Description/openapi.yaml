@@ -733,7 +733,7 @@ paths:
                 required: [revocation, warnings, older_nodes, unreachable_nodes, knows_all_nodes]
                 properties:
                   revocation: {$ref: '#/components/schemas/Revocation'}
-                  warnings: {type: array, items: {type: string}, description: 'Why the token was already invalid, or how far the clocks differ'}
+                  warnings: {type: array, items: {type: string}, description: 'Doubts about the token, the namespace or the clocks'}
                   older_nodes: *older-nodes
                   unreachable_nodes: *unreachable-nodes
                   knows_all_nodes: *knows-all-nodes
@@ -742,7 +742,7 @@ paths:
     post:
       operationId: RestoreRevocations
       tags: [revocations]
-      summary: Add revocations from a backup or another server
+      summary: Add up to 64 revocations from a backup or another server
       security: *for-operators
       requestBody:
         required: true
@@ -750,7 +750,7 @@ paths:
           application/json:
             schema:
               type: object
-              description: A batch of revocations
+              description: A batch of at most 64 revocations
               additionalProperties: false
               required: [revocations]
               properties:

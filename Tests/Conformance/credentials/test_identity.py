@@ -30,6 +30,7 @@ class TokenAsPassword(CredentialTest):
         token = self.token("team", "--key-prefix", "/app/")
         self.assertEqual(etcdctl(token, "put", "/app/a", "1"), "OK\n")
         self.assertIn("permission denied", etcdctl(token, "put", "/other", "1"))
+        self.assertNotIn("permission denied:", etcdctl(token, "endpoint", "health"))
         self.assertIn("authentication failed", etcdctl(token[:-4] + "AAAA", "get", "/app/a"))
 
     def test_only_a_verified_token_is_a_password(self):

@@ -135,6 +135,20 @@ class OneNode(RevokeTest):
         self.assertEqual(self.statuses(new[0]), [401])
         self.assertEqual(self.listed("--namespace", "other"), [])
 
+    def test_a_doubtful_namespace_gets_a_warning(self):
+        for tenant in ("team", "default"):
+            self.node.call("PUT", "/api/v1/definitions/web", {}, bearer(self.token(tenant)))
+        for flags, text in (((), "such as 'team', remain valid"), (("--namespace", "tema"), "which has no entries")):
+            self.assertIn(text, self.succeed("revoke", "--subject", "ci", *flags).stderr)
+        self.assertEqual(self.succeed("revoke", "--subject", "ci", "--namespace", "team").stderr, "")
+
+    def test_a_batch_is_restored_once(self):
+        records = [{"namespace": "team", "subject": f"s{n % 60}", "revoked": time_text(1)} for n in range(64)]
+        for node in (self.node, *(self.server(*self.auth, *start_store(self, kind)) for kind in ("etcd", "redis"))):
+            for added in (60, 0):
+                result = node.call("POST", PATH + "/restore", {"revocations": records}, bearer(self.operator))
+                self.assertEqual(result, {"added": added})
+
     def test_the_clock_of_the_issuer_may_be_ahead(self):
         near, far = (self.signed(sub="ci", regdns_issued_at=time.time() + lead) for lead in (100, 1000))
         body = {"subject": "ci", "namespace": "team", "client_time": time_text(time.time() + 86_400)}
@@ -161,11 +175,13 @@ class OneNode(RevokeTest):
             ((self.files / "leaked", "--list"), "exactly one of"),
             ((self.files / "jwt.secret",), "does not contain one client token"),
             ((self.files / "leaked", "--namespace", "other"), "is for the namespace 'team'"),
+            ((token,), "takes a file"),
             (("--subject", ""), "is not a valid subject"),
         ):
             result = self.cli("revoke", *arguments)
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(text, result.stderr)
+            self.assertNotIn(token, result.stderr)
         for arguments in ((self.files / "leaked",), ("--list",)):
             self.assertIn("operator", self.cli("revoke", *arguments, token=token).stderr)
         for path, body in (
@@ -184,7 +200,7 @@ class OneNode(RevokeTest):
         self.succeed("revoke", "--subject", "ci", "--namespace", "team")
         self.revoke(leaked)
         self.revoke(other)
-        self.succeed("backup", self.files / "after")
+        self.assertEqual(json.loads(self.succeed("backup", self.files / "after").stdout)["revocations"], 3)
         self.assertNotIn("revocations", self.succeed("backup", "-", token=tenant).stdout)
         between = self.token("team", "--subject", "ci")
         self.succeed("revoke", "--subject", "ci", "--namespace", "team")
@@ -192,7 +208,8 @@ class OneNode(RevokeTest):
             self.succeed("restore", self.files / name, "--prune", "--yes")
             self.assertEqual(self.statuses(leaked, between), [401, 401])
         fresh = self.server(*self.auth)
-        self.succeed("restore", self.files / "after", "--dry-run", node=fresh)
+        preview = self.succeed("restore", self.files / "after", "--dry-run", node=fresh)
+        self.assertIn("it has 3 revocations", preview.stderr)
         self.assertEqual(self.statuses(leaked, other, node=fresh), [200, 200])
         self.assertIn("restored 3 revocations", self.succeed("restore", self.files / "after", node=fresh).stderr)
         self.assertEqual(self.statuses(leaked, other, between, node=fresh), [401, 401, 200])

@@ -31,7 +31,9 @@ struct RevokeCommand: AsyncParsableCommand {
         help: ArgumentHelp("File with the token, or - for standard input.", valueName: "FILE"), completion: .file())
     var file: String?
 
-    @Option(help: ArgumentHelp("Revoke the tokens with this subject (sub claim) in --namespace.", valueName: "NAME"))
+    @Option(
+        help: ArgumentHelp(
+            "Revoke the tokens with this subject (sub claim) in --namespace, or else in default.", valueName: "NAME"))
     var subject: String?
 
     @Flag(help: "List the revocations, of all namespaces unless --namespace selects one.") var list = false
@@ -71,14 +73,17 @@ struct RevokeCommand: AsyncParsableCommand {
         guard let subject else { return nil }
         try TokenCommand.check(subject: subject)
         let now = CivilTime(unixMilliseconds: RegistryClock.system.unixMilliseconds())
-        return .object([
-            ("subject", .string(subject)), ("namespace", .string(client.namespace ?? Namespace.default.tenant)),
-            ("client_time", .string(now.rfc3339)),
-        ])
+        let fields: [(String, JSONValue)] = [("subject", .string(subject)), ("client_time", .string(now.rfc3339))]
+        return .object(fields + (client.namespace.map { [("namespace", .string($0))] } ?? []))
     }
 
     /// Parses the token first, so that a secret in a mistyped file is never sent.
     private func token(inFile path: String) throws(UserError) -> String {
+        guard (try? SignedToken(path)) == nil else {
+            throw UserError(
+                what: "revoke", why: "takes a file, not the token itself",
+                remedy: "pass the token on standard input, with -")
+        }
         let content: String =
             path == "-"
             ? sequence(state: ()) { _ in readLine() }.prefix(16).joined(separator: " ")

@@ -48,8 +48,8 @@ struct RevocationAPI: Sendable {
             throw APIError(.conflict, Self.failure.message, detail: "this server does not run with --auth jwt")
         }
         let body: JSONValue = try Self.object(invocation.call.body)
-        let (revocation, warning) = try body.member("token") == nil ? subject(in: body) : token(in: body, tokens)
-        if try await store(revocation) {
+        let (revocation, warnings) = try body.member("token") == nil ? subject(in: body) : token(in: body, tokens)
+        if try await store([revocation], failing: Self.failure.message) > 0 {
             logger.notice(
                 revocation.tokenHash == nil ? "revoked the tokens of a subject" : "revoked a token",
                 metadata: [
@@ -60,23 +60,26 @@ struct RevocationAPI: Sendable {
         let stored: Revocation? = registry.entry(namespace: Revocation.namespace, key: revocation.key)
             .flatMap(Revocation.init)
         let fields: [(String, JSONValue)] = [
-            ("revocation", (stored ?? revocation).json), ("warnings", .array(warning.map { [.string($0)] } ?? [])),
+            ("revocation", (stored ?? revocation).json), ("warnings", .array(warnings.map(JSONValue.string))),
         ]
         return .json(.ok, .object(fields + (await lackingNodes())))
     }
 
     private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        let body: JSONValue = try Self.object(invocation.call.body)
-        try Self.check(body, hasOnly: ["revocations"])
-        guard let items = body.member("revocations")?.arrayValue, items.count <= Revocation.batchLimit else {
-            throw Self.failure.with(detail: "revocations: expected a list of at most \(Revocation.batchLimit)")
+        let failure = APIError(.badRequest, "Failed to restore the revocations", detail: "")
+        let body: JSONValue? = try? JSONValue.parse(invocation.call.body)
+        guard body?.objectValue?.count == 1, let items = body?.member("revocations")?.arrayValue,
+            items.count <= Revocation.batchLimit
+        else {
+            throw failure.with(detail: "body: expected only revocations, a list of at most \(Revocation.batchLimit)")
         }
         let revocations: [Revocation?] = items.map(Revocation.init)
         if let index = revocations.firstIndex(of: nil) {
-            throw Self.failure.with(detail: "revocations[\(index)]: expected a revocation as the server lists it")
+            throw failure.with(
+                detail: "revocations[\(index)]: expected a namespace, a subject or a token_sha256 of 64 lowercase hex "
+                    + "digits, and RFC 3339 times in revoked and, for a token, expires")
         }
-        var added = 0
-        for case let revocation? in revocations where try await store(revocation) { added += 1 }
+        let added: Int = try await store(revocations.compactMap(\.self), failing: failure.message)
         return .json(.ok, .object([("added", .integer(added))]))
     }
 
@@ -96,16 +99,16 @@ struct RevocationAPI: Sendable {
     }
 
     /// A token that this node rejects is revoked too, because it may be valid on another node or later.
-    private func token(in body: JSONValue, _ tokens: TokenAuthenticator) throws(APIError) -> (Revocation, String?) {
+    private func token(in body: JSONValue, _ tokens: TokenAuthenticator) throws(APIError) -> (Revocation, [String]) {
         try Self.check(body, hasOnly: ["token"])
         let text = String(body.text("token").trimmingPrefix("jwt."))
         guard let revocation = (try? SignedToken(text))?.revocation(at: clock.unixMilliseconds()) else {
             throw Self.failure.with(detail: "token: expected a JWT with a namespace claim")
         }
-        return (revocation, tokens.defect(of: text).map { "this server already rejects the token: \($0)" })
+        return (revocation, tokens.defect(of: text).map { ["this server already rejects the token: \($0)"] } ?? [])
     }
 
-    private func subject(in body: JSONValue) throws(APIError) -> (Revocation, String?) {
+    private func subject(in body: JSONValue) throws(APIError) -> (Revocation, [String]) {
         try Self.check(body, hasOnly: ["subject", "namespace", "client_time"])
         let subject: String = body.text("subject")
         guard (1...Revocation.maxSubjectBytes).contains(subject.utf8.count) else {
@@ -135,24 +138,43 @@ struct RevocationAPI: Sendable {
                 "the client's clock is \((now - clientTime) / 1_000) s behind, so the tokens that it issues for "
                 + "this subject within that time are rejected too"
         }
-        return (Revocation(subject: subject, in: namespace.tenant, at: time), warning)
+        return (
+            Revocation(subject: subject, in: namespace.tenant, at: time),
+            [warning, doubt(about: namespace, body)].compactMap(\.self)
+        )
+    }
+
+    /// Returns a warning if the namespace may not be the one that the operator meant. Its tokens are not known.
+    private func doubt(about namespace: Namespace, _ body: JSONValue) -> String? {
+        let tenants = Set(registry.namespaces().filter { $0 != Revocation.namespace }.map { $0.with(.registrations) })
+        guard let other = tenants.subtracting([namespace]).min(),
+            body.member("namespace") == nil || !tenants.contains(namespace)
+        else { return nil }
+        let name: String = PlainText.quoted(namespace.tenant)
+        return "this covers only the namespace \(name)\(tenants.contains(namespace) ? "" : ", which has no entries"); "
+            + "the subject's tokens for others, such as \(PlainText.quoted(other.tenant)), remain valid"
     }
 
     // MARK: Writing
 
-    /// Returns false if the store already has the record, or a later one for its subject.
-    private func store(_ revocation: Revocation) async throws(APIError) -> Bool {
-        try writer.checkContent(failing: Self.failure.message)
-        let entry: Entry? = registry.entry(namespace: Revocation.namespace, key: revocation.key)
-        guard entry.flatMap(Revocation.init) == nil, !list.isObsolete(revocation, at: .min) else { return false }
-        await removeObsoleteRecords(from: revocation.key)
+    /// Returns the number of new records. It omits those that the store has, or that a later one supersedes.
+    private func store(_ revocations: [Revocation], failing message: String) async throws(APIError) -> Int {
+        try writer.checkContent(failing: message)
+        var keys: Set<[UInt8]> = []
+        let new: [Revocation] = revocations.filter { revocation in
+            let key: [UInt8] = revocation.key
+            return keys.insert(key).inserted && !list.isObsolete(revocation, at: .min)
+                && registry.entry(namespace: Revocation.namespace, key: key).flatMap(Revocation.init) == nil
+        }
+        guard let first = new.first else { return 0 }
+        await removeObsoleteRecords(from: first.key)
         guard list.stored.bytes < maxBytes else {
             throw APIError(
-                .serviceUnavailable, Self.failure.message,
+                .serviceUnavailable, message,
                 detail: "the revocations exceed the limit of \(maxBytes) bytes; replace the signing key instead")
         }
-        try await writer.apply([revocation.put], failing: Self.failure.message)
-        return true
+        try await writer.apply(new.map(\.put), failing: message)
+        return new.count
     }
 
     /// Examines the records around a new key. Keys are hashes, so in time that reaches all of them.

@@ -1,3 +1,4 @@
+import APISupport
 import ArgumentParser
 import Basics
 import CommandSupport
@@ -75,8 +76,10 @@ struct BackupCommand: AsyncParsableCommand {
                     "regdns: the backup covers only namespace \(onlyNamespace); use the operator token to include all"))
         }
         let namespaces = summary.namespaces.count
+        let revocations: Int = summary.header.revocations.count
         let text = PlainText.oneLine(
-            "saved \(summary.entryCount) \(summary.entryCount == 1 ? "entry" : "entries") from \(namespaces) "
+            "saved \(summary.entryCount) \(summary.entryCount == 1 ? "entry" : "entries") "
+                + "\(revocations > 0 ? "and \(Revocation.text(count: revocations)) " : "")from \(namespaces) "
                 + "\(namespaces == 1 ? "namespace" : "namespaces") to \(file == "-" ? "standard output" : file)")
         guard file != "-" else { return StandardStreams.printError(text) }
         guard client.format == .json else { return StandardStreams.print(text) }
@@ -84,7 +87,7 @@ struct BackupCommand: AsyncParsableCommand {
             JSONValue.object([
                 ("file", .string(file)), ("entries", .integer(summary.entryCount)),
                 ("namespaces", .array(summary.namespaces.map { .string($0) })),
-                ("all_namespaces", .bool(summary.header.hasAllNamespaces)),
+                ("all_namespaces", .bool(summary.header.hasAllNamespaces)), ("revocations", .integer(revocations)),
             ]).line)
     }
 }

@@ -50,6 +50,13 @@ struct RestoreCommand: AsyncParsableCommand {
         var restore = RestoreRun(client: server, plans: plans)
         StandardStreams.printError(
             PlainText.oneLine("verified the backup of node \(backup.header.node) from \(backup.header.created)"))
+        let revocations: [Revocation] = backup.header.revocations.filter {
+            [nil, $0.tenant].contains(client.namespace)
+        }
+        if !revocations.isEmpty {
+            StandardStreams.printError(
+                "it has \(Revocation.text(count: revocations.count)), which a restore adds and nothing removes")
+        }
         try await restore.prepare()
         let preview = RestoreReport(plans: restore.plans, isDryRun: true)
         let rejected = restore.count(.failed)
@@ -64,7 +71,7 @@ struct RestoreCommand: AsyncParsableCommand {
         if needsConfirmation, restore.count(.deleted) > 0 { try confirm(restore.count(.deleted), preview) }
 
         // First, so that a revoked token cannot use what is restored.
-        try await server.restore(backup.header.revocations.filter { [nil, $0.tenant].contains(client.namespace) })
+        try await server.restore(revocations)
         try await restore.apply()
         let report = RestoreReport(plans: restore.plans, isDryRun: false)
         report.print(client.format)

@@ -31,13 +31,19 @@ struct ScopedCalls: Sendable {
 
     /// Throws `permissionDenied` unless the request is known to stay within the scope.
     func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
+        let isAllowedMethod: Bool = if isLimitedToKeys { try namesItsKeys(method, request) } else { true }
+        // The denial of a token names the right that it lacks, so it comes first.
+        if isAllowedMethod || !isUser { try checkScope(method, request) }
+        guard isAllowedMethod else { throw .permissionDenied }
+    }
+
+    private func checkScope(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
         func check<Request: Message>(_ body: (Request) throws(RegistryError) -> Void) throws(GRPCStatus) {
             let message: Request = try Messages.read(request)
             do throws(RegistryError) { try body(message) } catch {
                 throw error == .outsidePrefixes ? .permissionDenied : GRPCStatus(error)
             }
         }
-        if isLimitedToKeys, try !namesItsKeys(method, request) { throw .permissionDenied }
         switch method {
         case "Range": try check(checkRange)
         // Its responses are not filtered.
@@ -99,6 +105,8 @@ struct ScopedCalls: Sendable {
 
     private func checkRange(_ request: EtcdRangeRequest) throws(RegistryError) {
         let range = try keys(request.key, request.rangeEnd)
+        // `etcdctl endpoint health` reads this key, and accepts only etcd's own denial.
+        if request.key.elementsEqual("health".utf8), !access.scope.includes(key: range.lower) { throw .outsidePrefixes }
         try access.checkRead(range)
         if request.sortTarget == .value { try checkIsNotFiltered(range) }
     }
