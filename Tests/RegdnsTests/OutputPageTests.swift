@@ -134,7 +134,10 @@ struct OutputPageTests {
                 check(try JSONValue.parse(Array(line.utf8)), "", page[command] ?? [:], command)
             }
         }
-        #expect(seen.union(["check-config", "watch", "export", "doctor"]) == Set(page.keys))
+        let secured = try await RunningServer(["--auth", "jwt", "--jwt-secret-file", own])
+        let revoked = try await secured.run("revoke", "--subject", "ci", "--output", "json").output
+        check(try JSONValue.parse(Array(revoked.utf8)), "", try #require(page["revoke"]), "revoke")
+        #expect(seen.union(["check-config", "watch", "export", "doctor", "revoke"]) == Set(page.keys))
     }
 
     /// The command itself would query the machine's name servers, so only the `resolver` suite runs it.

@@ -73,7 +73,7 @@ struct ReloadTests {
             "transfer-max-rrset": "200",
             "dnssec-key": "\(folder)/Kskydns", "dnssec-denial": "nsec3",
             "kubernetes-dns-server": "http://127.0.0.1:1", "kubernetes-dns-ttl": "30",
-            "allow-skew": "true", "preservation": "on",
+            "allow-skew": "true", "preservation": "on", "jwt-secret-file": "\(folder)/tsig",
         ]
     }
 
