@@ -1613,7 +1613,11 @@ components:
     Revocation:
       type: object
       description: A revoked token or, without token_sha256, the tokens of a subject
+      additionalProperties: false
       required: [namespace, revoked]
+      anyOf:
+        - required: [token_sha256]
+        - {required: [subject], properties: {subject: {minLength: 1}}, not: {required: [expires]}}
       properties:
         namespace: {type: string, minLength: 1, description: 'The namespace of the tokens'}
         subject: {type: string, description: 'The sub claim'}

@@ -73,11 +73,11 @@ struct RevocationAPI: Sendable {
         else {
             throw failure.with(detail: "body: expected only revocations, a list of at most \(Revocation.batchLimit)")
         }
-        let revocations: [Revocation?] = items.map(Revocation.init)
+        let revocations: [Revocation?] = items.map(Self.saved)
         if let index = revocations.firstIndex(of: nil) {
             throw failure.with(
-                detail: "revocations[\(index)]: expected a namespace, a subject or a token_sha256 of 64 lowercase hex "
-                    + "digits, and RFC 3339 times in revoked and, for a token, expires")
+                detail: "revocations[\(index)]: expected only a namespace, a subject or a token_sha256 of 64 lowercase "
+                    + "hex digits, and RFC 3339 times in revoked and, for a token, expires")
         }
         let added: Int = try await store(revocations.compactMap(\.self), failing: failure.message)
         return .json(.ok, .object([("added", .integer(added))]))
@@ -90,6 +90,12 @@ struct RevocationAPI: Sendable {
             throw failure.with(detail: "body: expected a JSON object")
         }
         return body
+    }
+
+    /// Returns nil if the record would omit one of the fields, or could not be read back.
+    private static func saved(_ item: JSONValue) -> Revocation? {
+        guard let revocation = Revocation(item), Revocation(revocation.json) == revocation else { return nil }
+        return revocation.json.objectValue?.count == item.objectValue?.count ? revocation : nil
     }
 
     private static func check(_ body: JSONValue, hasOnly names: [String]) throws(APIError) {
