@@ -92,9 +92,10 @@ struct RevocationAPI: Sendable {
         return body
     }
 
-    /// Returns nil if the record would omit one of the fields, or could not be read back.
+    /// Returns the record as it will be read back, with its times limited to the years from 1970 to 9999. Nil if it
+    /// would omit one of the fields.
     private static func saved(_ item: JSONValue) -> Revocation? {
-        guard let revocation = Revocation(item), Revocation(revocation.json) == revocation else { return nil }
+        guard let revocation = Revocation(item).flatMap({ Revocation($0.json) }) else { return nil }
         return revocation.json.objectValue?.count == item.objectValue?.count ? revocation : nil
     }
 
