@@ -73,17 +73,14 @@ extension Keyspace {
 
     /// Lists the keys of the token that set a directory's TTL. Nil if it has no scope, or owns all of the directory.
     private func ownKeys(below path: [UInt8], marker: Entry) -> [Entry]? {
-        guard let services = DirectoryMarker(marker).services else { return nil }
-        let scope = TokenScope(services: services, keyPrefixes: [], isReadOnly: false)
-        func isOwn(_ key: [UInt8]) -> Bool {
-            registry.names(ofKey: key, in: namespace).map { scope.includes(service: $0.service) } ?? false
-        }
+        guard let scope = DirectoryMarker(marker).scope else { return nil }
         let bounds = Self.bounds(below: path)
         let entries = registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper).entries
-        let own = entries.filter { $0.isVisibleInstance ? scope.includes($0) : isOwn($0.key) }
+        let own = entries.filter { registry.belongs($0, to: scope) }
         let directories = DirectoryMarker.all(in: registry, of: markers, at: path).compactMap {
             DirectoryMarker.path(of: $0.key)
         }
-        return own.count < entries.count || !directories.allSatisfy { isOwn($0 + "/x1".utf8) } ? own : nil
+        let ownsDirectories: Bool = directories.allSatisfy { registry.belongs(directory: $0, in: namespace, to: scope) }
+        return own.count < entries.count || !ownsDirectories ? own : nil
     }
 }

@@ -120,6 +120,20 @@ class Keys(OwnershipTest):
         wait_for(lambda: remaining() == (None, [f"{SKY}/shop/pay"]), "only the directory of pay remains")
         self.resolves("pay.shop", PAY)
 
+    def test_a_backup_has_what_outlives_a_scoped_directory(self):
+        self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)
+        self.assertEqual(self.v2(self.shop, "shop/x1", SHOP), 201)
+        self.assertEqual(self.v2(self.pay, "shop/pay/x1", PAY), 201)
+        self.assertEqual(self.v2(self.pay, "shop/eu/pay", dir="true"), 201)
+        self.assertEqual(self.regdns("backup", self.files / "backup", token=self.full).returncode, 0)
+        self.assertEqual(self.v2(self.pay, "shop/pay/x1", method="DELETE"), 200)
+        nodes = (self.node, self.server(*self.auth))
+        for self.node in nodes:
+            self.assertEqual(self.regdns("restore", self.files / "backup", token=self.full).returncode, 0)
+            self.resolves("pay.shop", PAY)
+            self.ok(self.full, "GET", f"/v2/keys{SKY}/shop/eu/pay")
+        self.resolves("x1.shop")
+
     def test_watchers_see_the_keys_of_a_shared_directory_expire(self):
         self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)
         keys = [f"shop/x{number}" for number in range(40)]

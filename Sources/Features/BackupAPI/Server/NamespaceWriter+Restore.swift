@@ -131,7 +131,7 @@ extension NamespaceWriter {
             let location = try await location(of: path, in: tenant.with(.directories))
             let (key, value) = (DirectoryMarker.key(of: path), DirectoryMarker(end: nil).value)
             return try await commit(to: location.writer) {
-                if expires(path, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
+                if expires(directory: path, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
                 return .write([location.put(key, .bytes(value), over: location.entry(key))])
             }
         case .apiRecord(_, let value):
@@ -177,7 +177,9 @@ extension NamespaceWriter {
     private func planPut(_ key: SavedEntry.Key, claimedID: String?, at location: Location) -> Decision {
         let current = location.entry(key.key)
         if let reason = skipReason(of: current, in: location.registry) { return .skip(reason) }
-        if expires(key.key, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
+        if expires(key.key, in: location.registry, isOwned: { registry.belongs(key: key.key, in: tenant, to: $0) }) {
+            return .skip(Self.expiringDirectoryReason)
+        }
         if let claimedID, key.key.starts(with: registry.layout.prefixBytes),
             let reason = skipReason(of: registry.entry(namespace: tenant, id: claimedID), in: registry)
         {
@@ -233,7 +235,7 @@ extension NamespaceWriter {
         case .directory:
             let location = try await location(of: id.name, in: tenant.with(.directories))
             return try await commit(to: location.writer) {
-                if expires(id.name, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
+                if expires(directory: id.name, in: location.registry) { return .skip(Self.expiringDirectoryReason) }
                 return planDelete(location.entry(DirectoryMarker.key(of: id.name)), at: location)
             }
         case .drain:
@@ -276,12 +278,17 @@ extension NamespaceWriter {
         guard let entry else { return nil }
         if let origin = entry.sourceOrigin { return "it belongs to the \(origin.source) source" }
         if entry.lease != nil { return "it has a lease on the server" }
-        return expires(entry.key, in: registry) ? Self.expiringDirectoryReason : nil
+        return expires(entry.key, in: registry) { self.registry.belongs(entry, to: $0) }
+            ? Self.expiringDirectoryReason : nil
     }
 
-    private func expires(_ path: [UInt8], in registry: Registry) -> Bool {
+    private func expires(directory path: [UInt8], in registry: Registry) -> Bool {
+        expires(path, in: registry) { self.registry.belongs(directory: path, in: tenant, to: $0) }
+    }
+
+    private func expires(_ path: [UInt8], in registry: Registry, isOwned: (TokenScope) -> Bool) -> Bool {
         let directories = tenant.with(.directories)
-        return DirectoryMarker.expires(path) { registry.entry(namespace: directories, key: $0) }
+        return DirectoryMarker.expires(path, isOwned: isOwned) { registry.entry(namespace: directories, key: $0) }
     }
 
     // MARK: The store

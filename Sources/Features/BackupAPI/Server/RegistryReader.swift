@@ -94,15 +94,20 @@ struct RegistryReader: Sendable {
     private func listPermanent(in tenant: Namespace, apiKeysIn namespaces: [Namespace], _ emit: Emit) async throws {
         let directories: [Directory] = directories(of: tenant)
         let hasExpiringDirectory: Bool = directories.contains { $0.expiry != nil }
-        func expires(_ path: [UInt8]) -> Bool {
+        func expires(_ path: [UInt8], isOwned: (TokenScope) -> Bool) -> Bool {
             hasExpiringDirectory
-                && DirectoryMarker.expires(path) {
+                && DirectoryMarker.expires(path, isOwned: isOwned) {
                     keyspace(of: tenant).entry(namespace: tenant.with(.directories), key: $0)
                 }
         }
-        func isPermanent(_ entry: Entry) -> Bool { entry.lease == nil && !entry.isFromSource && !expires(entry.key) }
+        func isPermanent(_ entry: Entry) -> Bool {
+            entry.lease == nil && !entry.isFromSource && !expires(entry.key) { registry.belongs(entry, to: $0) }
+        }
 
-        for saved in directories where !expires(saved.path) { try await emit(directory(saved)) }
+        for saved in directories
+        where !expires(saved.path, isOwned: { registry.belongs(directory: saved.path, in: tenant, to: $0) }) {
+            try await emit(directory(saved))
+        }
         for entry in registrations(of: tenant).joined() where isPermanent(entry) {
             // Instances have no stored value. Entries that were written as keys do.
             if entry.storedValue == nil {

@@ -50,12 +50,22 @@ package struct DirectoryMarker: Sendable, Hashable {
         return [registry.entry(namespace: namespace, key: key(of: path))].compactMap { $0 } + entries
     }
 
-    /// Whether `path` or one of its parents is a directory with a TTL, which everything below it expires with.
+    /// Whether a key or a directory expires with a directory at or above its path.
     ///
-    /// - Parameter lookUp: Returns the marker that has a key.
-    package static func expires(_ path: [UInt8], lookUp: ([UInt8]) -> Entry?) -> Bool {
-        ancestors(of: path).contains { $0.count > 1 && lookUp(key(of: $0)).map(DirectoryMarker.init)?.end != nil }
+    /// - Parameters:
+    ///   - isOwned: Whether it belongs to the scope that set a TTL (`Registry.belongs`).
+    ///   - lookUp: Returns the marker that has a key.
+    package static func expires(_ path: [UInt8], isOwned: (TokenScope) -> Bool, lookUp: ([UInt8]) -> Entry?) -> Bool {
+        ancestors(of: path).contains { directory in
+            guard directory.count > 1, let marker = lookUp(key(of: directory)).map(DirectoryMarker.init) else {
+                return false
+            }
+            return marker.end != nil && (directory == path || marker.scope.map(isOwned) ?? true)
+        }
     }
+
+    /// `services` as a scope.
+    package var scope: TokenScope? { services.map { TokenScope(services: $0, keyPrefixes: [], isReadOnly: false) } }
 
     /// Returns the parents of a path below the root, and the path itself.
     package static func ancestors(of path: [UInt8]) -> [[UInt8]] {
