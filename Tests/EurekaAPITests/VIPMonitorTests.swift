@@ -12,14 +12,7 @@ import Testing
         let directory = VIPDirectory(of: registry, clock: .system, in: memory)
         let monitor = VIPMonitor(directory, writer: registry, maxEntries: maxEntries)
         func register(_ service: String, vip: String) throws {
-            let instance = InstanceAttributes(
-                service: service, id: service, endpointType: "tcp", endpoint: "10.0.0.1:80",
-                extra: Array(#"{"vipAddress":"\#(vip)"}"#.utf8), origin: EurekaInstance.origin)
-            let (key, value) = (
-                registry.layout.primaryKey(service: service, id: service),
-                Registration(host: .ipv4(1), instance: instance)
-            )
-            try registry.apply([.put(namespace: .default, key: key, value: .registration(value), lease: .permanent)])
+            try self.register(service, id: service, vip: vip, in: registry)
         }
         func addresses(of id: String) -> [String]? {
             registry.entry(namespace: .default, id: id)?.instance.map(VIPDirectory.addresses)
@@ -35,20 +28,29 @@ import Testing
         #expect(addresses(of: "SHOP") == ["shop"] && addresses(of: "PAY") == ["pay.corp"])
     }
 
-    @Test("Former holders are forgotten when their claim lapses, or when there are too many")
-    func formerHolders() throws {
-        let (registry, former) = (try EurekaFixture().registry, FormerVIPHolders(capacity: 4))
-        let claims: [VIPClaim] = (0..<5).map { VIPClaim(address: "vip\($0)", service: "SHOP") }
+    @Test("The index counts each holder once, whichever leaves first")
+    func holders() throws {
+        let registry = try EurekaFixture().registry
+        let entries = try ["A", "B", "B", "C"].enumerated().map { number, service in
+            try register(service, id: "i\(number)", vip: "v", in: registry)
+            return try #require(registry.entry(namespace: .default, id: "i\(number)"))
+        }
+        var (index, present) = (VIPHolders(), Set<Int>())
+        for number in [0, 1, 0, 2, 3, 1, 0, 2, 3, 0] {
+            if present.contains(number) { index.remove(entries[number]) } else { index.add(entries[number]) }
+            present.formSymmetricDifference([number])
+            let services = Set(present.compactMap { entries[$0].indexedService }).sorted()
+            #expect(index.holders(of: "V").map(\.service) == services)
+        }
+        #expect(index.bytes == 0)
+    }
+
+    private func register(_ service: String, id: String, vip: String, in registry: Registry) throws {
         let instance = InstanceAttributes(
-            service: "SHOP", id: "s1", endpointType: "tcp", endpoint: "10.0.0.1:80",
-            extra: Array(#"{"vipAddress":"vip0,vip1,vip2,vip3,vip4"}"#.utf8), origin: EurekaInstance.origin)
-        let key: [UInt8] = registry.layout.primaryKey(service: "SHOP", id: "s1")
-        let value: PutValue = .registration(Registration(host: .ipv4(1), instance: instance))
-        try registry.apply([.put(namespace: .default, key: key, value: value, lease: .permanent)])
-        try registry.apply([claims[3].put(in: .default)])
-        former.didRemove(try #require(registry.entry(namespace: .default, key: key)))
-        let records: Namespace = Namespace.default.with(.health)
-        former.didRemove(try #require(registry.firstEntry(namespace: records, keyPrefix: VIPClaim.recordPrefix)))
-        #expect(claims.map { former.contains($0, in: .default) } == [false, false, true, false, true])
+            service: service, id: id, endpointType: "tcp", endpoint: "10.0.0.1:80",
+            extra: Array(#"{"vipAddress":"\#(vip)"}"#.utf8), origin: EurekaInstance.origin)
+        let key = registry.layout.primaryKey(service: service, id: id)
+        let value = Registration(host: .ipv4(1), instance: instance)
+        try registry.apply([.put(namespace: .default, key: key, value: .registration(value), lease: .permanent)])
     }
 }
