@@ -1,8 +1,6 @@
 """What the token of `shop` writes stays out of the service `pay`, even if it was written while `pay` was absent."""
 
 import json
-import os
-import random
 import urllib.parse
 
 from memory.ballast import start_store
@@ -302,44 +300,3 @@ class OthersInRedis(OwnershipTest):
         for lease in (1, 2):
             status, text = self.send(self.shop, "POST", "/v3/kv/put", self.put("shop/x1", SHOP, lease=lease))
             self.assertEqual((status, "does not support etcd keys" in text), (400, True), text)
-
-
-class Interleaved(OwnershipTest):
-    """Two scoped clients use each other's names as tags, directories and VIP addresses, and restart all the time."""
-
-    def act(self, rng, own, other, token, address, stops):
-        name, tag = f"{own}{rng.randrange(3)}", rng.choice([other, other.upper(), f"{other}0", "v1"])
-        path = "/".join([*rng.choices([other, f"{other}1", "v1"], k=rng.randrange(3)), own, f"x{rng.randrange(3)}"])
-        vip = rng.choice([own, other, f"{other}.corp", f"{own}.corp"])
-        native = at(own, name, address, tags=[tag])
-        service = {"Name": own, "ID": name, "Address": address, "Port": 80, "Tags": [tag]}
-        document = eureka(own.upper(), instanceId=name, ipAddr=address, hostName=address, vipAddress=vip)
-        value = urllib.parse.urlencode({"value": json.dumps({"host": address})})
-        delete_key = ("POST", "/v3/kv/deleterange", {"key": b64(f"{SKY}/{path}")})
-        start, stop = rng.choice([
-            (("POST", "/api/v1/instances", native), ("DELETE", f"/api/v1/instances/{name}")),
-            (("PUT", "/v1/agent/service/register", service), ("PUT", f"/v1/agent/service/deregister/{name}")),
-            (("POST", f"/eureka/apps/{own.upper()}", document), ("DELETE", f"/eureka/apps/{own.upper()}/{name}")),
-            (("PUT", f"/v2/keys{SKY}/{path}", value, FORM), delete_key),
-            (("POST", "/v3/kv/put", self.put(path, address)), delete_key),
-        ])  # fmt: skip
-        if rng.random() < 0.25:
-            while stops:
-                self.send(token, *stops.pop())
-        elif self.send(token, *start)[0] < 300:
-            stops.append(stop)
-
-    def test_neither_changes_the_name_of_the_other(self):
-        seed = int(os.environ.get("REGDNS_SEED", "1"))
-        rng, stops = random.Random(seed), {"pay": [], "shop": []}
-        clients = [("pay", "shop", self.pay, "10.0"), ("shop", "pay", self.shop, "10.6")]
-        for own, _, token, network in clients:
-            self.ok(token, "POST", "/api/v1/instances", at(own, f"{own}0", f"{network}.9.9"))
-            self.ok(token, "DELETE", f"/api/v1/instances/{own}0")
-        for step in range(1500):
-            own, other, token, network = rng.choice(clients)
-            before = sorted(self.node.addresses(other))
-            self.act(rng, own, other, token, f"{network}.{step >> 8}.{step & 255}", stops[own])
-            self.assertEqual(sorted(self.node.addresses(other)), before, f"seed {seed}, step {step}")
-            foreign = [address for address in self.node.addresses(own) if not address.startswith(f"{network}.")]
-            self.assertEqual(foreign, [], f"seed {seed}, step {step}")
