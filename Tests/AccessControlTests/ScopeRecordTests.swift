@@ -10,8 +10,11 @@ import Testing
         let missingMembers = Mutex<[String]>([])
         let registry: Registry
 
-        init() throws {
-            registry = Registry(layout: KeyLayout(prefix: "skydns", domain: try .init("test")), node: "n1", origin: 1)
+        init(ceilings: MemoryCeilings? = nil) throws {
+            var limits = RegistryLimits()
+            limits.ceilings = ceilings
+            registry = Registry(
+                layout: KeyLayout(prefix: "skydns", domain: try .init("test")), node: "n1", origin: 1, limits: limits)
         }
 
         func sweeper(maxUnused: Int = 10) -> ScopeRecordSweeper {
@@ -82,6 +85,37 @@ import Testing
         if returns { fixture.missingMembers.withLock { $0 = [] } }
         #expect(await sweep(after: 299_999) == [1])
         #expect(await sweep(after: 1) == [])
+    }
+
+    @Test(arguments: [(80, false, true), (80, true, false), (400, true, true), (20, false, false)])
+    func unusedRecordsMakeRoom(count: Int, missesMember: Bool, areRemoved: Bool) async throws {
+        let fixture = try Fixture(ceilings: MemoryCeilings(dividing: 400_000))
+        let sweeper = fixture.sweeper(maxUnused: 1_000)
+        fixture.missingMembers.withLock { $0 = missesMember ? ["n2"] : [] }
+        // The first has a key, the second is the oldest without one, and the third is the latest.
+        for number in [1, 2] + Array(4...count) + [3] { try fixture.confine(number) }
+        try fixture.registry.apply([
+            .put(namespace: .default, key: fixture.key(1), value: .bytes([]), lease: .permanent)
+        ])
+        await sweeper.sweep()
+        #expect(fixture.confined == [1, 2, 3])
+        fixture.now.add(1_000, ordering: .relaxed)
+        await sweeper.sweep()
+        #expect(fixture.confined == (areRemoved ? [1, 3] : [1, 2, 3]))
+        #expect(fixture.registry.excessKeyRecordBytes(onlyIfNearlyFull: missesMember).isEmpty)
+    }
+
+    @Test func aRecordWaitsForAKeyThatAPeerMayStillSend() async throws {
+        let fixture = try Fixture()
+        let sweeper = fixture.sweeper(maxUnused: 0)
+        fixture.registry.startReplicating()
+        for number in 1...2 { try fixture.confine(number) }
+        try fixture.registry.apply([.delete(namespace: .default, key: fixture.key(2))])
+        for (milliseconds, expected) in [(Int64(0), [1, 2]), (29_999, [1]), (1, [])] {
+            fixture.now.add(milliseconds, ordering: .relaxed)
+            await sweeper.sweep()
+            #expect(fixture.confined == expected)
+        }
     }
 
     @Test func anIncompleteNodeRemovesNothing() async throws {

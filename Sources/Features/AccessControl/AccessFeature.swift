@@ -48,6 +48,9 @@ package struct AccessFeature: Feature {
             RevocationPart(
                 list: access.revocations, openRequests: access.openRequests, writer: services.writer, mark: mark,
                 logger: logger), .writers)
+        if registry.limits.ceilings != nil, let cluster = server.cluster?.control {
+            server.add(OlderPeerMonitor(registry: registry, cluster: cluster), .writers)
+        }
     }
 }
 

@@ -39,8 +39,7 @@ extension EurekaAPI: ScopedAccess.Rule {
             if let stored = need.stored {
                 // A claim that is not in use is written again, because it may be about to expire.
                 if isInUse, stored.json == need.claim.json { continue }
-            } else if isInUse || vips.formerHolders.contains(need.claim, in: tenant), vips.registry.isMoreThanHalfFull {
-                // Instances from before an upgrade have no claims, and must still fit in a registry that held them.
+            } else if !vips.registry.shouldAddScopeRecord(isOptional: isInUse) {
                 continue
             }
             writes.append(need.claim.put(in: tenant))

@@ -8,7 +8,9 @@ package import Settings
 package struct EurekaFeature: Feature {
     package init(_ values: SettingValues, plan: inout ServerPlan) {
         // The API holds about 300 bytes of state for each instance.
-        plan.apiProfiles.append(APIProfile(origin: EurekaInstance.origin) { _ in 300 })
+        var profile = APIProfile(origin: EurekaInstance.origin) { _ in 300 }
+        profile.scopeRecordBytes = VIPClaim.usualCost
+        plan.apiProfiles.append(profile)
     }
 
     package func start(_ server: Server, _ services: SharedServices) {

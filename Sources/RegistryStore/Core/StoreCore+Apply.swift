@@ -240,7 +240,7 @@ extension StoreCore {
         for current: Entry, over previous: Entry?, in index: NamespaceIndex, hasShare: Bool
     ) throws(RegistryError) {
         guard !limits.apis.releasesLock(current), index.namespace.memoryRule != .urgent else { return }
-        let growth = current.cost - (previous?.cost ?? 0)
+        let growth = entryGrowth(from: previous, to: current)
         if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
         if previous == nil { try Validation.checkLimit("entries", entryCount + 1, limits.maxEntries) }
         try checkQuotas(for: current, over: previous, in: index, hasShare: hasShare)

@@ -24,8 +24,8 @@ extension StoreCore {
         if tenants.values.reduce(0, +) != namespaces.count { return "the number of tenants is wrong" }
         if let problem = checkCatalogs() { return "catalogs: \(problem)" }
         if let problem = checkReplica() { return "replication: \(problem)" }
-        if sums.entries != entryCount || sums.bytes != entryBytes { return "the sums of the entries are wrong" }
-        if namespaces.values.reduce(0, { $0 + $1.entryBytes }) != entryBytes { return "namespace sizes are wrong" }
+        if sums.entries != entryCount || sums.bytes != totalCost { return "the sums of the entries are wrong" }
+        if namespaces.values.reduce(0, { $0 + $1.entryBytes }) != totalCost { return "namespace sizes are wrong" }
         if sums.instances != instanceCount || sums.services != serviceCount { return "the sums of services are wrong" }
         if let problem = leases.checkInvariants() { return problem }
         for id in leases.allIDs(sharedOnly: true) {

@@ -126,7 +126,7 @@ extension StoreCore {
     }
 
     private func hasRoom(for current: Entry, over previous: Entry?) -> Bool {
-        let growth = current.cost - (previous?.cost ?? 0)
+        let growth = entryGrowth(from: previous, to: current)
         let fits = entryBytes + growth <= limits.maxMemoryBytes && (previous != nil || entryCount < limits.maxEntries)
         guard fits || current.namespace.memoryRule == .urgent else { return false }
         return limits.ceilings == nil

@@ -18,10 +18,10 @@ extension StoreCore {
         // Deleting a v2 directory writes a marker, and deletes must always work. Directories have their own limit.
         guard limits.hasTenants, index.namespace.kind != .directories, index.namespace.kind != .settings else { return }
         let tenant = index.namespace
-        let growth = current.cost - (previous?.cost ?? 0)
+        let growth = entryGrowth(from: previous, to: current)
         if growth > 0 {
             try checkShare("namespace_memory_bytes", total: entryBytes + growth, limit: limits.maxMemoryBytes) {
-                sum(of: tenant) { $0.entryBytes } + growth
+                entryBytes(of: tenant) + growth
             }
         }
         if previous == nil {
@@ -62,7 +62,7 @@ extension StoreCore {
     func checkAmendQuota(of tenant: Namespace, growth: Int) throws(RegistryError) {
         let limit = limits.maxMemoryBytes - limits.maxMemoryBytes / (2 * (Self.shareFactor + 1))
         guard limits.hasTenants, growth > 0, entryBytes + growth > limit else { return }
-        try Validation.checkLimit("namespace_memory_bytes", sum(of: tenant) { $0.entryBytes } + growth, limit)
+        try Validation.checkLimit("namespace_memory_bytes", entryBytes(of: tenant) + growth, limit)
     }
 
     func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {

@@ -80,7 +80,11 @@ struct StoreCore: ~Copyable {
     /// The source of this node's revisions.
     var revisionSequence = RevisionSequence()
     private(set) var entryCount = 0
-    private(set) var entryBytes = 0
+    /// The sum of all entries' `cost`.
+    private(set) var totalCost = 0
+    private(set) var scopeRecords: ScopeRecordLedger
+    /// See `Registry.setHasOlderPeers`.
+    var hasOlderPeers = false
     /// Stays empty without `RegistryLimits.ceilings`.
     private(set) var overhead: EntryOverhead
     /// The part of `overhead.bytes` in each namespace. Stays empty without `RegistryLimits.hasTenants`.
@@ -127,6 +131,7 @@ struct StoreCore: ~Copyable {
         self.isMirror = isMirror
         self.limits = limits
         overhead = EntryOverhead(apis: limits.apis)
+        scopeRecords = ScopeRecordLedger(layout: layout, limits: limits)
         leases = LeaseTable(node: node, origin: origin, maxSlots: limits.maxLeases)
         tombstones = TombstoneTable(limits: limits)
         feed = ChangeFeed(limits: limits)
@@ -365,17 +370,18 @@ struct StoreCore: ~Copyable {
         steps.add()
         if let replica { Self.updateReplicaIndex(previous, current, in: replica) }
         catalogs.replace(previous, by: current)
+        scopeRecords.replace(previous, by: current)
         let overheadBefore = overhead.bytes
         if let previous {
             entryCount -= 1
-            entryBytes -= previous.cost
+            totalCost -= previous.cost
             if limits.ceilings != nil { overhead.remove(previous) }
             if previous.isVisibleInstance { instanceCount -= 1 } else { drains.remove(previous) }
             if previous.isRawInstance { rawInstanceCount -= 1 }
         }
         if let current {
             entryCount += 1
-            entryBytes += current.cost
+            totalCost += current.cost
             if limits.ceilings != nil { overhead.add(current) }
             if current.isVisibleInstance { instanceCount += 1 } else { drains.insert(current) }
             if current.isRawInstance { rawInstanceCount += 1 }

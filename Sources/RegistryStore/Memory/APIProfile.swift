@@ -7,6 +7,8 @@ package struct APIProfile: Sendable {
     package let origin: String
     /// Returns the memory that the API holds for an instance, given its `extra`.
     let instanceBytes: @Sendable ([UInt8]) -> Int
+    /// The `Entry.cost` of the `ScopeRecord`s that the estimate of each instance has room for.
+    package var scopeRecordBytes: Int = 0
     /// The kind of namespace in which the API stores records of its own, if any.
     package var recordKind: Namespace.Kind?
     /// Returns the memory that the API holds for such a record, given its value.

@@ -9,6 +9,19 @@ extension StoreCore {
     /// How far a restore may exceed the reserve, because the estimate of a write's growth is not exact.
     private static let restoreToleranceBytes = 64 << 10
 
+    /// The size of the entries that counts toward `RegistryLimits.maxMemoryBytes`.
+    var entryBytes: Int { totalCost - scopeRecords.exemptBytes }
+
+    /// A tenant's part of `entryBytes`.
+    func entryBytes(of tenant: Namespace) -> Int {
+        sum(of: tenant) { $0.entryBytes } - scopeRecords.exemptBytes(of: tenant)
+    }
+
+    /// Returns the growth of `entryBytes` when `current` is stored.
+    func entryGrowth(from previous: Entry?, to current: Entry) -> Int {
+        current.cost - (previous?.cost ?? 0) - scopeRecords.exemptGrowth(from: previous, to: current)
+    }
+
     /// The estimated memory of the entries, services and leases, in bytes.
     var usedBytes: Int {
         entryBytes + overhead.bytes + serviceCount * EntryOverhead.serviceBytes
@@ -113,7 +126,7 @@ extension StoreCore {
 
     /// Returns an upper bound on the growth of `usedBytes`, apart from a new service, when `current` is stored.
     func growth(from previous: Entry?, to current: Entry) -> Int {
-        current.cost - (previous?.cost ?? 0) + overhead.growth(from: previous, to: current)
+        entryGrowth(from: previous, to: current) + overhead.growth(from: previous, to: current)
     }
 
     /// Returns whether a batch may use the reserve. It is evaluated only when the store is filling up.
@@ -164,11 +177,6 @@ extension Registry {
             state.core.borrower = budget
             if let ceilings = state.core.limits.ceilings { state.core.lendFreeMemory(ceilings) }
         }
-    }
-
-    /// Whether the entries take more than half of what the memory limit allows them. False without a limit.
-    package var isMoreThanHalfFull: Bool {
-        locked { state in state.core.limits.ceilings.map { state.core.usedBytes > $0.clientBytes / 2 } ?? false }
     }
 
     /// The number of writes from peers or an external store that this node had no room for.

@@ -12,10 +12,8 @@ extension StoreCore {
 
     /// A tenant's part of `usedBytes`.
     func usedBytes(of tenant: Namespace) -> Int {
-        leases.tenants.count(of: tenant) * EntryOverhead.grantedLeaseBytes
-            + sum(of: tenant) {
-                $0.entryBytes + $0.serviceCount * EntryOverhead.serviceBytes + (namespaceOverheads[$0.namespace] ?? 0)
-            }
+        entryBytes(of: tenant) + leases.tenants.count(of: tenant) * EntryOverhead.grantedLeaseBytes
+            + sum(of: tenant) { $0.serviceCount * EntryOverhead.serviceBytes + (namespaceOverheads[$0.namespace] ?? 0) }
     }
 
     /// Throws `limitExceeded` if a write that may use the reserve exceeds the tenant's share and its allowance.

@@ -34,20 +34,32 @@ package struct ConfinedKey: Hashable, Sendable {
     /// Returns the key of the record for a SkyDNS key.
     package static func recordKey(of key: [UInt8]) -> [UInt8] { recordPrefix + ScopeRecord.segment(for: key) }
 
+    /// Returns an upper bound on the `Entry.cost` of a key's record.
+    static func maxRecordCost(of key: [UInt8]) -> Int { emptyRecordCost + (key.count + 2) / 3 * 4 }
+
+    private static let emptyRecordCost: Int =
+        Entry.fixedCost + recordKey(of: []).count + #"{"key":"","levels":127}"#.utf8.count
+
     /// Returns the write that stores the record.
     package func put(in tenant: Namespace) -> Intent {
         let value = JSONValue.object([("key", .string(Base64Text.encode(key))), ("levels", .integer(levels))])
         return .put(
-            namespace: tenant.with(.health), key: Self.recordKey(of: key), value: .bytes(value.serialized()),
+            namespace: tenant.with(.health), key: Self.recordKey(of: key), value: .bytes(value.serialized().compacted),
             lease: .permanent)
     }
 }
 
 /// The entries that record what scoped credentials wrote. They are in `Namespace.Kind.health`, which every store holds,
-/// but unlike health they cannot be determined again, and count as a client's writes.
+/// but unlike health they cannot be determined again, and cannot use the reserve. `ScopeRecordLedger` limits them.
 package enum ScopeRecord {
     package static let keyPrefix: [UInt8] = Array("scope/".utf8)
 
     /// Returns a key segment that stands for a name of any length.
     package static func segment(for name: [UInt8]) -> [UInt8] { Array(SHA256.hex(name, digits: 32).utf8) }
+}
+
+extension Entry {
+    var isScopeRecord: Bool {
+        !isService && ByteOrder.starts(key, with: ScopeRecord.keyPrefix) && namespace.kind == .health
+    }
 }

@@ -220,6 +220,7 @@ class FullServer(OwnershipTest):
             count += 1
         self.assertGreater(count, 100)
         self.assertEqual({self.v2(self.shop, f"east/shop/x{number}", value=padding) for number in range(100)}, {200})
+        self.assertEqual(self.node.metric("regdns_etcd_confined_keys"), 100)
 
 
 class Others(OwnershipTest):

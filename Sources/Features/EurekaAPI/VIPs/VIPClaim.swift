@@ -20,6 +20,8 @@ struct VIPClaim: Sendable {
 
     /// The prefix of the records in `Namespace.Kind.health`.
     static let recordPrefix: [UInt8] = ScopeRecord.keyPrefix + "vip/".utf8
+    /// The `Entry.cost` of a record whose names have about 20 bytes each.
+    static let usualCost: Int = Entry.fixedCost + 200
 
     init(address: String, service: String, scope: [String] = [], since: Int64? = nil) {
         self.address = address.uppercased()

@@ -5,7 +5,6 @@ import RegistryStore
 struct VIPDirectory: Sendable {
     let registry: Registry
     let clock: RegistryClock
-    let formerHolders = FormerVIPHolders()
     private let index: LazyIndex<VIPHolders>
 
     init(of registry: Registry, clock: RegistryClock, in memory: IndexMemory) {
@@ -80,7 +79,7 @@ struct VIPDirectory: Sendable {
             let put: Intent = VIPClaim(address: address, service: instance.service).put(in: tenant)
             if let stored = claim(of: address, by: instance.service, in: tenant) {
                 if stored.since != nil { writes.replacing.append(put) }
-            } else if isClaimed(address, in: tenant) || !registry.isMoreThanHalfFull {
+            } else if isClaimed(address, in: tenant) || registry.shouldAddScopeRecord(isOptional: true) {
                 writes.new.append(put)
             }
         }

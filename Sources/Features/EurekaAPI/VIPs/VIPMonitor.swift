@@ -21,8 +21,6 @@ final class VIPMonitor: RegistryObserver, Service, ServerPart {
     private let directory: VIPDirectory
     private let writer: any RegistryWriter
     private let maxEntries: Int
-    /// Only scoped tokens on a server with a memory limit need `FormerVIPHolders`.
-    private let tracksFormerHolders: Bool
     private let fullScans = Atomic<Int>(0)
     private let work = Mutex(Work())
     /// While this is false, instances are not queued.
@@ -35,7 +33,6 @@ final class VIPMonitor: RegistryObserver, Service, ServerPart {
         self.maxEntries = maxEntries
         self.directory = directory
         self.writer = writer
-        tracksFormerHolders = directory.registry.limits.hasTenants && directory.registry.limits.ceilings != nil
         (signals, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         directory.registry.addObserver(self)
         requestFullScan()
@@ -47,7 +44,6 @@ final class VIPMonitor: RegistryObserver, Service, ServerPart {
         if batch.restarts { requestFullScan() }
         for change in batch.changes where change.contentChanged {
             guard let entry = change.current ?? change.previous else { continue }
-            if change.current == nil, tracksFormerHolders { directory.formerHolders.didRemove(entry) }
             if entry.isVisibleInstance {
                 guard change.current != nil, hasSeenClaims.load(ordering: .relaxed) else { continue }
             } else {

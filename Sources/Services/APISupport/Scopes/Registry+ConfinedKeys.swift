@@ -17,11 +17,10 @@ extension Registry {
         guard wanted != nil || hasConfinedKeys(in: tenant) else { return nil }
         let record: Entry? = entry(namespace: tenant.with(.health), key: ConfinedKey.recordKey(of: key))
         guard let wanted else { return record.map { .delete(namespace: $0.namespace, key: $0.key) } }
+        let exists: Bool = entry(namespace: tenant, key: key) != nil
+        guard let record else { return shouldAddScopeRecord(isOptional: exists) ? wanted.put(in: tenant) : nil }
         // The record of a missing key is written again, because it may be about to expire.
-        guard entry(namespace: tenant, key: key) != nil else { return wanted.put(in: tenant) }
-        // Keys from before an upgrade have no records, and rewriting them must not fill a registry that held them.
-        guard let record else { return isMoreThanHalfFull ? nil : wanted.put(in: tenant) }
-        return ConfinedKey(record) == wanted ? nil : wanted.put(in: tenant)
+        return exists && ConfinedKey(record) == wanted ? nil : wanted.put(in: tenant)
     }
 
     package func hasConfinedKeys(in tenant: Namespace) -> Bool {

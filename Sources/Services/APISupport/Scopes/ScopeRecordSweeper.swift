@@ -16,6 +16,10 @@ package final class ScopeRecordSweeper: Service, ServerPart {
         let retentionMilliseconds: Int64
         let gauge: (name: String, help: String)
         let isInUse: @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool
+        /// Returns the size of each tenant's unused records that must go early for lack of memory.
+        var excessBytes: @Sendable (_ isWaitingForMembers: Bool) -> [Namespace: Int] = { _ in [:] }
+        /// Whether the subject of an unused record may still arrive, as when a slow sync delivers the record first.
+        var isAwaited: @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool = { _, _ in false }
 
         package init(
             prefix: [UInt8], retentionMilliseconds: Int64, gauge: (name: String, help: String),
@@ -29,7 +33,7 @@ package final class ScopeRecordSweeper: Service, ServerPart {
 
         /// The records of `ConfinedKey`.
         package static func confinedKeys(of registry: Registry) -> Kind {
-            Kind(
+            var kind = Kind(
                 prefix: ConfinedKey.recordPrefix, retentionMilliseconds: 300_000,
                 gauge: (
                     "regdns_etcd_confined_keys", "SkyDNS keys whose directories act as tags because of a token's scope."
@@ -37,12 +41,22 @@ package final class ScopeRecordSweeper: Service, ServerPart {
             ) { record, tenant in
                 ConfinedKey(record).map { registry.entry(namespace: tenant, key: $0.key) != nil } ?? false
             }
+            kind.excessBytes = { registry.excessKeyRecordBytes(onlyIfNearlyFull: $0) }
+            kind.isAwaited = { record, tenant in
+                ConfinedKey(record).map { registry.mayReceive(key: $0.key, in: tenant) } ?? false
+            }
+            return kind
         }
     }
 
     private struct Unused {
         let modRevision: Int64
         let since: Int64
+        let cost: Int
+        /// How long it is retained even if there are too many. It may belong to a write that is still in progress.
+        let graceMilliseconds: Int64
+
+        func isOlder(than other: Unused) -> Bool { (since, modRevision) < (other.since, other.modRevision) }
     }
 
     private struct Absences {
@@ -52,7 +66,13 @@ package final class ScopeRecordSweeper: Service, ServerPart {
         var holdEnd: Int64 = .min
     }
 
-    private static let interval: Duration = .seconds(30)
+    /// How often the memory of the unused records is checked. Without an excess, only every `checksPerSweep`th sweeps.
+    private static let interval: Duration = .seconds(1)
+    private static let checksPerSweep: Int = 30
+    /// The most removals in one write, which must fit in an etcd transaction.
+    private static let batchSize: Int = 32
+    /// How long a subject may take to follow its record from a peer.
+    private static let arrivalMilliseconds: Int64 = 30_000
     /// How long to wait for a member, which may have been removed for good.
     private static let maxAbsenceMilliseconds: Int64 = 7 * 24 * 3_600_000
     /// How long a member that has returned may take to sync.
@@ -84,33 +104,64 @@ package final class ScopeRecordSweeper: Service, ServerPart {
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: Self.interval)) != nil { await self.sweep() }
+            var checks: Int = 0
+            while (try? await Task.sleep(for: Self.interval)) != nil {
+                checks = (checks + 1) % Self.checksPerSweep
+                if checks == 0 || self.hasExcess() { await self.sweep() }
+            }
         }
+    }
+
+    private func hasExcess() -> Bool {
+        !kind.excessBytes(false).isEmpty && !kind.excessBytes(isWaitingForMembers()).isEmpty
     }
 
     /// Removes the records that are due.
     package func sweep() async {
         let previous = unused.withLock { exchange(&$0, with: [:]) }
-        let retention: Int64 = isWaitingForMembers() ? .max : kind.retentionMilliseconds
+        let isWaiting: Bool = isWaitingForMembers()
+        let retention: Int64 = isWaiting ? .max : kind.retentionMilliseconds
         // An incomplete node cannot know that a subject is gone.
         guard writer.hasContent, registry.completeness.gap == nil else { return }
+        let excessBytes: [Namespace: Int] = kind.excessBytes(isWaiting)
         for namespace in registry.namespaces() where namespace.kind == .health {
-            let now: Int64 = clock.monotonicMilliseconds()
+            let (now, tenant): (Int64, Namespace) = (clock.monotonicMilliseconds(), namespace.with(.registrations))
             var found: [[UInt8]: Unused] = [:]
-            for record in records(in: namespace).entries where !kind.isInUse(record, namespace.with(.registrations)) {
+            for record in records(in: namespace).entries where !kind.isInUse(record, tenant) {
                 let known: Unused? = previous[namespace]?[record.key]
                 let since: Int64? = known?.modRevision == record.modRevision ? known?.since : nil
-                found[record.key] = Unused(modRevision: record.modRevision, since: since ?? now)
+                found[record.key] = Unused(
+                    modRevision: record.modRevision, since: since ?? now, cost: record.cost,
+                    graceMilliseconds: kind.isAwaited(record, tenant) ? Self.arrivalMilliseconds : 1)
             }
-            // A record that was first seen now may belong to a write that is still in progress.
-            for (key, record) in found.sorted(by: { $0.value.since < $1.value.since })
-            where now - record.since >= retention || found.count > maxUnused && record.since < now {
-                let expiry = Intent.expire(namespace: namespace, key: key, modRevision: record.modRevision)
-                // The next sweep tries again.
-                if (try? await writer.apply([expiry])) != nil { found[key] = nil }
+            var excess: Int = excessBytes[tenant] ?? 0
+            var due: [Intent] = []
+            for (key, record) in found.sorted(by: { $0.value.isOlder(than: $1.value) })
+            where now - record.since >= record.graceMilliseconds {
+                guard now - record.since >= retention || found.count - due.count > maxUnused || excess > 0 else {
+                    break
+                }
+                due.append(.expire(namespace: namespace, key: key, modRevision: record.modRevision))
+                excess -= record.cost
             }
+            for case .expire(_, let key, _) in await apply(due) { found[key] = nil }
             unused.withLock { [found] in $0[namespace] = found }
         }
+    }
+
+    /// Returns the expiries that succeeded. The next sweep tries the others again.
+    private func apply(_ expiries: [Intent]) async -> [Intent] {
+        let size: Int = writer.takesSingleWrites ? 1 : Self.batchSize
+        var applied: [Intent] = []
+        for start in stride(from: 0, to: expiries.count, by: size) {
+            // One record that a client has written again, or that another node has removed, would fail its batch.
+            let batch: [Intent] = expiries[start...].prefix(size).filter { expiry in
+                guard case .expire(let namespace, let key, let modRevision) = expiry else { return false }
+                return registry.entry(namespace: namespace, key: key)?.modRevision == modRevision
+            }
+            if !batch.isEmpty, (try? await writer.apply(batch)) != nil { applied += batch }
+        }
+        return applied
     }
 
     private func isWaitingForMembers() -> Bool {

@@ -3,20 +3,15 @@ import RegistryStore
 /// The keys that scoped credentials wrote (`ConfinedKey`), and how many of them are below each name. It is empty on a
 /// server without such credentials.
 struct ConfinedKeys {
-    fileprivate struct Mark {
-        /// The name that the key spells.
-        let name: [UInt8]
-        let levels: Int
-    }
-
     /// The confined keys below a name, without those at it.
     struct Counts: Equatable {
-        var all: Int = 0
+        var all: Int32 = 0
         /// Those for which the name is not a directory of their own scope.
-        var foreign: Int = 0
+        var foreign: Int32 = 0
     }
 
-    fileprivate var marks: [EntryKey: Mark] = [:]
+    /// `ConfinedKey.levels` by the 64-bit hash of the `EntryKey`, which is seeded for each process.
+    fileprivate var levels: [Int: UInt8] = [:]
     fileprivate(set) var counts: [ViewTree.Index: Counts] = [:]
 }
 
@@ -36,20 +31,20 @@ extension ViewTree {
         let tenant: Namespace = change.namespace.with(.registrations)
         guard let key = (current ?? change.previous.flatMap(ConfinedKey.init))?.key,
             let name = entryNames.layout.treeName(ofKey: key, in: tenant), case let id = EntryKey(tenant, key),
-            confined.marks[id]?.levels != current?.levels
+            confined.levels[id.hashValue].map(Int.init) != current?.levels
         else { return false }
         let index: Index = exactNode(of: name) ?? Self.none
         let entries: [Entry] =
             index == Self.none ? [] : self[index].leaf.entries.filter { EntryKey($0.namespace, $0.key) == id }
         for entry in entries { countConfined(entry, at: index, by: -1) }
-        confined.marks[id] = current.map { ConfinedKeys.Mark(name: name, levels: $0.levels) }
+        confined.levels[id.hashValue] = current.map { UInt8(clamping: $0.levels) }
         for entry in entries { countConfined(entry, at: index, by: 1) }
         if !entries.isEmpty { dropAnswers(from: index) }
         return !entries.isEmpty
     }
 
     /// Updates the counts of the ancestors for an entry that is added at a node or removed from it.
-    mutating func countConfined(_ entry: Entry, at index: Index, by change: Int) {
+    mutating func countConfined(_ entry: Entry, at index: Index, by change: Int32) {
         guard let levels = confinedLevels(of: entry, at: index) else { return }
         var above: Index = parent(of: index)
         var distance: Int = 1
@@ -65,10 +60,10 @@ extension ViewTree {
 
     /// Nil unless the entry is a confined key, at the name that it spells.
     private func confinedLevels(of entry: Entry, at index: Index) -> Int? {
-        guard !confined.marks.isEmpty, let mark = confined.marks[EntryKey(entry.namespace, entry.key)] else {
-            return nil
-        }
-        return mark.name == name(of: index) ? mark.levels : nil
+        guard !confined.levels.isEmpty, let levels = confined.levels[EntryKey(entry.namespace, entry.key).hashValue],
+            entryNames.layout.treeName(ofKey: entry.key, in: entry.namespace) == name(of: index)
+        else { return nil }
+        return Int(levels)
     }
 
     func hidesKey(_ entry: Entry, at index: Index, in scope: Scope) -> Bool {
@@ -80,8 +75,8 @@ extension ViewTree {
     func hiddenKeyCount(in scope: Scope) -> Int {
         switch scope.hiddenKeys {
         case .none: 0
-        case .foreign: confined.counts[scope.top]?.foreign ?? 0
-        case .all: confined.counts[scope.top]?.all ?? 0
+        case .foreign: Int(confined.counts[scope.top]?.foreign ?? 0)
+        case .all: Int(confined.counts[scope.top]?.all ?? 0)
         }
     }
 

@@ -1,0 +1,44 @@
+import Basics
+
+/// What the writers and the sweeper of `ScopeRecord`s need to know about their memory (`ScopeRecordLedger`).
+extension Registry {
+    /// Returns false if a client's write should go ahead without a new record.
+    ///
+    /// Releases up to 0.3.0 count every record in full, and must still hold the registry during an upgrade. A scope
+    /// gains nothing from that, because writes through such a node have no records either.
+    ///
+    /// - Parameter isOptional: Whether the subject already exists without a record, or does not depend on one.
+    package func shouldAddScopeRecord(isOptional: Bool) -> Bool {
+        guard let ceilings = limits.ceilings else { return true }
+        return locked { state in
+            // An external store does not show all of its nodes.
+            if state.core.hasOlderPeers || isOptional && isMirror {
+                return state.core.usedBytes + state.core.scopeRecords.exemptBytes <= ceilings.clientBytes / 2
+            }
+            let isFree: Bool = state.core.scopeRecords.surplusBytes <= state.core.scopeRecords.allowanceBytes / 4 * 3
+            return !isOptional || isFree || !state.core.isNearlyFull
+        }
+    }
+
+    /// Sets whether a node of a release up to 0.3.0 holds this registry too.
+    package func setHasOlderPeers(_ hasOlderPeers: Bool) { locked { $0.core.hasOlderPeers = hasOlderPeers } }
+
+    /// Whether a missing key may be on its way from a gossip peer, because this node has not seen it deleted.
+    package func mayReceive(key: [UInt8], in namespace: Namespace) -> Bool {
+        locked { $0.core.replica != nil && $0.core.tombstones.find(namespace, key) == nil }
+    }
+
+    /// Returns how many bytes of each tenant's unused `ConfinedKey` records to remove before they take clients' room.
+    ///
+    /// - Parameter onlyIfNearlyFull: Whether they may take room that clients do not need yet.
+    package func excessKeyRecordBytes(onlyIfNearlyFull: Bool) -> [Namespace: Int] {
+        locked { onlyIfNearlyFull && !$0.core.isNearlyFull ? [:] : $0.core.scopeRecords.excessKeyRecordBytes }
+    }
+}
+
+extension StoreCore {
+    /// The threshold is below the point at which a single tenant has used up its share.
+    fileprivate var isNearlyFull: Bool {
+        limits.ceilings.map { usedBytes + (borrower?.borrowed ?? 0) > $0.clientBytes / 4 * 3 } ?? false
+    }
+}

@@ -1,0 +1,36 @@
+"""A scoped token can store as much as an unscoped one, although the server records what it wrote."""
+
+from fillers import HOST_KEY, REGION_KEY, SCOPE, FillTest, application
+from servers import wait_for
+
+RECORDS = "regdns_etcd_confined_keys"
+
+
+class Capacity(FillTest):
+    def test_as_many_keys_fit(self):
+        count = self.client(self.server(*self.small)).fill(HOST_KEY)
+        node = self.server(*self.small)
+        self.assertEqual(self.client(node, *SCOPE).fill(HOST_KEY), count)
+        self.assertEqual(node.metric(RECORDS), count)
+
+    def test_as_many_applications_fit_and_none_needs_a_scan(self):
+        count = self.client(self.server(*self.small)).fill(application)
+        node = self.server(*self.small)
+        client = self.client(node, *SCOPE)
+        for n in range(count):
+            self.assertEqual(client.send(*application(n)), 204, f"{n} of {count}: {client.body}")
+            if n % 50 == 0:
+                self.assertEqual(node.metric("regdns_eureka_index_overflows_total"), 0)
+        self.assertEqual(node.metric("regdns_eureka_vip_claims"), count)
+
+    def test_the_keys_of_a_full_server_can_be_replaced(self):
+        node = self.server(*self.small)
+        client = self.client(node, *SCOPE)
+        count = client.fill(REGION_KEY, first=10_000)
+        for n in range(1_000):
+            self.assertEqual(client.send("DELETE", REGION_KEY(10_000 + n)[1]), 200)
+            self.assertEqual(client.send(*REGION_KEY(20_000 + n)), 201, client.body)
+        self.assertEqual(client.send("DELETE", "/v2/keys/skydns/local/skydns/east/web?recursive=true"), 200)
+        wait_for(lambda: node.metric(RECORDS) < 1_000, "the records of the deleted keys make room")
+        # The deletion of a directory leaves one entry.
+        self.assertGreaterEqual(client.fill(REGION_KEY, first=30_000), count - 1)

@@ -1,0 +1,53 @@
+"""Scoped tokens and revocations in a cluster with a node of 0.3.0, whose binary is $REGDNS_LATEST."""
+
+import os
+import unittest
+from unittest import mock
+
+from credentials.fillers import REGION_KEY, SCOPE, FillTest
+from servers import wait_for
+from support import GOSSIP
+
+
+@unittest.skipUnless(os.environ.get("REGDNS_LATEST"), "needs the binary of 3890c1c in $REGDNS_LATEST")
+class ScopedUpgrade(FillTest):
+    def setUp(self):
+        super().setUp()
+        with mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_LATEST"]):
+            self.old = self.server(*self.small, *GOSSIP, persistent=True, node="old")
+            self.old_client = self.client(self.old, *SCOPE)
+        self.new = self.server(*self.small, *GOSSIP, "--join", self.old.gossip, persistent=True, node="new")
+        wait_for(lambda: "2 alive" in str(self.new.call("GET", "/healthz")), "both have joined")
+
+    def upgrade(self):
+        self.old.stop()
+        self.old.start("--node", "old", "--join", self.new.gossip)
+
+    def test_a_full_cluster_holds_its_keys_during_and_after_an_upgrade(self):
+        count = self.old_client.fill(REGION_KEY, first=10_000)
+        wait_for(lambda: self.new.metric("regdns_registry_instances") == count, "the new node has all keys", 60)
+        client = self.client(self.new, *SCOPE)
+        for n in range(count):
+            self.assertEqual(client.send("DELETE", REGION_KEY(10_000 + n)[1]), 200)
+            self.assertEqual(client.send(*REGION_KEY(20_000 + n)), 201, client.body)
+        wait_for(lambda: self.old.addresses(f"x{20_000 + count - 1}.web.east"), "the old node has the last key", 60)
+        self.old.call("GET", "/readyz")
+        self.upgrade()
+
+        def confined_after_writing(numbers):
+            self.assertEqual({client.send(*REGION_KEY(20_000 + n)) for n in numbers}, {200})
+            return self.new.metric("regdns_etcd_confined_keys")
+
+        wait_for(lambda: confined_after_writing([0]), "the new node has noticed the upgrade")
+        self.assertEqual(confined_after_writing(range(count)), count)
+        wait_for(lambda: self.old.metric("regdns_etcd_confined_keys") == count, "both nodes have all records", 60)
+
+    def test_an_old_node_is_named_and_enforces_a_revocation_after_its_upgrade(self):
+        def status(node):
+            return node.request("GET", "/api/v1/services", None, {"Authorization": f"Bearer {token}"})[0]
+
+        token = self.old_client.token
+        self.assertEqual(self.new.call("POST", "/api/v1/revocations", {"token": token})["older_nodes"], ["old"])
+        self.assertEqual((status(self.new), status(self.old)), (401, 200))
+        self.upgrade()
+        wait_for(lambda: status(self.old) == 401, "the upgraded node rejects the token")
