@@ -132,6 +132,21 @@ class Keys(OwnershipTest):
             self.ok(self.full, "GET", f"/v2/keys{SKY}/shop/eu/pay")
         self.resolves("x1.shop")
 
+    def test_an_imported_directory_expires_without_the_keys_of_other_services(self):
+        self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)
+        self.assertEqual(self.v2(self.shop, "shop/x1", SHOP), 201)
+        self.assertEqual(self.v2(self.pay, "shop/pay/x1", PAY), 201)
+        lines = [json.loads(line) for line in self.regdns("export", token=self.full).stdout.splitlines()]
+        lines = [{**line, "ttl": 1} if "directory" in line else line for line in lines]
+        (self.files / "export").write_text("\n".join(map(json.dumps, lines)))
+        nodes = (self.node, self.server(*self.auth))
+        for self.node in nodes:
+            self.assertEqual(self.regdns("import", self.files / "export", token=self.full).returncode, 0)
+            self.resolves("x1.shop")
+            self.resolves("pay.shop", PAY)
+        for fields in ({"dir": "true", "scoped_services": "shop"}, {"value": "v", "scoped_services": '["shop"]'}):
+            self.assertEqual(self.v2(self.full, "other", ttl=600, **fields), 400)
+
     def test_watchers_see_the_keys_of_a_shared_directory_expire(self):
         self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)
         keys = [f"shop/x{number}" for number in range(40)]

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import CommandSupport
 import HTTPClient
@@ -51,10 +52,15 @@ struct EntryUpload: Sendable {
             let path = "/api/v1/definitions/\(PercentEncoding.part(service))"
             return try await server.send(.PUT, path, type: Self.json, body: text)
         case .directory(let path):
-            let reply = try await putV2(path, form: "dir=true", entry.lease)
+            var form: String = "dir=true"
+            if let services = entry.scopedServices {
+                let list: [UInt8] = JSONValue.array(services.map(JSONValue.string)).serialized()
+                form += "&\(DirectoryMarker.servicesField)=\(Self.encoded(list))"
+            }
+            let reply = try await putV2(path, form: form, entry.lease)
             // The directory exists already, for example because its keys were imported.
             guard reply.status == 403 else { return reply }
-            return try await putV2(path, form: "dir=true&prevExist=true", entry.lease)
+            return try await putV2(path, form: form + "&prevExist=true", entry.lease)
         case .instance where !isLossless:
             let body = (entry.body ?? .null).serialized()
             return try await server.send(.POST, "/api/v1/instances", type: Self.json, body: body)

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import JSON
 import RegistryStore
@@ -31,6 +32,11 @@ extension SavedEntry {
             throw ParseError(why: "is not valid JSON at column \(error.offset + 1): expected \(error.expected)")
         }
         try self.init(json)
+        guard let services = json.member(DirectoryMarker.servicesField) else { return }
+        scopedServices = DirectoryMarker.services(from: services)
+        guard case .directory = kind, lease.expires, scopedServices != nil else {
+            throw .expected("a list of services in \"\(DirectoryMarker.servicesField)\", and a directory with a TTL")
+        }
     }
 
     init(backupLine line: [UInt8]) throws(ParseError) {

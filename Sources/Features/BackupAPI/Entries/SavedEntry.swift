@@ -57,6 +57,8 @@ struct SavedEntry: Sendable {
     /// The node of an instance whose checks only that node can run, such as those of loopback addresses. Files of
     /// release 0.2.0 do not name it.
     var checkNode: String?
+    /// `DirectoryMarker.services` of a directory with a TTL.
+    var scopedServices: [String]?
 
     var id: EntryID {
         switch kind {
@@ -172,7 +174,10 @@ struct SavedEntry: Sendable {
             if let consul = key.consul { fields.append(("consul", consul)) }
             if let levels = key.scopedLevels { fields.append(("scoped_levels", .integer(levels))) }
             return fields
-        case .directory(let path): return [JSONValue.field("directory", bytes: path)] + leaseFields
+        case .directory(let path):
+            return [JSONValue.field("directory", bytes: path)] + leaseFields
+                + (scopedServices.map { [(DirectoryMarker.servicesField, JSONValue.array($0.map(JSONValue.string)))] }
+                    ?? [])
         case .apiRecord(let kind, let value): return [(kind.rawValue, value)]
         case .drain(let record): return [("drain", record.exported)]
         case .policy(let service, let policy): return [("policy", .string(service)), ("value", policy.json)]

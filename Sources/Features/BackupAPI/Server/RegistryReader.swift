@@ -14,7 +14,7 @@ struct RegistryReader: Sendable {
     }
 
     /// `expiry` is in Unix milliseconds, and nil for a directory without a TTL.
-    private typealias Directory = (path: [UInt8], expiry: Int64?)
+    private typealias Directory = (path: [UInt8], marker: DirectoryMarker)
     private typealias Emit = (SavedEntry?) async throws -> Void
 
     /// How long to wait for an external store to report the length of a lease.
@@ -93,7 +93,7 @@ struct RegistryReader: Sendable {
     /// Lists the directories, instances and keys of a backup.
     private func listPermanent(in tenant: Namespace, apiKeysIn namespaces: [Namespace], _ emit: Emit) async throws {
         let directories: [Directory] = directories(of: tenant)
-        let hasExpiringDirectory: Bool = directories.contains { $0.expiry != nil }
+        let hasExpiringDirectory: Bool = directories.contains { $0.marker.end != nil }
         func expires(_ path: [UInt8], isOwned: (TokenScope) -> Bool) -> Bool {
             hasExpiringDirectory
                 && DirectoryMarker.expires(path, isOwned: isOwned) {
@@ -214,7 +214,7 @@ struct RegistryReader: Sendable {
 
     private func directories(of tenant: Namespace) -> [Directory] {
         keyspace(of: tenant).entries(in: tenant.with(.directories)).compactMap { entry in
-            DirectoryMarker.path(of: entry.key).map { ($0, DirectoryMarker(entry).end) }
+            DirectoryMarker.path(of: entry.key).map { ($0, DirectoryMarker(entry)) }
         }
     }
 
@@ -247,8 +247,10 @@ struct RegistryReader: Sendable {
     }
 
     private func directory(_ directory: Directory) -> SavedEntry {
-        let seconds: Int64? = directory.expiry.map { Self.seconds($0 &- api.clock.unixMilliseconds()) }
-        return SavedEntry(kind: .directory(directory.path), lease: .init(seconds: seconds))
+        let seconds: Int64? = directory.marker.end.map { Self.seconds($0 &- api.clock.unixMilliseconds()) }
+        var saved = SavedEntry(kind: .directory(directory.path), lease: .init(seconds: seconds))
+        if seconds != nil { saved.scopedServices = directory.marker.services }
+        return saved
     }
 
     // MARK: Instances

@@ -1,3 +1,6 @@
+import APISupport
+import JSON
+
 /// The parameters of a `/v2/keys` request. They are validated in etcd's order, so that the error names the same
 /// parameter as etcd's would.
 struct KeysParameters {
@@ -18,6 +21,8 @@ struct KeysParameters {
     /// 0 if absent.
     var previousIndex: UInt64 = 0
     var noValueOnSuccess = false
+    /// regdns: the scope that an imported directory was written with. A scoped token's own scope replaces it.
+    var importedScope: TokenScope?
 
     /// Whether the write is conditional on the key's value or index.
     var compares: Bool { previousIndex > 0 || !previousValue.isEmpty }
@@ -61,6 +66,15 @@ struct KeysParameters {
                 throw V2Error(.refreshWithValue, cause: "A value was provided on a refresh")
             }
             guard ttl != nil else { throw V2Error(.refreshWithoutTTL, cause: "No TTL value set") }
+        }
+        if let text = form[DirectoryMarker.servicesField] {
+            guard directory, method == "PUT", !compares,
+                let services = (try? JSONValue.parse(Array(text))).flatMap(DirectoryMarker.services)
+            else {
+                let expected = "a JSON list of service patterns, in a PUT of a directory"
+                throw V2Error(.invalidField, cause: "\"\(DirectoryMarker.servicesField)\" must be \(expected)")
+            }
+            importedScope = TokenScope(services: services, keyPrefixes: [], isReadOnly: false)
         }
     }
 

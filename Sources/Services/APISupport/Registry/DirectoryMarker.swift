@@ -1,4 +1,4 @@
-import JSON
+package import JSON
 package import RegistryStore
 
 /// The store entry that records an explicitly created etcd v2 directory and its expiry, in a namespace of its own.
@@ -62,6 +62,15 @@ package struct DirectoryMarker: Sendable, Hashable {
             }
             return marker.end != nil && (directory == path || marker.scope.map(isOwned) ?? true)
         }
+    }
+
+    /// The field of an export that has `services`, and the v2 parameter with which an import sets them.
+    package static let servicesField: String = "scoped_services"
+
+    /// Parses the value of `servicesField`. Returns nil unless it is a list of service patterns.
+    package static func services(from json: JSONValue) -> [String]? {
+        let patterns: [String] = json.arrayValue?.map { $0.stringValue ?? "" } ?? []
+        return !patterns.isEmpty && patterns.allSatisfy(TokenScope.isValid) ? patterns : nil
     }
 
     /// `services` as a scope.
