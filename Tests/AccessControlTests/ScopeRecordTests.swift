@@ -102,7 +102,7 @@ import Testing
         fixture.now.add(1_000, ordering: .relaxed)
         await sweeper.sweep()
         #expect(fixture.confined == (areRemoved ? [1, 3] : [1, 2, 3]))
-        #expect(fixture.registry.excessKeyRecordBytes(onlyIfNearlyFull: missesMember).isEmpty)
+        #expect(fixture.registry.excessScopeRecordBytes(of: .key, onlyIfNearlyFull: missesMember).isEmpty)
     }
 
     @Test func aRecordWaitsForAKeyThatAPeerMayStillSend() async throws {

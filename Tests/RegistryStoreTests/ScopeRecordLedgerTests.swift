@@ -45,9 +45,11 @@ struct ScopeRecordLedgerTests {
         // The tenant's share and the allowance add up to 300,000 bytes, and a record has 708.
         #expect((420...425).contains(fill(registry) { [record($0)] }))
         try registry.apply([record(0, in: Namespace("other"))])
-        #expect(Array(registry.excessKeyRecordBytes(onlyIfNearlyFull: false).keys) == [.default])
+        #expect(Array(registry.excessScopeRecordBytes(of: .key, onlyIfNearlyFull: false).keys) == [.default])
         try registry.apply([.deleteRange(namespace: .default.with(.health), lower: [], upper: nil)])
-        #expect(registry.counts().usedBytes == 0 && registry.excessKeyRecordBytes(onlyIfNearlyFull: false).isEmpty)
+        #expect(
+            registry.counts().usedBytes == 0
+                && registry.excessScopeRecordBytes(of: .key, onlyIfNearlyFull: false).isEmpty)
     }
 
     @Test func anOlderPeerGetsRecordsOnlyWhileItHasRoom() throws {

@@ -24,15 +24,21 @@ extension Registry {
     package func setHasOlderPeers(_ hasOlderPeers: Bool) { locked { $0.core.hasOlderPeers = hasOlderPeers } }
 
     /// Whether a missing key may be on its way from a gossip peer, because this node has not seen it deleted.
-    package func mayReceive(key: [UInt8], in namespace: Namespace) -> Bool {
-        locked { $0.core.replica != nil && $0.core.tombstones.find(namespace, key) == nil }
+    ///
+    /// - Parameter key: Nil if it is not known.
+    package func mayReceive(key: [UInt8]?, in namespace: Namespace) -> Bool {
+        locked { state in
+            guard state.core.replica != nil else { return false }
+            guard let key else { return true }
+            return state.core.tombstones.find(namespace, key) == nil
+        }
     }
 
-    /// Returns how many bytes of each tenant's unused `ConfinedKey` records to remove before they take clients' room.
+    /// Returns how many bytes of each tenant's unused records to remove before they take clients' room.
     ///
     /// - Parameter onlyIfNearlyFull: Whether they may take room that clients do not need yet.
-    package func excessKeyRecordBytes(onlyIfNearlyFull: Bool) -> [Namespace: Int] {
-        locked { onlyIfNearlyFull && !$0.core.isNearlyFull ? [:] : $0.core.scopeRecords.excessKeyRecordBytes }
+    package func excessScopeRecordBytes(of subject: ScopeRecord.Subject, onlyIfNearlyFull: Bool) -> [Namespace: Int] {
+        locked { onlyIfNearlyFull && !$0.core.isNearlyFull ? [:] : $0.core.scopeRecords.excessBytes(of: subject) }
     }
 }
 

@@ -13,7 +13,8 @@ struct ScopeRecordLedger {
         var instanceBytes: Int = 0
 
         var keySurplus: Int { max(0, keyBytes) }
-        var surplus: Int { keySurplus + max(0, instanceBytes) }
+        var instanceSurplus: Int { max(0, instanceBytes) }
+        var surplus: Int { keySurplus + instanceSurplus }
 
         func adding(_ other: Balance, times factor: Int = 1) -> Balance {
             Balance(
@@ -65,11 +66,13 @@ struct ScopeRecordLedger {
         keySurplusBytes += after.keySurplus - before.keySurplus
     }
 
-    /// The bytes of unused `ConfinedKey` records that each tenant should give up. Empty until they take half of the
-    /// allowance; the tenants then divide a quarter of it equally.
-    var excessKeyRecordBytes: [Namespace: Int] {
-        guard keySurplusBytes > allowanceBytes / 2 else { return [:] }
-        let surpluses: [Namespace: Int] = tenants.mapValues(\.keySurplus).filter { $0.value > 0 }
+    /// Returns the bytes of records that each tenant should give up. Empty until the surplus of that kind takes half of
+    /// the allowance; the tenants then divide a quarter of it equally.
+    func excessBytes(of subject: ScopeRecord.Subject) -> [Namespace: Int] {
+        let total: Int = subject == .key ? keySurplusBytes : surplusBytes - keySurplusBytes
+        guard total > allowanceBytes / 2 else { return [:] }
+        let surpluses: [Namespace: Int] = tenants.mapValues { subject == .key ? $0.keySurplus : $0.instanceSurplus }
+            .filter { $0.value > 0 }
         return surpluses.mapValues { $0 - allowanceBytes / 4 / surpluses.count }.filter { $0.value > 0 }
     }
 

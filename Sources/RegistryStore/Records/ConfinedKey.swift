@@ -52,6 +52,12 @@ package struct ConfinedKey: Hashable, Sendable {
 /// The entries that record what scoped credentials wrote. They are in `Namespace.Kind.health`, which every store holds,
 /// but unlike health they cannot be determined again, and cannot use the reserve. `ScopeRecordLedger` limits them.
 package enum ScopeRecord {
+    /// What a record describes.
+    package enum Subject: Sendable {
+        case key
+        case instance
+    }
+
     package static let keyPrefix: [UInt8] = Array("scope/".utf8)
 
     /// Returns a key segment that stands for a name of any length.

@@ -23,9 +23,10 @@ def key(pattern):
     return put
 
 
-def application(n):
+def application(n, vip=None):
     fields = {"instanceId": f"e{n}", "app": f"WEB{n}", "hostName": address(n), "ipAddr": address(n), "status": "UP"}
-    fields |= {"vipAddress": f"v{n}.corp", "dataCenterInfo": {"name": "MyOwn"}, "leaseInfo": {"durationInSecs": 3600}}
+    fields |= {"vipAddress": vip or f"v{n}.corp", "dataCenterInfo": {"name": "MyOwn"}}
+    fields |= {"leaseInfo": {"durationInSecs": 3600}}
     return "POST", f"/eureka/apps/WEB{n}", json.dumps({"instance": fields})
 
 
@@ -45,6 +46,14 @@ class Client:
         response = self.connection.getresponse()
         self.body = response.read().decode()
         return response.status
+
+    def add_ballast(self, node, fraction):
+        """Fills that much of the registry with large keys."""
+        n, target = 0, fraction * node.metric("regdns_memory_registry_limit_bytes")
+        while node.metric("regdns_memory_registry_bytes") < target:
+            if self.send("PUT", f"/v2/keys/ballast/{n}", "value=" + "x" * 50_000) != 201:
+                raise AssertionError(self.body)
+            n += 1
 
     def fill(self, put, first=0):
         """Returns how many entries fit."""

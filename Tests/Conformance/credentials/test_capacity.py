@@ -34,3 +34,13 @@ class Capacity(FillTest):
         wait_for(lambda: node.metric(RECORDS) < 1_000, "the records of the deleted keys make room")
         # The deletion of a directory leaves one entry.
         self.assertGreaterEqual(client.fill(REGION_KEY, first=30_000), count - 1)
+
+    def test_unused_vip_addresses_make_room(self):
+        node = self.server(*self.small)
+        client = self.client(node, *SCOPE)
+        for n in range(300):
+            self.assertEqual(client.send(*application(1, ",".join(f"v{n}-{each}" for each in range(8)))), 204)
+        self.assertEqual(node.metric("regdns_eureka_vip_claims"), 2_400)
+        self.client(node).add_ballast(node, 0.8)
+        wait_for(lambda: node.metric("regdns_eureka_vip_claims") < 1_000, "the oldest claims are removed")
+        self.assertGreater(node.metric("regdns_eureka_vip_claims"), 8)

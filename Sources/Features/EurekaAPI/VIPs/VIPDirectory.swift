@@ -102,7 +102,7 @@ struct VIPDirectory: Sendable {
     /// A claim lasts for a day after the last instance with its address, like a drain.
     var sweptKind: ScopeRecordSweeper.Kind {
         ScopeRecordSweeper.Kind(
-            prefix: VIPClaim.recordPrefix, retentionMilliseconds: 24 * 3_600_000,
+            of: .instance, prefix: VIPClaim.recordPrefix, retentionMilliseconds: 24 * 3_600_000,
             gauge: ("regdns_eureka_vip_claims", "Records of which service may use a Eureka VIP address.")
         ) { record, tenant in
             VIPClaim(record).map { isInUse($0, in: tenant) } ?? false

@@ -12,19 +12,18 @@ import Synchronization
 package final class ScopeRecordSweeper: Service, ServerPart {
     /// One kind of record.
     package struct Kind: Sendable {
+        let subject: ScopeRecord.Subject
         let prefix: [UInt8]
         let retentionMilliseconds: Int64
         let gauge: (name: String, help: String)
         let isInUse: @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool
-        /// Returns the size of each tenant's unused records that must go early for lack of memory.
-        var excessBytes: @Sendable (_ isWaitingForMembers: Bool) -> [Namespace: Int] = { _ in [:] }
-        /// Whether the subject of an unused record may still arrive, as when a slow sync delivers the record first.
-        var isAwaited: @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool = { _, _ in false }
 
         package init(
-            prefix: [UInt8], retentionMilliseconds: Int64, gauge: (name: String, help: String),
+            of subject: ScopeRecord.Subject, prefix: [UInt8], retentionMilliseconds: Int64,
+            gauge: (name: String, help: String),
             isInUse: @escaping @Sendable (_ record: Entry, _ tenant: Namespace) -> Bool
         ) {
+            self.subject = subject
             self.prefix = prefix
             self.retentionMilliseconds = retentionMilliseconds
             self.gauge = gauge
@@ -33,19 +32,14 @@ package final class ScopeRecordSweeper: Service, ServerPart {
 
         /// The records of `ConfinedKey`.
         package static func confinedKeys(of registry: Registry) -> Kind {
-            var kind = Kind(
-                prefix: ConfinedKey.recordPrefix, retentionMilliseconds: 300_000,
+            Kind(
+                of: .key, prefix: ConfinedKey.recordPrefix, retentionMilliseconds: 300_000,
                 gauge: (
                     "regdns_etcd_confined_keys", "SkyDNS keys whose directories act as tags because of a token's scope."
                 )
             ) { record, tenant in
                 ConfinedKey(record).map { registry.entry(namespace: tenant, key: $0.key) != nil } ?? false
             }
-            kind.excessBytes = { registry.excessKeyRecordBytes(onlyIfNearlyFull: $0) }
-            kind.isAwaited = { record, tenant in
-                ConfinedKey(record).map { registry.mayReceive(key: $0.key, in: tenant) } ?? false
-            }
-            return kind
         }
     }
 
@@ -105,15 +99,27 @@ package final class ScopeRecordSweeper: Service, ServerPart {
     package func run() async throws {
         await cancelWhenGracefulShutdown {
             var checks: Int = 0
+            // Instances with many records cause an excess that no sweep can reduce.
+            var isExcessInUse: Bool = false
             while (try? await Task.sleep(for: Self.interval)) != nil {
                 checks = (checks + 1) % Self.checksPerSweep
-                if checks == 0 || self.hasExcess() { await self.sweep() }
+                guard checks == 0 || !isExcessInUse && self.hasExcess() else { continue }
+                let hadExcess: Bool = self.hasExcess()
+                await self.sweep()
+                isExcessInUse =
+                    hadExcess && self.hasExcess() && self.unused.withLock { $0.values.allSatisfy(\.isEmpty) }
             }
         }
     }
 
     private func hasExcess() -> Bool {
-        !kind.excessBytes(false).isEmpty && !kind.excessBytes(isWaitingForMembers()).isEmpty
+        !excessBytes(isWaiting: false).isEmpty && !excessBytes(isWaiting: isWaitingForMembers()).isEmpty
+    }
+
+    /// Returns the size of each tenant's unused records that must go early. Those of instances reserve something for an
+    /// absent service, so they stay until clients need their room.
+    private func excessBytes(isWaiting: Bool) -> [Namespace: Int] {
+        registry.excessScopeRecordBytes(of: kind.subject, onlyIfNearlyFull: isWaiting || kind.subject == .instance)
     }
 
     /// Removes the records that are due.
@@ -123,7 +129,7 @@ package final class ScopeRecordSweeper: Service, ServerPart {
         let retention: Int64 = isWaiting ? .max : kind.retentionMilliseconds
         // An incomplete node cannot know that a subject is gone.
         guard writer.hasContent, registry.completeness.gap == nil else { return }
-        let excessBytes: [Namespace: Int] = kind.excessBytes(isWaiting)
+        let excessBytes: [Namespace: Int] = excessBytes(isWaiting: isWaiting)
         for namespace in registry.namespaces() where namespace.kind == .health {
             let (now, tenant): (Int64, Namespace) = (clock.monotonicMilliseconds(), namespace.with(.registrations))
             var found: [[UInt8]: Unused] = [:]
@@ -132,7 +138,8 @@ package final class ScopeRecordSweeper: Service, ServerPart {
                 let since: Int64? = known?.modRevision == record.modRevision ? known?.since : nil
                 found[record.key] = Unused(
                     modRevision: record.modRevision, since: since ?? now, cost: record.cost,
-                    graceMilliseconds: kind.isAwaited(record, tenant) ? Self.arrivalMilliseconds : 1)
+                    graceMilliseconds: registry.mayReceive(key: ConfinedKey(record)?.key, in: tenant)
+                        ? Self.arrivalMilliseconds : 1)
             }
             var excess: Int = excessBytes[tenant] ?? 0
             var due: [Intent] = []
