@@ -49,7 +49,7 @@ package struct AccessFeature: Feature {
                 list: access.revocations, openRequests: access.openRequests, writer: services.writer, mark: mark,
                 logger: logger), .writers)
         if registry.limits.ceilings != nil, let cluster = server.cluster?.control {
-            server.add(OlderPeerMonitor(registry: registry, cluster: cluster), .writers)
+            server.add(OlderPeerMonitor(registry: registry, cluster: cluster, logger: logger), .writers)
         }
     }
 }

@@ -69,7 +69,7 @@ class FillTest(ServerTest):
     def setUp(self):
         self.secret = self.directory() / "jwt.secret"
         self.secret.write_text("0123456789abcdef" * 4)
-        self.auth = ("--auth", "jwt", "--jwt-secret-file", self.secret, "--log-level", "error")
+        self.auth = ("--auth", "jwt", "--jwt-secret-file", self.secret)
         self.small = (*self.auth, "--memory-limit", "64MiB")
 
     def client(self, node, *scope):

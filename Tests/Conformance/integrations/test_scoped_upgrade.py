@@ -4,7 +4,7 @@ import os
 import unittest
 from unittest import mock
 
-from credentials.fillers import REGION_KEY, SCOPE, FillTest
+from credentials.fillers import REGION_KEY, SCOPE, FillTest, address, key
 from servers import wait_for
 from support import GOSSIP
 
@@ -41,6 +41,14 @@ class ScopedUpgrade(FillTest):
         wait_for(lambda: confined_after_writing([0]), "the new node has noticed the upgrade")
         self.assertEqual(confined_after_writing(range(count)), count)
         wait_for(lambda: self.old.metric("regdns_etcd_confined_keys") == count, "both nodes have all records", 60)
+
+    def test_a_key_never_joins_a_registered_service(self):
+        operator = self.client(self.new)
+        operator.add_ballast(self.new, 0.6)
+        wait_for(lambda: "an older node has no room" in self.new.log(), "the new node warns")
+        self.assertEqual(operator.send(*key("east/e{}")(1)), 201)
+        self.assertEqual(self.client(self.new, *SCOPE).send(*REGION_KEY(2)), 201)
+        self.assertEqual(self.new.addresses("east"), [address(1)])
 
     def test_an_old_node_is_named_and_enforces_a_revocation_after_its_upgrade(self):
         def status(node):

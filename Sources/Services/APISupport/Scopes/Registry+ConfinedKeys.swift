@@ -18,9 +18,25 @@ extension Registry {
         let record: Entry? = entry(namespace: tenant.with(.health), key: ConfinedKey.recordKey(of: key))
         guard let wanted else { return record.map { .delete(namespace: $0.namespace, key: $0.key) } }
         let exists: Bool = entry(namespace: tenant, key: key) != nil
-        guard let record else { return shouldAddScopeRecord(isOptional: exists) ? wanted.put(in: tenant) : nil }
+        guard let record else {
+            return shouldAddScopeRecord(isOptional: exists) || isBelowService(wanted, in: tenant)
+                ? wanted.put(in: tenant) : nil
+        }
         // The record of a missing key is written again, because it may be about to expire.
         return exists && ConfinedKey(record) == wanted ? nil : wanted.put(in: tenant)
+    }
+
+    /// Whether a key would join a registered service without its record. Release 0.3.0 rejects such a key.
+    private func isBelowService(_ confined: ConfinedKey, in tenant: Namespace) -> Bool {
+        let directories: [String] = names(ofKey: confined.key, in: tenant)?.tags ?? []
+        return directories.dropFirst(confined.levels - 1).contains { !services(named: $0, in: tenant).isEmpty }
+    }
+
+    /// Returns the services that a label of a DNS name stands for.
+    func services(named name: String, in tenant: Namespace) -> [String] {
+        let label: [UInt8] = KeyLayout.dnsLabel(name)
+        let labels: [[UInt8]] = label.first == UInt8(ascii: "_") ? [label, Array(label.dropFirst())] : [label]
+        return labels.flatMap { serviceNames(namespace: tenant, withLabel: $0) }
     }
 
     package func hasConfinedKeys(in tenant: Namespace) -> Bool {

@@ -83,7 +83,7 @@ extension ScopedAccess {
     ///
     /// Keys alone do not count, because `east/db` is listed as the service `east` although `east` is only a directory.
     private func checkIsNotRegistered(_ directory: String) throws(RegistryError) {
-        for service in services(named: directory) where !scope.includes(service: service) {
+        for service in registry.services(named: directory, in: namespace) where !scope.includes(service: service) {
             let instances: [Entry] = registry.instances(namespace: namespace, service: service)
             if instances.contains(where: { $0.instance != nil && !scope.includes($0) }) {
                 throw Self.shared(directory, with: service)

@@ -119,14 +119,7 @@ package final class ScopedAccess: Sendable {
 
     /// Throws if a name has the DNS label of another service, or the `_SERVICE` label of its RFC 2782 name.
     func checkLabels(of names: [String]) throws(RegistryError) {
-        for name in names { try checkNotShared(name, with: services(named: name)) }
-    }
-
-    /// Returns the services that a label of a DNS name stands for.
-    func services(named name: String) -> [String] {
-        let label: [UInt8] = KeyLayout.dnsLabel(name)
-        let labels: [[UInt8]] = label.first == UInt8(ascii: "_") ? [label, Array(label.dropFirst())] : [label]
-        return labels.flatMap { registry.serviceNames(namespace: namespace, withLabel: $0) }
+        for name in names { try checkNotShared(name, with: registry.services(named: name, in: namespace)) }
     }
 
     /// Throws if one of `services` exists and is not the token's.
