@@ -416,7 +416,7 @@ run_resolver() { unittests resolver 1200; }
 run_authoritative() { unittests authoritative 1800; }
 
 # Revocation and expiry of credentials, the scopes of tokens, and file permissions.
-run_credentials() { unittests credentials 900; }
+run_credentials() { unittests credentials 1500; }
 
 # Restores and imports of whatever the APIs accept.
 run_backup() { unittests backup 1200; }

@@ -5,6 +5,9 @@ import Testing
 
 @Suite("Memory of scope records")
 struct ScopeRecordLedgerTests {
+    /// One array for all keys, because the estimate includes its capacity, which the allocator chooses.
+    private let value = Array(#"{"host":"10.0.0.1"}"#.utf8)
+
     private func makeStore(hasCeilings: Bool = true) throws -> Registry {
         var limits = RegistryLimits()
         limits.hasTenants = true
@@ -15,8 +18,7 @@ struct ScopeRecordLedgerTests {
     private func key(_ number: Int) -> [UInt8] { Array("/skydns/local/skydns/east/web/x\(number)".utf8) }
 
     private func put(_ number: Int) -> Intent {
-        let value = Array(#"{"host":"10.0.0.1"}"#.utf8)
-        return .put(namespace: .default, key: key(number), value: .bytes(value), lease: .permanent)
+        .put(namespace: .default, key: key(number), value: .bytes(value), lease: .permanent)
     }
 
     private func record(_ number: Int, in tenant: Namespace = .default) -> Intent {

@@ -9,6 +9,8 @@ from urllib.parse import quote
 from servers import ServerTest
 
 SCOPE = ("--service", "web*")
+# The estimate includes the allocator's rounding, so two equal servers can differ by a few of about 5,000 entries.
+ROUNDING = 10
 
 
 def address(n):

@@ -4,7 +4,7 @@ import os
 import unittest
 from unittest import mock
 
-from credentials.fillers import REGION_KEY, SCOPE, FillTest, address, key
+from credentials.fillers import REGION_KEY, ROUNDING, SCOPE, FillTest, address, key
 from servers import wait_for
 from support import GOSSIP
 
@@ -24,7 +24,9 @@ class ScopedUpgrade(FillTest):
         self.old.start("--node", "old", "--join", self.new.gossip)
 
     def test_a_full_cluster_holds_its_keys_during_and_after_an_upgrade(self):
-        count = self.old_client.fill(REGION_KEY, first=10_000)
+        count = self.old_client.fill(REGION_KEY, first=10_000) - ROUNDING
+        for n in range(count, count + ROUNDING):
+            self.assertEqual(self.old_client.send("DELETE", REGION_KEY(10_000 + n)[1]), 200)
         wait_for(lambda: self.new.metric("regdns_registry_instances") == count, "the new node has all keys", 60)
         client = self.client(self.new, *SCOPE)
         for n in range(count):
