@@ -4,8 +4,8 @@ import Basics
 extension Registry {
     /// Returns false if a client's write should go ahead without a new record.
     ///
-    /// Releases up to 0.3.0 count every record in full, and must still hold the registry during an upgrade. A scope
-    /// gains nothing from that, because writes through such a node have no records either.
+    /// Releases up to 0.3.0 count every record in full, and must still hold the registry during an upgrade. Writes
+    /// through such a node have no records either.
     ///
     /// - Parameter isOptional: Whether the subject already exists without a record, or does not depend on one.
     package func shouldAddScopeRecord(isOptional: Bool) -> Bool {
@@ -36,7 +36,7 @@ extension Registry {
 
     /// Returns how many bytes of each tenant's unused records to remove before they take clients' room.
     ///
-    /// - Parameter onlyIfNearlyFull: Whether they may take room that clients do not need yet.
+    /// - Parameter onlyIfNearlyFull: If true, the result is empty until the registry is three-quarters full.
     package func excessScopeRecordBytes(of subject: ScopeRecord.Subject, onlyIfNearlyFull: Bool) -> [Namespace: Int] {
         locked { onlyIfNearlyFull && !$0.core.isNearlyFull ? [:] : $0.core.scopeRecords.excessBytes(of: subject) }
     }

@@ -13,7 +13,6 @@ struct RegistryReader: Sendable {
         case export(includesSources: Bool)
     }
 
-    /// `expiry` is in Unix milliseconds, and nil for a directory without a TTL.
     private typealias Directory = (path: [UInt8], marker: DirectoryMarker)
     private typealias Emit = (SavedEntry?) async throws -> Void
 

@@ -60,8 +60,9 @@ package final class ScopeRecordSweeper: Service, ServerPart {
         var holdEnd: Int64 = .min
     }
 
-    /// How often the memory of the unused records is checked. Without an excess, only every `checksPerSweep`th sweeps.
+    /// How often the memory of the unused records is checked. An excess starts a sweep.
     private static let interval: Duration = .seconds(1)
+    /// The number of checks between two regular sweeps.
     private static let checksPerSweep: Int = 30
     /// The most removals in one write, which must fit in an etcd transaction.
     private static let batchSize: Int = 32
@@ -116,8 +117,8 @@ package final class ScopeRecordSweeper: Service, ServerPart {
         !excessBytes(isWaiting: false).isEmpty && !excessBytes(isWaiting: isWaitingForMembers()).isEmpty
     }
 
-    /// Returns the size of each tenant's unused records that must go early. Those of instances reserve something for an
-    /// absent service, so they stay until clients need their room.
+    /// Returns the size of each tenant's unused records that must go early. An instance's record reserves a VIP address
+    /// for its absent service, so it stays until clients need the room.
     private func excessBytes(isWaiting: Bool) -> [Namespace: Int] {
         registry.excessScopeRecordBytes(of: kind.subject, onlyIfNearlyFull: isWaiting || kind.subject == .instance)
     }
