@@ -61,7 +61,8 @@ extension Keyspace {
                 .delete(
                     namespace: namespace, key: path, preconditions: [.modRevision(existing.modRevision)]))
         }
-        let services: [String]? = path.starts(with: registry.layout.prefixBytes) ? write.scope?.services : nil
+        let services: [String]? =
+            path.starts(with: registry.layout.prefixBytes) ? write.scope?.services ?? write.importedServices : nil
         let value = DirectoryMarker(end: end, ttlMilliseconds: write.ttl.map { $0 &* 1000 }, services: services).value
         // The caller has found no directory unless it updates one, but a mirror may have received the marker since.
         let current: Entry? = writeContext.action == .update || writeContext.existing != nil ? marker(path) : nil

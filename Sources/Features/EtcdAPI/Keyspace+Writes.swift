@@ -12,6 +12,8 @@ struct KeyspaceWrite {
     var directory = false
     /// Nil unless the writer has a scoped token.
     var scope: TokenScope?
+    /// The services of a directory that is being imported. `scope` overrides them.
+    var importedServices: [String]?
 
     var lease: LeaseRequest { ttl.map { .own(milliseconds: $0 * 1000) } ?? .permanent }
 }
@@ -168,6 +170,7 @@ extension Keyspace {
             writeContext.previous = directoryNode(path)
             return try putDirectory(path, write, writeContext)
         }
+        guard write.importedServices == nil else { throw V2Error(.notADirectory, cause: path, index: index) }
         writeContext.existing = entry
         writeContext.previous = node(entry)
         writeContext.preservedCreatedIndex = writeContext.previous?.createdIndex

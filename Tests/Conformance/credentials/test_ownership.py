@@ -144,8 +144,18 @@ class Keys(OwnershipTest):
             self.assertEqual(self.regdns("import", self.files / "export", token=self.full).returncode, 0)
             self.resolves("x1.shop")
             self.resolves("pay.shop", PAY)
+
+    def test_the_services_of_an_imported_directory_are_validated(self):
+        for size, status in ((8_193, 400), (8_192, 201)):
+            services = json.dumps(["s" * (size - 4)])
+            self.assertEqual(self.v2(self.full, f"d{size}", dir="true", ttl=600, scoped_services=services), status)
         for fields in ({"dir": "true", "scoped_services": "shop"}, {"value": "v", "scoped_services": '["shop"]'}):
             self.assertEqual(self.v2(self.full, "other", ttl=600, **fields), 400)
+
+    def test_an_imported_directory_does_not_update_a_key(self):
+        self.assertEqual(self.v2(self.full, "pay/x1", PAY), 201)
+        self.assertEqual(self.v2(self.full, "pay/x1", dir="true", prevExist="true", scoped_services='["shop"]'), 400)
+        self.resolves("pay", PAY)
 
     def test_watchers_see_the_keys_of_a_shared_directory_expire(self):
         self.assertEqual(self.v2(self.shop, "shop", dir="true", ttl=600), 201)

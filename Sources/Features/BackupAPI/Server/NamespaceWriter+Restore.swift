@@ -288,7 +288,9 @@ extension NamespaceWriter {
 
     private func expires(_ path: [UInt8], in registry: Registry, isOwned: (TokenScope) -> Bool) -> Bool {
         let directories = tenant.with(.directories)
-        return DirectoryMarker.expires(path, isOwned: isOwned) { registry.entry(namespace: directories, key: $0) }
+        return DirectoryMarker.expires(path, isOwned: isOwned) {
+            registry.entry(namespace: directories, key: DirectoryMarker.key(of: $0)).map(DirectoryMarker.init)?.expiry
+        }
     }
 
     // MARK: The store

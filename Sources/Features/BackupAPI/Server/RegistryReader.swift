@@ -92,12 +92,10 @@ struct RegistryReader: Sendable {
     /// Lists the directories, instances and keys of a backup.
     private func listPermanent(in tenant: Namespace, apiKeysIn namespaces: [Namespace], _ emit: Emit) async throws {
         let directories: [Directory] = directories(of: tenant)
-        let hasExpiringDirectory: Bool = directories.contains { $0.marker.end != nil }
+        var expiries: [[UInt8]: DirectoryMarker.Expiry] = [:]
+        for (path, marker) in directories { expiries[path] = marker.expiry }
         func expires(_ path: [UInt8], isOwned: (TokenScope) -> Bool) -> Bool {
-            hasExpiringDirectory
-                && DirectoryMarker.expires(path, isOwned: isOwned) {
-                    keyspace(of: tenant).entry(namespace: tenant.with(.directories), key: $0)
-                }
+            !expiries.isEmpty && DirectoryMarker.expires(path, isOwned: isOwned) { expiries[$0] }
         }
         func isPermanent(_ entry: Entry) -> Bool {
             entry.lease == nil && !entry.isFromSource && !expires(entry.key) { registry.belongs(entry, to: $0) }

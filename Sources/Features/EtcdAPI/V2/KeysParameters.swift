@@ -21,8 +21,8 @@ struct KeysParameters {
     /// 0 if absent.
     var previousIndex: UInt64 = 0
     var noValueOnSuccess = false
-    /// regdns: the scope that an imported directory was written with. A scoped token's own scope replaces it.
-    var importedScope: TokenScope?
+    /// regdns: the services that an imported directory was written with. A scoped token's own scope replaces them.
+    var importedServices: [String]?
 
     /// Whether the write is conditional on the key's value or index.
     var compares: Bool { previousIndex > 0 || !previousValue.isEmpty }
@@ -68,13 +68,17 @@ struct KeysParameters {
             guard ttl != nil else { throw V2Error(.refreshWithoutTTL, cause: "No TTL value set") }
         }
         if let text = form[DirectoryMarker.servicesField] {
+            guard text.count <= DirectoryMarker.maxServicesBytes else {
+                let size = "\(text.count) bytes, at most \(DirectoryMarker.maxServicesBytes)"
+                throw V2Error(.invalidField, cause: "\"\(DirectoryMarker.servicesField)\": \(size)")
+            }
             guard directory, method == "PUT", !compares,
                 let services = (try? JSONValue.parse(Array(text))).flatMap(DirectoryMarker.services)
             else {
                 let expected = "a JSON list of service patterns, in a PUT of a directory"
                 throw V2Error(.invalidField, cause: "\"\(DirectoryMarker.servicesField)\" must be \(expected)")
             }
-            importedScope = TokenScope(services: services, keyPrefixes: [], isReadOnly: false)
+            importedServices = services
         }
     }
 

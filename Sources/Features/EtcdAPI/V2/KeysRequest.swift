@@ -34,7 +34,7 @@ struct KeysRequest {
                 throw V2Error(.tooLarge, cause: "body: more than \(EtcdHTTPHandler.maxBodyBytes) bytes")
             }
             let parameters = try KeysParameters(method: method, form: form())
-            if parameters.importedScope != nil, !key.starts(with: keyspace.registry.layout.prefixBytes) {
+            if parameters.importedServices != nil, !key.starts(with: keyspace.registry.layout.prefixBytes) {
                 throw V2Error(.invalidField, cause: "\"\(DirectoryMarker.servicesField)\" needs a SkyDNS directory")
             }
             if let access, access.scope.isUser {
@@ -184,7 +184,7 @@ struct KeysRequest {
     private func operation(_ action: KeyspaceEvent.Action, _ parameters: KeysParameters) -> KeyspaceOperation? {
         let write = KeyspaceWrite(
             value: parameters.value, ttl: parameters.ttl, refresh: parameters.refresh, directory: parameters.directory,
-            scope: access?.scope.owner ?? parameters.importedScope)
+            scope: access?.scope.owner, importedServices: parameters.importedServices)
         let comparison = KeyspaceComparison(value: parameters.previousValue, index: parameters.previousIndex)
         switch action {
         case .set: return .set(key, write)

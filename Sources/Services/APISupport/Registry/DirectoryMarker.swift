@@ -50,22 +50,32 @@ package struct DirectoryMarker: Sendable, Hashable {
         return [registry.entry(namespace: namespace, key: key(of: path))].compactMap { $0 } + entries
     }
 
+    /// Which keys expire with a directory.
+    package enum Expiry: Sendable {
+        case all
+        case owned(by: TokenScope)
+    }
+
+    /// Nil if the directory has no TTL.
+    package var expiry: Expiry? { end == nil ? nil : scope.map(Expiry.owned) ?? .all }
+
     /// Whether a key or a directory expires with a directory at or above its path.
     ///
     /// - Parameters:
     ///   - isOwned: Whether it belongs to the scope that set a TTL (`Registry.belongs`).
-    ///   - lookUp: Returns the marker that has a key.
-    package static func expires(_ path: [UInt8], isOwned: (TokenScope) -> Bool, lookUp: ([UInt8]) -> Entry?) -> Bool {
+    ///   - lookUp: Returns the `expiry` of the directory at a path.
+    package static func expires(_ path: [UInt8], isOwned: (TokenScope) -> Bool, lookUp: ([UInt8]) -> Expiry?) -> Bool {
         ancestors(of: path).contains { directory in
-            guard directory.count > 1, let marker = lookUp(key(of: directory)).map(DirectoryMarker.init) else {
-                return false
-            }
-            return marker.end != nil && (directory == path || marker.scope.map(isOwned) ?? true)
+            guard directory.count > 1, let expiry = lookUp(directory) else { return false }
+            guard case .owned(let scope) = expiry, directory != path else { return true }
+            return isOwned(scope)
         }
     }
 
     /// The field of an export that has `services`, and the v2 parameter with which an import sets them.
     package static let servicesField: String = "scoped_services"
+    /// The largest value of `servicesField`, which holds the services of any token.
+    package static let maxServicesBytes: Int = 8_192
 
     /// Parses the value of `servicesField`. Returns nil unless it is a list of service patterns.
     package static func services(from json: JSONValue) -> [String]? {
