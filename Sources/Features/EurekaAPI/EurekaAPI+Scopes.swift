@@ -39,8 +39,8 @@ extension EurekaAPI: ScopedAccess.Rule {
             if let stored = need.stored {
                 // A claim that is not in use is written again, because it may be about to expire.
                 if isInUse, stored.json == need.claim.json { continue }
-            } else if !vips.registry.shouldAddScopeRecord(isOptional: isInUse) {
-                continue
+            } else if !holders.contains(where: need.claim.competes) {
+                guard vips.registry.shouldAddScopeRecord(isOptional: isInUse) else { continue }
             }
             writes.append(need.claim.put(in: tenant))
         }

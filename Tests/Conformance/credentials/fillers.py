@@ -53,7 +53,7 @@ class Client:
         """Fills that much of the registry with large keys."""
         n, target = 0, fraction * node.metric("regdns_memory_registry_limit_bytes")
         while node.metric("regdns_memory_registry_bytes") < target:
-            if self.send("PUT", f"/v2/keys/ballast/{n}", "value=" + "x" * 50_000) != 201:
+            if self.send("PUT", f"/v2/keys/skydns/ballast/{n}", "value=" + "x" * 50_000) != 201:
                 raise AssertionError(self.body)
             n += 1
 

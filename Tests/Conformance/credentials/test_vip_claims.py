@@ -2,6 +2,8 @@
 
 import json
 
+from fillers import Client
+from memory.ballast import start_store
 from servers import wait_for
 from test_ownership import PAY, SHOP, OwnershipTest
 
@@ -84,6 +86,16 @@ class Files(ClaimTest):
 
 class FullServer(ClaimTest):
     flags = ("--memory-limit", "64MiB")
+
+    def test_an_intruder_without_a_claim_loses_the_address_in_a_half_full_store(self):
+        self.node = self.server(*self.auth, *self.flags, *start_store(self, "etcd"))
+        self.register_without_claim("SHOP", SHOP, "pay")
+        client = Client(self.node, self.full)
+        self.addCleanup(client.connection.close)
+        client.add_ballast(self.node, 0.6)
+        self.assertEqual(self.register(self.pay, "PAY", PAY, "pay"), 204)
+        self.assertIn(self.register(self.shop, "SHOP", SHOP, "pay"), (204, 403))
+        self.assert_holders("pay", "PAY")
 
     def test_an_instance_without_a_claim_can_register_again(self):
         # Without scoped clients, the server writes no claims, like an older one.
