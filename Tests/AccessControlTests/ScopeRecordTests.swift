@@ -118,6 +118,20 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false])
+    func anExcessOfUnusedRecordsIsSweptAgain(isComplete: Bool) async throws {
+        let fixture = try Fixture(ceilings: MemoryCeilings(dividing: 400_000))
+        for number in 1...80 { try fixture.confine(number) }
+        fixture.registry.completeness.set(.refusedEntries, to: !isComplete)
+        #expect(await !fixture.sweeper().sweep())
+        let inUse = ScopeRecordSweeper.Kind(
+            of: .key, prefix: ConfinedKey.recordPrefix, retentionMilliseconds: 0, gauge: ("", "")
+        ) { _, _ in true }
+        let clock = RegistryClock(monotonicMilliseconds: { 0 }, unixMilliseconds: { 0 })
+        let sweeper = ScopeRecordSweeper(inUse, registry: fixture.registry, writer: fixture.registry, clock: clock)
+        #expect(await sweeper.sweep() == isComplete)
+    }
+
     @Test func anIncompleteNodeRemovesNothing() async throws {
         let fixture = try Fixture()
         let sweeper = fixture.sweeper(maxUnused: 0)

@@ -1,6 +1,7 @@
 """A scoped token can store as much as an unscoped one, although the server records what it wrote."""
 
-from fillers import HOST_KEY, REGION_KEY, ROUNDING, SCOPE, FillTest, application
+from fillers import HOST_KEY, REGION_KEY, ROUNDING, SCOPE, FillTest, address, application, key
+from memory.ballast import start_store
 from servers import wait_for
 
 RECORDS = "regdns_etcd_confined_keys"
@@ -35,6 +36,20 @@ class Capacity(FillTest):
         self.assertEqual(client.send("DELETE", "/v2/keys/skydns/local/skydns/east/web?recursive=true"), 200)
         wait_for(lambda: node.metric(RECORDS) < 1_000, "the records of the deleted keys make room")
         self.assertGreaterEqual(client.fill(REGION_KEY, first=30_000), count - ROUNDING)
+
+    def test_the_records_of_deleted_keys_leave_an_external_store(self):
+        store = start_store(self, "etcd")
+        nodes = [self.server(*self.small, *store, node=name) for name in ("a", "b")]
+        client = self.client(nodes[0], *SCOPE)
+        for n in range(1_500):
+            self.assertEqual(client.send(*REGION_KEY(n)), 201, client.body)
+        self.assertEqual(client.send(*HOST_KEY(1)), 201)
+        self.assertEqual(nodes[0].metric(RECORDS), 1_501)
+        self.assertEqual(client.send("DELETE", "/v2/keys/skydns/local/skydns/east/web?recursive=true"), 200)
+        for node in nodes:
+            wait_for(lambda node=node: node.metric(RECORDS) < 1_000, "the excess is removed")
+        self.assertEqual(self.client(nodes[0]).send(*key("host1/e{}")(2)), 201)
+        self.assertEqual(nodes[0].addresses("host1"), [address(2)])
 
     def test_unused_vip_addresses_make_room(self):
         node = self.server(*self.small)

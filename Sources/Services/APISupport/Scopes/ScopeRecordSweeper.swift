@@ -105,10 +105,7 @@ package final class ScopeRecordSweeper: Service, ServerPart {
             while (try? await Task.sleep(for: Self.interval)) != nil {
                 checks = (checks + 1) % Self.checksPerSweep
                 guard checks == 0 || !isExcessInUse && self.hasExcess() else { continue }
-                let hadExcess: Bool = self.hasExcess()
-                await self.sweep()
-                isExcessInUse =
-                    hadExcess && self.hasExcess() && self.unused.withLock { $0.values.allSatisfy(\.isEmpty) }
+                isExcessInUse = await self.sweep()
             }
         }
     }
@@ -124,13 +121,17 @@ package final class ScopeRecordSweeper: Service, ServerPart {
     }
 
     /// Removes the records that are due.
-    package func sweep() async {
+    ///
+    /// - Returns: True if there is an excess, but only in namespaces whose records are all in use.
+    @discardableResult
+    package func sweep() async -> Bool {
         let previous = unused.withLock { exchange(&$0, with: [:]) }
         let isWaiting: Bool = isWaitingForMembers()
         let retention: Int64 = isWaiting ? .max : kind.retentionMilliseconds
         // An incomplete node cannot know that a subject is gone.
-        guard writer.hasContent, registry.completeness.gap == nil else { return }
+        guard writer.hasContent, registry.completeness.gap == nil else { return false }
         let excessBytes: [Namespace: Int] = excessBytes(isWaiting: isWaiting)
+        var isExcessInUse: Bool = !excessBytes.isEmpty
         for namespace in registry.namespaces() where namespace.kind == .health {
             let (now, tenant): (Int64, Namespace) = (clock.monotonicMilliseconds(), namespace.with(.registrations))
             var found: [[UInt8]: Unused] = [:]
@@ -143,6 +144,7 @@ package final class ScopeRecordSweeper: Service, ServerPart {
                         ? Self.arrivalMilliseconds : 1)
             }
             var excess: Int = excessBytes[tenant] ?? 0
+            if excess > 0, !found.isEmpty { isExcessInUse = false }
             var due: [Intent] = []
             for (key, record) in found.sorted(by: { $0.value.isOlder(than: $1.value) })
             where now - record.since >= record.graceMilliseconds {
@@ -155,6 +157,7 @@ package final class ScopeRecordSweeper: Service, ServerPart {
             for case .expire(_, let key, _) in await apply(due) { found[key] = nil }
             unused.withLock { [found] in $0[namespace] = found }
         }
+        return isExcessInUse
     }
 
     /// Returns the expiries that succeeded. The next sweep tries the others again.
