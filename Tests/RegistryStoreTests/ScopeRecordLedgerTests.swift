@@ -59,7 +59,8 @@ struct ScopeRecordLedgerTests {
         registry.setHasOlderPeers(true)
         #expect(registry.shouldAddScopeRecord(isOptional: false))
         _ = fill(registry) { [put($0)] }
-        #expect(!registry.shouldAddScopeRecord(isOptional: false))
+        #expect(!registry.hasOmittedScopeRecords)
+        #expect(!registry.shouldAddScopeRecord(isOptional: false) && registry.hasOmittedScopeRecords)
         registry.setHasOlderPeers(false)
         #expect(registry.shouldAddScopeRecord(isOptional: true))
     }

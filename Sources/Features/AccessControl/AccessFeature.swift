@@ -48,9 +48,10 @@ package struct AccessFeature: Feature {
             RevocationPart(
                 list: access.revocations, openRequests: access.openRequests, writer: services.writer, mark: mark,
                 logger: logger), .writers)
-        if registry.limits.ceilings != nil, let cluster = server.cluster?.control {
-            server.add(OlderPeerMonitor(registry: registry, cluster: cluster, logger: logger), .writers)
-        }
+        let cluster: (any ClusterControl)? = server.cluster?.control
+        guard registry.limits.ceilings != nil, cluster != nil || registry.isMirror else { return }
+        server.add(
+            OlderPeerMonitor(registry: registry, cluster: cluster, clock: server.clock, logger: logger), .writers)
     }
 }
 

@@ -1,28 +1,31 @@
 import FeatureAPI
+import HealthChecks
 import Logging
 import RegistryStore
 import ServerRuntime
 import ServiceLifecycle
 
-/// Reports to the registry whether a gossip member runs a release up to 0.3.0, which needs more room for
-/// `ScopeRecord`s. Those are the releases without revocations.
+/// Reports to the registry whether another node runs a release up to 0.3.0, which needs more room for `ScopeRecord`s.
+/// Those are the releases without revocations.
 struct OlderPeerMonitor: ServerPart, Service {
     let registry: Registry
-    let cluster: any ClusterControl
+    let cluster: (any ClusterControl)?
+    let clock: RegistryClock
     let logger: Logger
 
     private static let interval: Duration = .seconds(1)
 
     func run() async {
         await cancelWhenGracefulShutdown {
+            var members = OlderPeers(confirmationMilliseconds: 0)
+            var storeNodes = OlderPeers(confirmationMilliseconds: EnforcementMark.maxDelayMilliseconds)
             var hasWarned: Bool = false
             repeat {
-                // Without a list, the last result stays.
-                guard let members: [ClusterMember] = try? await cluster.members() else { continue }
-                // A node that was replaced under another name can be listed as dead for a long time.
-                let running: [ClusterMember] = members.filter { !$0.isSelf && $0.state != .left && $0.state != .dead }
-                registry.setHasOlderPeers(running.contains { $0.role == "regdns" && !$0.hasRevocations })
-                guard !hasWarned, !registry.shouldAddScopeRecord(isOptional: false) else { continue }
+                await observe(members: &members)
+                if registry.isMirror { observe(storeNodes: &storeNodes) }
+                let hasOlderPeers: Bool = !members.isEmpty || !storeNodes.isEmpty
+                registry.setHasOlderPeers(hasOlderPeers)
+                guard !hasWarned, hasOlderPeers, registry.hasOmittedScopeRecords else { continue }
                 hasWarned = true
                 logger.warning(
                     """
@@ -31,5 +34,21 @@ struct OlderPeerMonitor: ServerPart, Service {
                     """)
             } while (try? await Task.sleep(for: Self.interval)) != nil
         }
+    }
+
+    private func observe(members peers: inout OlderPeers) async {
+        let running: [ClusterMember] = ((try? await cluster?.members()) ?? []).filter {
+            $0.role == "regdns" && !$0.isSelf && $0.state != .left && $0.state != .dead
+        }
+        peers.observe(
+            older: running.filter { !$0.hasRevocations }.map(\.name),
+            current: running.filter(\.hasRevocations).map(\.name), at: clock.monotonicMilliseconds())
+    }
+
+    private func observe(storeNodes peers: inout OlderPeers) {
+        let older: [String] = EnforcementMark.olderNodes(in: registry)
+        peers.observe(
+            older: older, current: Array(Set(PresenceRecord.nodes(in: registry)).subtracting(older)),
+            at: clock.monotonicMilliseconds())
     }
 }

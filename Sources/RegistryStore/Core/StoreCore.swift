@@ -85,6 +85,7 @@ struct StoreCore: ~Copyable {
     private(set) var scopeRecords: ScopeRecordLedger
     /// See `Registry.setHasOlderPeers`.
     var hasOlderPeers = false
+    var hasOmittedScopeRecords = false
     /// Stays empty without `RegistryLimits.ceilings`.
     private(set) var overhead: EntryOverhead
     /// The part of `overhead.bytes` in each namespace. Stays empty without `RegistryLimits.hasTenants`.

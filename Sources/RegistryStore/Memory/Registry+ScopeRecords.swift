@@ -13,12 +13,17 @@ extension Registry {
         return locked { state in
             // An external store does not show all of its nodes.
             if state.core.hasOlderPeers || isOptional && isMirror {
-                return state.core.usedBytes + state.core.scopeRecords.exemptBytes <= ceilings.clientBytes / 2
+                let fits: Bool = state.core.usedBytes + state.core.scopeRecords.exemptBytes <= ceilings.clientBytes / 2
+                if !fits { state.core.hasOmittedScopeRecords = true }
+                return fits
             }
             let isFree: Bool = state.core.scopeRecords.surplusBytes <= state.core.scopeRecords.allowanceBytes / 4 * 3
             return !isOptional || isFree || !state.core.isNearlyFull
         }
     }
+
+    /// Whether `shouldAddScopeRecord` has returned false to leave room on older nodes.
+    package var hasOmittedScopeRecords: Bool { locked { $0.core.hasOmittedScopeRecords } }
 
     /// Sets whether a node of a release up to 0.3.0 holds this registry too.
     package func setHasOlderPeers(_ hasOlderPeers: Bool) { locked { $0.core.hasOlderPeers = hasOlderPeers } }

@@ -8,6 +8,8 @@ import RegistryStore
 struct EnforcementMark: Sendable {
     private static let leaseMilliseconds: Int64 = 15_000
     private static let renewalMilliseconds: Int64 = 5_000
+    /// How long the presence record of a current node can lack its mark, with a margin.
+    static let maxDelayMilliseconds: Int64 = 2 * renewalMilliseconds + 2_000
 
     private let registry: Registry
     private let clock: RegistryClock
@@ -43,7 +45,7 @@ struct EnforcementMark: Sendable {
             : .put(
                 namespace: Revocation.namespace, key: key, value: .bytes(Array("{}".utf8)),
                 lease: .own(milliseconds: Self.leaseMilliseconds))
-        // The store reports its own outages, and the only effect of a missing mark is a warning.
+        // The store reports its own outages, and the next renewal tries again.
         _ = try? await writer.apply([intent])
     }
 }

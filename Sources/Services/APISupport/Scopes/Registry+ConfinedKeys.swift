@@ -19,7 +19,7 @@ extension Registry {
         guard let wanted else { return record.map { .delete(namespace: $0.namespace, key: $0.key) } }
         let exists: Bool = entry(namespace: tenant, key: key) != nil
         guard let record else {
-            return shouldAddScopeRecord(isOptional: exists) || isBelowService(wanted, in: tenant)
+            return isBelowService(wanted, in: tenant) || shouldAddScopeRecord(isOptional: exists)
                 ? wanted.put(in: tenant) : nil
         }
         // The record of a missing key is written again, because it may be about to expire.
