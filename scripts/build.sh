@@ -11,7 +11,12 @@ export REGDNS_DEVELOPMENT
 # SwiftPM passes the package traits to the compiler in the order of a hash set. With a random order, the command lines
 # change whenever it plans a build, and every module is compiled again.
 export SWIFT_DETERMINISTIC_HASHING=1
-if [ "${CONFIGURATION:-debug}" != release ] || [[ " $* " =~ \ (--build-tests|regdnsPackageTests)\  ]]; then
+if [ "${1:-}" = --build-tests ]; then
+    # SwiftPM's own option also builds the tools of swift-protobuf, including two copies of protoc.
+    swift build "${test_options[@]}" --product regdnsPackageTests "${@:2}"
+    exec swift build "${test_options[@]}" --product regdns "${@:2}"
+fi
+if [ "${CONFIGURATION:-debug}" != release ] || [[ " $* " == *" regdnsPackageTests "* ]]; then
     exec swift build "${test_options[@]}" "$@"
 fi
 
