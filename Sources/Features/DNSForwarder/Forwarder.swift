@@ -88,6 +88,12 @@ package final class Forwarder: QueryForwarder {
         return admission?.resolution?.outcome(for: request)
     }
 
+    package func fallbackAnswer(_ request: ForwardRequest) -> ForwardOutcome? {
+        let time: Int64 = now()
+        // The abandoned lookup is counted when it ends.
+        return state.withLock { $0.cache.fallback(for: request.key, now: time) }?.outcome(for: request)
+    }
+
     package func interceptLoopProbe(_ query: [UInt8], from client: IPAddress) -> Bool {
         loopProbes.intercept(query, from: client)
     }

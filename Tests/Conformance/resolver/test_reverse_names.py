@@ -1,5 +1,6 @@
 """Registering a service does not rename a machine that a forward zone knows."""
 
+from servers import wait_for
 from support import ResolverTest, record, response
 from test_routes import explain, query_from
 
@@ -61,6 +62,24 @@ class ForwardZoneTest(ResolverTest):
                 message = server.query(reverse(number), "PTR", timeout=3)
                 self.assertEqual(pointers(message), [f"w{number}.web.skydns.local"])
                 self.assertEqual(message["an"][0][3], max_ttl)
+
+    def test_a_stale_answer_beats_the_instance(self):
+        queries = []
+
+        def respond_once(query):
+            if query["qs"][0][0].lower().rstrip(".") != reverse(1):
+                return response(query)
+            queries.append(query)
+            return response(query, record(reverse(1), "PTR", "app1.corp.test", ttl=1)) if len(queries) == 1 else None
+
+        def is_stale():
+            message = server.query(reverse(1), "PTR", timeout=5)
+            self.assertEqual(pointers(message), ["app1.corp.test"])
+            return message["an"][0][3] > 1
+
+        server = self.server("--forward-zone", f"10.1.0.0/24={self.upstream(respond_once).address}")
+        server.register("web", "10.1.0.1:80", lease="never")
+        wait_for(is_stale, "the response has the TTL of a stale record")
 
     def test_a_loop_ends_at_an_instance(self):
         self.assertEqual(pointers(self.start().query(reverse(5), "PTR")), ["w6.web.skydns.local"])

@@ -23,6 +23,8 @@ package protocol QueryForwarder: AnyObject, Sendable {
 
     /// Returns the result if no upstream query is needed. Never waits.
     func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome?
+    /// Returns the cached response, even a stale one, for a caller that stops waiting for `forward`. Never waits.
+    func fallbackAnswer(_ request: ForwardRequest) -> ForwardOutcome?
     /// Returns where the result of `cachedAnswer` comes from, or nil if there is no such result.
     func origin(of request: ForwardRequest) -> ForwardOrigin?
     /// Answers from the cache or from the servers of the name's route. With a stub zone, it queries that zone's servers

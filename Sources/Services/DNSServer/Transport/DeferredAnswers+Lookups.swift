@@ -16,8 +16,8 @@ extension DeferredAnswers {
     /// How long it waits for any server. This is below the shortest timeout that a resolv.conf file can set.
     private static let waitForAll: Duration = .milliseconds(900)
 
-    /// Resolves external targets concurrently. Once the name has records, slow lookups count as failed, so that one
-    /// instance's host does not delay its whole service. They continue, and the cache gets their results.
+    /// Resolves external targets concurrently. Once the name has records, slow lookups get a stale response or fail, so
+    /// that one instance's host does not delay its whole service. They continue, and the cache gets their results.
     ///
     /// - Parameter query: The client's query. Its DO and CD bits are passed on, so that it can validate the result.
     func answers(to missing: MissingAnswers, for query: ParsedQuery) async -> [ExternalQuestion: ExternalAnswer] {
@@ -44,6 +44,10 @@ extension DeferredAnswers {
             case .waitedForAll: overdue = Set(pending.keys)
             }
             if pending.isEmpty || hasRecords && overdue.isSuperset(of: pending.keys) { break }
+        }
+        for (question, request) in pending where question.stubZone == nil {
+            guard let stale: ForwardOutcome = forwarder.fallbackAnswer(request) else { continue }
+            answers[question] = ExternalAnswer(stale, maxTTL: ExternalAnswer.maxTargetTTL)
         }
         return answers
     }
