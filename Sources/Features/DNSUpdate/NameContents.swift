@@ -13,8 +13,8 @@ struct NameContents: Sendable {
     /// below a delegation, below a DNAME, in `localhost`, in the Consul domain or at the aliases of `--local`.
     let servesDynamicRecords: Bool
     /// The canonical RDATA that a query returns from the zone file, hosts files and registrations, by type. Wildcards
-    /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME. The records of a tag at
-    /// `TAG.DOMAIN` and the PTR records of instances are omitted, because dynamic records override them.
+    /// are not expanded (RFC 2136 section 1.1.3). An alias has only the type CNAME. The PTR records of instances and
+    /// the tags that an update may override (`Resolver.memberFilter`) are omitted.
     let otherRRsets: [RRType: Set<[UInt8]>]
     /// Whether this is a name of a service that has instances, even if none of them resolves now.
     let isService: Bool
@@ -48,6 +48,8 @@ extension DNSView {
         lookup.caller = Caller(tenant: domains.owner(of: name) ?? Domains.defaultTenant, client: lookup.client)
         lookup.flags.isRecursionDesired = false
         var resolver = resolver(base, &lookup)
+        let dynamic: [DynamicRecord] = resolver.dynamicRRsets(at: name)?.records ?? []
+        resolver.isNameClaimed = dynamic.contains { [.a, .aaaa, .cname].contains($0.type) }
         resolver.isForUpdate = true
         let zone = resolver.servedZone(of: name)
         guard base.hasContent, !lacksEntries, isRegistryCurrent(now: now), zone?.authority.isKnown != false else {
@@ -99,7 +101,9 @@ extension DNSView {
         guard labels.count == 1 || resolves || resolver.belongsToService(name, includingRemoved: false) else {
             return false
         }
-        let services: [[UInt8]] = labels.prefix(2).compactMap { TreeName.make(labels: [Array($0)], under: domain) }
+        // A record overrides the names that end in a tag.
+        let candidates = labels.prefix(2).dropFirst(resolver.isNameClaimed ? max(0, labels.count - 1) : 0)
+        let services: [[UInt8]] = candidates.compactMap { TreeName.make(labels: [Array($0)], under: domain) }
         return read { state in services.contains { state.tree.reserved.isServiceName($0) } }
     }
 

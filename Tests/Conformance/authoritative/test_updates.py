@@ -156,6 +156,18 @@ class NsupdateTest(UpdateTest):
         self.assertEqual(resolve(server, "8.0.0.10.in-addr.arpa.", "PTR"), ["app1.test."])
         self.assertIn("overrides a tag of that name", str(server.call("GET", f"/api/v1/lookup?name=vault.{DOMAIN}")))
 
+    def test_a_later_tag_does_not_freeze_a_record(self):
+        server = self.server(*self.flags)
+        results = {"nas.lan": "NOERROR", "n1.nas.lan": "NOERROR", "nas": "REFUSED", "n1.nas": "REFUSED"}
+        self.assertEqual(self.nsupdate(server, *(f"add {name}.{DOMAIN} 60 A 10.0.0.1" for name in results)), "NOERROR")
+        server.register("nas", "10.0.0.8:80", instance_id="n1", tags=["lan"])
+        for address in ("10.0.0.2", "10.0.0.3"):
+            for name, result in results.items():
+                change = (f"delete {name}.{DOMAIN} A", f"add {name}.{DOMAIN} 60 A {address}")
+                self.assertEqual(self.nsupdate(server, *change), result, name)
+            self.assertEqual(resolve(server, "nas.lan"), [address])
+            server.call("PUT", "/api/v1/hosts/10.0.0.8/drain", {})
+
     def test_a_removed_service_frees_its_name(self):
         server = self.server(*self.flags, "--update-policy", f"dhcp={DOMAIN}")
         for name, services in (("orders", ["ORDERS"]), ("my-app", ["My.App", "MY-APP"]), ("xn--1lqs71d", ["東京"])):

@@ -19,12 +19,13 @@ extension Resolver {
     /// Returns which registrations at and below a name contribute to its records of `types`.
     ///
     /// An update does not see a tag at `TAG.DOMAIN`, so that it can claim that name whichever came first. It must not
-    /// divert the clients of `SERVICE.TAG`, which is a name of that service.
+    /// divert the clients of `SERVICE.TAG`, which is a name of that service, unless a record has done so already.
     package func memberFilter(
         at location: NameLocation, types: Set<RRType>
     ) -> ViewTree.MemberFilter {
         let isClaimable: Bool =
-            isForUpdate && location.node.flatMap { TreeName.parent(of: $0.name) }.map(domains.isDomain) == true
+            isNameClaimed
+            || isForUpdate && location.node.flatMap { TreeName.parent(of: $0.name) }.map(domains.isDomain) == true
         return ViewTree.MemberFilter(
             isOwnOnly: !configuration.subtreeAnswers, omitsTags: isClaimable || location.overridesTags(for: types))
     }

@@ -19,6 +19,8 @@ package struct Resolver {
     let changes: UInt64
     /// Whether to ignore dynamic records, wildcards, and whatever an update may override. See `NameContents`.
     package var isForUpdate = false
+    /// Whether an update's name already has a dynamic address or alias, which overrides the tags there.
+    package var isNameClaimed = false
 
     package var table: NameTable { names.table }
 
