@@ -265,6 +265,15 @@ class Others(OwnershipTest):
             self.ok(self.pay, "DELETE", "/api/v1/instances/p1/drain")
             self.resolves("pay", PAY)
 
+    def test_a_token_ends_the_drain_of_its_absent_instance(self):
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+        self.ok(self.pay, "PUT", "/api/v1/instances/p1/drain")
+        self.ok(self.pay, "DELETE", "/api/v1/instances/p1")
+        self.assertEqual(self.send(self.shop, "DELETE", "/api/v1/instances/p1/drain")[0], 403)
+        self.ok(self.pay, "DELETE", "/api/v1/instances/p1/drain")
+        self.ok(self.pay, "POST", "/api/v1/instances", at("pay", "p1", PAY))
+        self.resolves("pay", PAY)
+
     def test_a_registration_uses_the_indexes_instead_of_a_scan(self):
         for number in range(100):
             self.ok(self.full, "POST", "/api/v1/instances", at("pay", f"p{number}", PAY))

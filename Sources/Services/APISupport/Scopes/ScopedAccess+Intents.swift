@@ -64,20 +64,7 @@ extension ScopedAccess {
             if let previous, previous.isVisibleInstance { try check(instance: previous) }
             try check(registration, over: previous)
         case .service: try check(service: KeyLayout.decode(key))
-        case .drain:
-            guard let drained = DrainRecord.Target(key: key) else { throw Self.internalWrite }
-            guard case .instance(let id) = drained else { throw .needsUnscopedToken("draining a host") }
-            guard let entry = registry.entry(namespace: namespace, id: id) else {
-                throw .needsUnscopedToken("the drain of an instance that is not registered")
-            }
-            try check(instance: entry)
-            // The drain may be that of another service, which had the ID before.
-            let record: DrainRecord? = registry.entry(namespace: target, key: key).flatMap(DrainRecord.init)
-            if let owner = record?.owner ?? record?.service,
-                !scope.includes(service: owner, origin: entry.instance?.origin)
-            {
-                throw .denied(service: owner, "this ID has the drain of another service, and changing it")
-            }
+        case .drain: try checkDrain(key: key, in: target, isRemoval: value == nil)
         case .directory:
             guard let path = DirectoryMarker.path(of: key) else { throw Self.internalWrite }
             try checkWrite(KeyRange(prefix: path.last == Self.slash ? path : path + [Self.slash]))
@@ -85,6 +72,26 @@ extension ScopedAccess {
         case .api:
             for rule in rules where try rule.check(key: key, value: bytes, in: target, self) { return }
             throw Self.internalWrite
+        }
+    }
+
+    private func checkDrain(key: [UInt8], in target: Namespace, isRemoval: Bool) throws(RegistryError) {
+        guard let drained = DrainRecord.Target(key: key) else { throw Self.internalWrite }
+        guard case .instance(let id) = drained else { throw .needsUnscopedToken("draining a host") }
+        let record: DrainRecord? = registry.entry(namespace: target, key: key).flatMap(DrainRecord.init)
+        let owner: String? = record?.owner ?? record?.service
+        guard let entry = registry.entry(namespace: namespace, id: id) else {
+            // The record does not show whether the instance came from an API that sends names in uppercase.
+            guard isRemoval, let owner,
+                scope.includes(service: owner)
+                    || owner == owner.uppercased() && scope.includes(service: owner.lowercased())
+            else { throw .needsUnscopedToken("the drain of an instance that is not registered") }
+            return
+        }
+        try check(instance: entry)
+        // The drain may be that of another service, which had the ID before.
+        if let owner, !scope.includes(service: owner, origin: entry.instance?.origin) {
+            throw .denied(service: owner, "this ID has the drain of another service, and changing it")
         }
     }
 
