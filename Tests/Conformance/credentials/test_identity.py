@@ -61,6 +61,21 @@ class UserWithPrefixes(CredentialTest):
         self.session = bearer(json.loads(fetch(self.node.etcd, "/v3/auth/authenticate", {}, body)[1])["token"])
         self.node.call("POST", "/api/v1/instances", instance("web", "w1"), self.full)
 
+    def test_it_cannot_take_the_lease_of_a_scoped_token(self):
+        def call(credential, path, **body):
+            return fetch(self.node.etcd, f"/v3/{path}", credential, json.dumps(body))
+
+        def put(credential, path, lease):
+            return call(credential, "kv/put", key=b64(f"{SKY}/{path}"), lease=lease)[0]
+
+        pay = bearer(self.token("default", "--service", "pay"))
+        theirs, unscoped = (json.loads(call(each, "lease/grant", TTL=600)[1])["ID"] for each in (pay, self.full))
+        for _ in ("without keys", "with a key"):
+            self.assertEqual(put(self.session, "shop/x1", theirs), 403)
+            self.assertEqual(call(self.session, "lease/revoke", ID=theirs)[0], 403)
+            self.assertEqual(put(pay, "pay/x1", theirs), 200)
+        self.assertEqual(put(self.session, "shop/x1", unscoped), 200)
+
     def write(self, directory, **fields):
         """Returns the statuses of a put, a put in a transaction, and a v2 write."""
         value = json.dumps({"host": "10.6.0.1", **fields})
@@ -101,6 +116,9 @@ class UserWithPrefixes(CredentialTest):
 
 
 class UserWithPrefixesOnEtcd(UserWithPrefixes):
+    # The ID of a lease in an external cluster does not show whether a scoped token has it.
+    test_it_cannot_take_the_lease_of_a_scoped_token = None
+
     def first_node(self):
         return self.server(*self.auth, *start_store(self, "etcd"))
 

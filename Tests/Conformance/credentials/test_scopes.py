@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import urllib.parse
+import urllib.request
 
 from memory.ballast import start_store
 from servers import Server, ServerTest, wait_for
@@ -427,6 +428,31 @@ class EtcdStore(ScopeTest):
                 (UNSCOPED, "POST", "/v3/kv/put", {"key": b64("/app/a"), "lease": lease}),
                 (UNSCOPED, "POST", "/v3/lease/revoke", {"ID": lease}),
             ])  # fmt: skip
+
+    def test_a_token_revokes_its_own_lease(self):
+        for token in (self.web, self.full):
+            for keys in ([], ["/app/a", f"{SKY}/web/x1"]):
+                lease = self.ok(token, "POST", "/v3/lease/grant", {"TTL": 600})["ID"]
+                for key in keys:
+                    self.ok(token, "POST", "/v3/kv/put", {"key": b64(key), "lease": lease})
+                self.ok(token, "POST", "/v3/lease/revoke", {"ID": lease})
+                self.assertNotIn("kvs", self.ok(token, "POST", "/v3/kv/range", {"key": b64("/app/a")}))
+                self.assertEqual(self.send(token, "POST", "/v3/lease/revoke", {"ID": lease})[0], 404)
+
+    def test_a_revoke_deletes_no_key_of_another_scope_or_tenant(self):
+        def etcd(path, **body):
+            with urllib.request.urlopen(f"{self.flags[-1]}/v3/{path}", json.dumps(body).encode(), 30) as response:
+                return json.load(response)
+
+        shared = self.ok(self.web, "POST", "/v3/lease/grant", {"TTL": 600})["ID"]
+        self.ok(self.full, "POST", "/v3/kv/put", {"key": b64("/db/leader"), "lease": shared})
+        self.assertEqual(self.send(self.web, "POST", "/v3/lease/revoke", {"ID": shared})[0], 403)
+        self.ok(self.token("--namespace", "team"), "POST", "/api/v1/instances", instance("mail", "m1", lease=600))
+        pairs = etcd("kv/range", key=b64("\0"), range_end=b64("\0"))["kvs"]
+        theirs = next(pair["lease"] for pair in pairs if b"mail" in base64.b64decode(pair["key"]))
+        for lease in (theirs, etcd("lease/grant", TTL=600)["ID"]):
+            self.assertEqual(self.send(self.full, "POST", "/v3/lease/revoke", {"ID": lease})[0], 403)
+            self.assertIn("grantedTTL", etcd("lease/timetolive", ID=lease))
 
 
 class Reads(ScopeTest):

@@ -17,35 +17,39 @@ struct AuthorizedRoutes: Sendable {
     var otherTenantsKeys: KeyRange?
     let grantees = LeaseGrantees()
 
+    private static let timeToLivePath: String = "/etcdserverpb.Lease/LeaseTimeToLive"
+
     /// Returns the routes in `open`, which do not check access, with authorization added.
     func guarding(_ open: GRPCRoutes) -> GRPCRoutes {
         var routes = GRPCRoutes()
         for (path, method) in open.methods {
             let names = path.split(separator: "/")
             guard names.count == 2 else { continue }
-            routes.add(service: String(names[0]), String(names[1]), guarded(method, names[0], names[1]))
+            routes.add(service: String(names[0]), String(names[1]), guarded(method, names[0], names[1], among: open))
         }
         addUsers(to: &routes, open.methods["/etcdserverpb.Auth/AuthStatus"])
         return routes
     }
 
-    private func guarded(_ method: GRPCMethod, _ service: Substring, _ name: Substring) -> GRPCMethod {
+    private func guarded(_ method: GRPCMethod, _ service: Substring, _ name: Substring, among open: GRPCRoutes)
+        -> GRPCMethod
+    {
         let requiredLevel = EtcdAccessLevel(service: service, method: name)
         if case .open = requiredLevel { return method }
         let path = "/\(service)/\(name)"
+        let timeToLive: GRPCMethod? = open.methods[Self.timeToLivePath]
+        @Sendable func run(_ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> GRPCResponse {
+            let (caller, request) = try admit(request, of: name, call, requiredLevel)
+            var method: GRPCMethod = try caller.method(path, method)
+            if let scope = caller.scope, scope.needsRemoteLeaseKeys, name == "LeaseRevoke" {
+                method = Self.checked(revoke: method, by: scope, timeToLive: timeToLive)
+            }
+            let response = try begin(method, named: name, request, call, caller)
+            return try revocable(caller.filtered(response, of: name), call, requiredLevel)
+        }
         switch method {
-        case .immediate, .immediateOrLater:
-            return .immediateOrLater { request, call throws(GRPCStatus) in
-                let (caller, request) = try admit(request, of: name, call, requiredLevel)
-                let response = try begin(caller.method(path, method), named: name, request, call, caller)
-                return try revocable(caller.filtered(response, of: name), call, requiredLevel)
-            }
-        case .unary:
-            return .unary { request, call async throws(GRPCStatus) in
-                let (caller, request) = try admit(request, of: name, call, requiredLevel)
-                let response = try begin(caller.method(path, method), named: name, request, call, caller)
-                return try await revocable(caller.filtered(response, of: name), call, requiredLevel).bytes()
-            }
+        case .immediate, .immediateOrLater: return .immediateOrLater(run)
+        case .unary: return .unary { request, call async throws(GRPCStatus) in try await run(request, call).bytes() }
         case .streaming:
             return .streaming { stream, call throws(GRPCStatus) in
                 let caller = try caller(of: call, requiredLevel)
@@ -60,6 +64,20 @@ struct AuthorizedRoutes: Sendable {
                     try scope.check(name, request)
                 }
             }
+        }
+    }
+
+    /// Returns a `LeaseRevoke` that first asks the external cluster for the lease's keys.
+    private static func checked(revoke: GRPCMethod, by scope: ScopedCalls, timeToLive: GRPCMethod?) -> GRPCMethod {
+        .unary { request, call async throws(GRPCStatus) in
+            guard let timeToLive else { throw .permissionDenied }
+            var query = EtcdLeaseTimeToLiveRequest()
+            query.id = (try Messages.read(request) as EtcdLeaseRevokeRequest).id
+            query.keys = true
+            let lookup = GRPCCall(path: timeToLivePath, metadata: call.metadata, peer: call.peer, arrival: call.arrival)
+            let lease: ByteBuffer = try await begin(timeToLive, Messages.write(query), lookup, nil).bytes()
+            try scope.checkRevoke(of: Messages.read(lease))
+            return try await begin(revoke, request, call, nil).bytes()
         }
     }
 

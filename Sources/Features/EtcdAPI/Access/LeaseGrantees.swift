@@ -28,6 +28,15 @@ final class LeaseGrantees: Sendable {
         }
     }
 
+    /// Whether a lease exists and was granted to a scoped token.
+    func isOfScopedToken(_ number: Int64, in context: V3Context) -> Bool {
+        let lease: LeaseID = context.leaseID(number)
+        let isScoped: Bool =
+            state.withLock { $0.scopes[lease] }.map { $0 != nil }
+            ?? LeaseSignature.isForeign(number, to: nil, nodeTag: Int64(context.keyspace.numbers.tag))
+        return isScoped && context.keyspace.registry.lease(lease) != nil
+    }
+
     /// Throws if a lease has no keys, and was granted to a credential that the token's scope does not include.
     func check(_ number: Int64, in context: V3Context, for access: ScopedAccess) throws(RegistryError) {
         let lease: LeaseID = context.leaseID(number)

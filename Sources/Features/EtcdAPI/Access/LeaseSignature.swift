@@ -18,8 +18,8 @@ enum LeaseSignature {
             | .random(in: 0..<1 << randomBits)
     }
 
-    /// Whether a lease number was generated for another scope.
-    static func isForeign(_ number: Int64, to scope: TokenScope, nodeTag: Int64) -> Bool {
+    /// Whether a lease number was generated for another scope. Nil stands for the credentials without one.
+    static func isForeign(_ number: Int64, to scope: TokenScope?, nodeTag: Int64) -> Bool {
         let signature: Int64 = (number & (1 << LeaseService.idBits - 1)) >> randomBits
         // Without gossip, the store's own IDs have bits where the node tag would be.
         guard nodeTag != 0 || number >> LeaseService.idBits == 0, signature >> hashBits == constant else {

@@ -40,9 +40,7 @@ struct ScopedCalls: Sendable {
     private func checkScope(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
         func check<Request: Message>(_ body: (Request) throws(RegistryError) -> Void) throws(GRPCStatus) {
             let message: Request = try Messages.read(request)
-            do throws(RegistryError) { try body(message) } catch {
-                throw error == .outsidePrefixes ? .permissionDenied : GRPCStatus(error)
-            }
+            do throws(RegistryError) { try body(message) } catch { throw Self.status(of: error) }
         }
         switch method {
         case "Range": try check(checkRange)
@@ -84,13 +82,17 @@ struct ScopedCalls: Sendable {
         }
     }
 
+    private static func status(of error: RegistryError) -> GRPCStatus {
+        error == .outsidePrefixes ? .permissionDenied : GRPCStatus(error)
+    }
+
     private func namesItsKeys(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) -> Bool {
         switch method {
         case "Range", "RangeStream", "Put", "DeleteRange", "Txn", "Watch", "LeaseGrant", "LeaseKeepAlive", "MemberList":
             return true
         case "LeaseRevoke":
             let lease: Int64 = (try Messages.read(request) as EtcdLeaseRevokeRequest).id
-            return context?.keys(ofLease: lease).allSatisfy(access.scope.includes(key:)) ?? false
+            return context?.keys(ofLease: lease).allSatisfy(access.scope.includes(key:)) ?? needsRemoteLeaseKeys
         case "LeaseTimeToLive": return !(try Messages.read(request) as EtcdLeaseTimeToLiveRequest).keys
         default: return false
         }
@@ -176,8 +178,8 @@ struct ScopedCalls: Sendable {
     }
 
     private func checkOwns(lease number: Int64) throws(RegistryError) {
-        // A user may renew or attach to any lease whose ID it knows.
-        guard number != 0, !isUser else { return }
+        guard number != 0 else { return }
+        guard !isUser else { return try checkUser(lease: number) }
         guard context != nil || number >> Self.randomBits == leaseIDPrefix else {
             throw .needsUnscopedToken("with --store etcd, a lease ID that was not generated for this scope")
         }
@@ -186,9 +188,31 @@ struct ScopedCalls: Sendable {
         if let context { try grantees.check(number, in: context, for: access) }
     }
 
+    /// A user may use any lease whose ID it knows, but that of a scoped token only if it covers the token's keys.
+    private func checkUser(lease number: Int64) throws(RegistryError) {
+        guard let context, grantees.isOfScopedToken(number, in: context) else { return }
+        let keys: [[UInt8]] = context.keys(ofLease: number)
+        guard !keys.isEmpty, keys.allSatisfy(access.scope.includes(key:)) else { throw .outsidePrefixes }
+    }
+
+    /// Whether `LeaseRevoke` must also pass `checkRevoke(of:)`, because only the external cluster knows the keys.
+    var needsRemoteLeaseKeys: Bool { context == nil && otherTenantsKeys != nil }
+
+    /// Throws unless the caller may delete all keys of a lease in an external cluster.
+    func checkRevoke(of lease: EtcdLeaseTimeToLiveResponse) throws(GRPCStatus) {
+        guard lease.grantedTtl > 0 else { throw .leaseNotFound }
+        // A node may have just granted an empty lease for another tenant's key.
+        guard !lease.keys.isEmpty || lease.id >> Self.randomBits == leaseIDPrefix else { throw .permissionDenied }
+        do throws(RegistryError) {
+            for key in lease.keys { try access.checkWrite(keys(key)) }
+        } catch {
+            throw Self.status(of: error)
+        }
+    }
+
     /// Returns the request to pass on, which differs only in the ID of a new lease in an external cluster.
     func forwarded(_ request: ByteBuffer, of method: Substring) throws(GRPCStatus) -> ByteBuffer {
-        guard context == nil, method == "LeaseGrant", !isUser else { return request }
+        guard context == nil, method == "LeaseGrant" else { return request }
         var grant: EtcdLeaseGrantRequest = try Messages.read(request)
         if grant.id == 0 { grant.id = leaseIDPrefix << Self.randomBits | .random(in: 0..<(1 << Self.randomBits)) }
         return try Messages.write(grant)
