@@ -38,6 +38,7 @@ struct TenantRoutesTests {
         ],
         "GET /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID")],
         "PUT /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID", body: registration)],
+        "PATCH /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID", body: #"{"weight":0}"#)],
         "DELETE /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID")],
         "PUT /api/v1/instances/{id}/heartbeat": [RouteRequest(path: "/api/v1/instances/ID/heartbeat")],
         "PUT /api/v1/instances/{id}/checks/{check}": [RouteRequest(path: "/api/v1/instances/ID/checks/ttl")],

@@ -50,6 +50,7 @@ struct TenantShareRoutesTests {
         let (reason, note) = (#"{"reason":"PAD"}"#, "?enable=true&reason=PAD&note=PADPAD")
         var rows: [String: (create: Request, grow: Request)] = [
             "POST /api/v1/instances": (checked, Request(.post, "/api/v1/instances", down)),
+            "PATCH /api/v1/instances/{id}": (checked, Request(.patch, "/api/v1/instances/i#", #"{"tags":["PAD"]}"#)),
             "PUT /api/v1/instances/{id}": (checked, Request(.put, "/api/v1/instances/i#", down)),
             "PUT /api/v1/instances/{id}/checks/{check}": (
                 checked, Request(.put, "/api/v1/instances/i#/checks/ttl", #"{"output":"PAD"}"#)

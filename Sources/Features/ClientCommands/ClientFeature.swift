@@ -9,7 +9,7 @@ package struct ClientFeature: Feature {
             AddCommand.self, RunCommand.self, GetCommand.self, ListCommand.self, DeleteCommand.self, WatchCommand.self,
             LookupCommand.self,
         ],
-        .traffic: [DrainCommand.self, UndrainCommand.self, PolicyCommand.self],
+        .traffic: [SetCommand.self, DrainCommand.self, UndrainCommand.self, PolicyCommand.self],
         .definition: [DefineCommand.self, DescribeCommand.self, DefinitionsCommand.self, UndefineCommand.self],
         .monitoring: [StatusCommand.self, DoctorCommand.self, TopCommand.self],
         .data: [NamespacesCommand.self],

@@ -82,7 +82,7 @@ extension ConsulAPI: BackupSection {
         // Nor may it have the definition files, without which it would remove what they defined.
         (record.isOfAgent, record.isFromFile, record.isAdopted, record.agentDefinition) = (false, false, false, nil)
         record.checks = exported(record.checks, of: record.checkSubject, in: entry.namespace)
-        return record.extra.serialized()
+        return ZeroFields(in: entry.instance?.extra).stored(in: record.extra.serialized())
     }
 
     private func exported(_ checks: [Check], of subject: CheckSubject, in namespace: Namespace) -> [Check] {
@@ -157,7 +157,7 @@ extension ConsulAPI: BackupSection {
         let hasNoAgent = lacksAgent(record, in: namespace)
 
         var base = saved
-        if record.weight != savedWeight { base.weight = record.weight }
+        if record.weight != savedWeight, saved.srvWeight != 0 { base.weight = record.weight }
         let registration = changes.registration(importing: record, from: base, lacksAgent: hasNoAgent, in: namespace)
         let intents = changes.heartbeatIntents(
             record.checks.idsWithNewTTL(comparedTo: current), node: record.node, service: record.storeID, from: current,

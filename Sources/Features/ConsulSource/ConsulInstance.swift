@@ -55,7 +55,8 @@ struct ConsulInstance: Hashable, Sendable {
             extra: ConsulFields(service: body, node: node, checks: checks).extra(besides: usedBytes))
         let weight = body.member("Weights")?.member(health.contains("warning") ? "Warning" : "Passing")?.int64Value
         var registration = plain.registration
-        registration.weight = weight.map { Int(min(max($0, 0), 65_535)) } ?? 1
+        // Consul allows a warning weight of 0, which here would select the default of 100.
+        registration.weight = weight.map { Int(min(max($0, 1), 65_535)) } ?? 1
         let intervals = checks.compactMap { $0.member("Interval")?.stringValue.flatMap(DurationText.parse) }
         registration.ttl = intervals.filter { $0 > .zero }.min().map(SourceItem.dnsTTL) ?? 0
         item = SourceItem(registration: registration)

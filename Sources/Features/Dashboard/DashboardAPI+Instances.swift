@@ -58,7 +58,8 @@ extension DashboardAPI {
         }
         return InstanceTable(
             pageRequest: pageRequest, address: address, filter: filter, order: order, list: list, part: part,
-            instances: instances, serviceNames: service?.names)
+            instances: instances, serviceNames: service?.names,
+            shares: service == nil ? [:] : entries.first.map(shares) ?? [:])
     }
 
     func routing(of service: String, in namespace: Namespace) -> ServiceRouting {

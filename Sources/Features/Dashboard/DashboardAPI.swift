@@ -27,6 +27,7 @@ package struct DashboardAPI: Sendable {
     private let dialect: DashboardDialect
     let serviceNames: @Sendable (String, Namespace) -> [String]
     let routingSource: ServiceRouting.Source
+    let shares: @Sendable (Entry) -> [[UInt8]: Double]
     /// Pages show instances as this node's DNS sees them, with the failures that it cannot store.
     let withheld: @Sendable () -> WithheldInstances
     private let times: RevisionTimes
@@ -41,6 +42,7 @@ package struct DashboardAPI: Sendable {
     ///   - statusEditors: The compatible APIs whose instances can have their status changed.
     ///   - serviceNames: Returns the DNS names that resolve to all instances of a service.
     ///   - routing: Returns which of a service's instances DNS returns, or nil if their namespace has no domain.
+    ///   - shares: Returns the `PolicyEffects.shares` of an instance's service.
     ///   - times: Maps revisions to times.
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
@@ -50,6 +52,7 @@ package struct DashboardAPI: Sendable {
         dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
         routing: @escaping @Sendable ([Entry]) -> [InstanceRouting]? = { _ in nil },
+        shares: @escaping @Sendable (Entry) -> [[UInt8]: Double] = { _ in [:] },
         withheld: @escaping @Sendable () -> WithheldInstances = WithheldInstances.init,
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [QueryRate.Traffic] = { [] },
         externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil },
@@ -61,6 +64,7 @@ package struct DashboardAPI: Sendable {
         self.dialect = dialect
         self.serviceNames = serviceNames
         routingSource = routing
+        self.shares = shares
         self.withheld = withheld
         self.times = times
         indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_dashboard_", of: "dashboard")

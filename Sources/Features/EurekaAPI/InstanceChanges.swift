@@ -232,6 +232,7 @@ struct InstanceChanges: Sendable {
             if let metadata = instance.metadata, case .object(let existing)? = try? JSONValue.parse(metadata) {
                 pairs = existing
             }
+            let formerTags: [String] = EurekaInstance.tags(of: pairs)
             for item in items {
                 if let index = pairs.firstIndex(where: { $0.0 == item.name }) {
                     pairs[index].1 = .string(item.value)
@@ -240,8 +241,10 @@ struct InstanceChanges: Sendable {
                 }
             }
             fields.recordChange(nil)
+            // Other metadata must not undo tags that were set through the HTTP API.
+            let tags: [String] = EurekaInstance.tags(of: pairs)
             return instance.replacing(
-                tags: instance.origin == EurekaInstance.origin ? EurekaInstance.tags(of: pairs) : instance.tags,
+                tags: instance.origin == EurekaInstance.origin && tags != formerTags ? tags : nil,
                 metadata: JSONValue.object(pairs).serialized())
         }
     }

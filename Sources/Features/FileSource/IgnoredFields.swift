@@ -11,9 +11,10 @@ struct IgnoredFields {
 
     private(set) var fields: [SourceFile.IgnoredField] = []
 
-    /// Records the unknown and duplicate fields of an entry and of its endpoint.
+    /// Records the ignored fields of an entry and of its endpoint.
     mutating func check(entry: JSONValue, at location: String) {
         check(entry, prefix: "", against: Self.entryFields, at: location)
+        for name in ["priority", "weight"] where entry.member(name)?.int64Value == 0 { add(name, .zero, at: location) }
         if let endpoint = entry.member("endpoint") {
             check(endpoint, prefix: "endpoint.", against: Self.endpointFields, at: location)
         }

@@ -25,6 +25,8 @@ struct SourceFile: Hashable, Sendable {
             case unknown(validFields: [String])
             /// A later field of the same object has the same name.
             case duplicate
+            /// A priority or weight of 0, which selects the default.
+            case zero
         }
 
         /// The line and column of the first entry with this field, or of the field itself at the top level.

@@ -29,6 +29,10 @@ struct SourceFileWarnings: Sendable {
         return (file.content?.ignoredFields ?? []).map { field in
             let name = PlainText.quoted(field.prefix + field.name)
             let count = field.occurrences > 1 ? " (\(field.occurrences) occurrences)" : ""
+            if field.reason == .zero {
+                return
+                    "\(file.path):\(field.location): \(name) is 0\(count), which selects the default; the lowest is 1"
+            }
             guard case .unknown(let valid) = field.reason else {
                 return "\(file.path):\(field.location): duplicate field \(name)\(count); only the last value is used"
             }

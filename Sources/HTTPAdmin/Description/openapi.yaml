@@ -147,6 +147,22 @@ paths:
         '403': {$ref: '#/components/responses/Full'}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
+    patch:
+      operationId: Patch
+      tags: [instances]
+      summary: Change the weight, priority, tags or DNS TTL of an instance
+      description: Other fields, the lease and the health stay as they are. The next registration replaces the changes.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Patch'}}}
+      responses:
+        <<: *tenant
+        '200':
+          description: The changed instance
+          content: {application/json: {schema: {$ref: '#/components/schemas/Instance'}}}
+        '403': {$ref: '#/components/responses/Full'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '410': {$ref: '#/components/responses/Gone'}
     delete:
       operationId: Deregister
       tags: [instances]
@@ -332,7 +348,7 @@ paths:
       operationId: ReportCheck
       tags: [health]
       summary: Report the state of a TTL check
-      description: The check turns critical if the next report does not arrive within its TTL. A report does not renew the lease.
+      description: The check turns critical if the next report does not arrive within its TTL. A report also renews the lease.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: '#/components/schemas/CheckReport'}}}
@@ -1260,10 +1276,23 @@ components:
           description: 'The lease as seconds or a duration, unless ttl is set. never registers a permanent instance and overrides ttl. Other JSON types are ignored, as in Amalgam8'
         priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 selects the server default'}
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 is treated as 100'}
+        zero_priority: {type: [boolean, 'null'], description: 'Makes a priority of 1 count as exactly 0'}
+        zero_weight: {type: [boolean, 'null'], description: 'Makes a weight of 1 count as exactly 0'}
         text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
         checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
+    Patch:
+      type: object
+      description: The fields to change. null restores the default
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 means 0'}
+        priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 means 0'}
+        tags: {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Replaces all tags'}
+        ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the default'}
+      example: {weight: 0}
     Registration:
       type: object
       description: The request body that registers an instance
@@ -1325,12 +1354,15 @@ components:
         tags: {type: array, items: {type: string}}
         priority: {type: integer}
         weight: {type: integer}
+        zero_priority: {type: boolean, description: 'Present if the priority is exactly 0. priority is then 1'}
+        zero_weight: {type: boolean, description: 'Present if the weight is exactly 0. weight is then 1'}
         text: {type: string}
         ttl_answer: {type: integer}
         key: {type: string, description: 'The key of the instance in the etcd API'}
         source: {type: string, description: 'The API or source that registered the instance; returned only if requested in fields'}
         dns: {type: boolean, description: 'Whether the instance resolves'}
         standby: {type: boolean, description: 'Present with dns while failover omits the instance from the responses for its service'}
+        share: {type: number, description: 'Present with dns under a routing policy: the fraction of the A or AAAA responses for its service that have the instance first'}
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
         checks: {type: array, items: {$ref: '#/components/schemas/Check'}, description: 'The check definitions. Header values of checks from a source are redacted'}

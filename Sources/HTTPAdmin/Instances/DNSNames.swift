@@ -1,8 +1,9 @@
 import APISupport
+package import DNSServer
 package import RegistryStore
 import Synchronization
 
-/// Looks up DNS names for the HTTP API, so that this module does not depend on the DNS server.
+/// Looks up DNS names for the HTTP API, so that its routes also work without a DNS server.
 package struct DNSNames: Sendable {
     /// Returns whether a namespace has a DNS domain. If not, responses omit DNS names, as Amalgam8's do.
     let hasDomain: @Sendable (Namespace) -> Bool
@@ -10,9 +11,8 @@ package struct DNSNames: Sendable {
     let ofEntry: @Sendable (Entry) -> [String]
     /// Returns the names that resolve to all instances of a service in a namespace.
     let ofService: @Sendable (String, Namespace) -> [String]
-    /// Returns the keys of the instances that failover holds in reserve in the service of an entry. O(instances of the
-    /// service) if that has failover.
-    let standbyKeys: @Sendable (Entry) -> Set<[UInt8]>
+    /// Returns the effects of the policy on the service of an entry. O(instances of the service) if it has one.
+    let policyEffects: @Sendable (Entry) -> PolicyEffects
     /// Changes whenever any name may have changed. It takes no lock.
     private let version: @Sendable () -> UInt64
     /// Returns true only if each entry resolves under its service's name, or its namespace has no domain. Unless it may
@@ -26,14 +26,14 @@ package struct DNSNames: Sendable {
         hasDomain: @escaping @Sendable (Namespace) -> Bool = { _ in true },
         ofEntry: @escaping @Sendable (Entry) -> [String],
         ofService: @escaping @Sendable (String, Namespace) -> [String],
-        standbyKeys: @escaping @Sendable (Entry) -> Set<[UInt8]> = { _ in [] },
+        policyEffects: @escaping @Sendable (Entry) -> PolicyEffects = { _ in PolicyEffects() },
         version: @escaping @Sendable () -> UInt64 = { 0 },
         areUsual: @escaping @Sendable ([Entry], _ mayWait: Bool) -> Bool = { _, _ in false }
     ) {
         self.hasDomain = hasDomain
         self.ofEntry = ofEntry
         self.ofService = ofService
-        self.standbyKeys = standbyKeys
+        self.policyEffects = policyEffects
         self.version = version
         self.areUsual = areUsual
     }

@@ -66,9 +66,9 @@ struct InstanceFields {
         }
     }
 
-    /// Whether the response marks standby instances. The mark comes with `dns`, so that a client needs no field name
-    /// that an earlier release would reject.
-    var needsStandby: Bool { wants(.dns) }
+    /// Whether the response has `standby` and `share`. They come with `dns`, so that a client needs no field name that
+    /// an earlier release would reject.
+    var needsPolicyEffects: Bool { wants(.dns) }
 
     private static let undefined = APIError(
         .badRequest, "Undefined or malformed instance fields in filter", detail: "fields: the list is malformed")

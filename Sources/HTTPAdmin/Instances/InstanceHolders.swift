@@ -85,11 +85,7 @@ struct InstanceHolders: Equatable, Sendable {
         }
         if !holders.isEmpty { fields.append((Self.field, .array(holders.map(Self.json)))) }
         var registration = registration
-        registration.instance = InstanceAttributes(
-            service: instance.service, id: instance.id, tags: instance.tags, status: instance.ownerStatus,
-            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: fields.isEmpty ? nil : JSONValue.object(fields).serialized(), origin: instance.origin
-        ).withHealth(instance.health)
+        registration.instance = instance.replacing(extra: fields.isEmpty ? nil : JSONValue.object(fields).serialized())
         return registration
     }
 

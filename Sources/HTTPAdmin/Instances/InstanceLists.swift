@@ -1,5 +1,6 @@
 import APISupport
 import Basics
+import DNSServer
 import HTTPServer
 import JSON
 import RegistryStore
@@ -102,18 +103,18 @@ struct InstanceLists: Sendable {
                 if let service { json.member("service_name", service) }
                 json.name("instances")
                 json.beginArray()
-                var standbys: (service: String, keys: Set<[UInt8]>)?
+                var policy: (service: String, effects: PolicyEffects)?
                 for (index, entry) in entries.enumerated() {
                     if Self.shouldYield(index) { await Task.yield() }
                     guard var view = InstanceView(entry, in: registry, names: names, showing: local), isWanted(view)
                     else { continue }
                     view.hasUsualNames = isUsual
-                    if fields.needsStandby, let names {
+                    if fields.needsPolicyEffects, let names {
                         // The entries are sorted by service.
-                        if standbys?.service.isExactly(view.service) != true {
-                            standbys = (view.service, names.standbyKeys(entry))
+                        if policy?.service.isExactly(view.service) != true {
+                            policy = (view.service, names.policyEffects(entry))
                         }
-                        view.isStandby = standbys?.keys.contains(entry.key) == true
+                        view.policyEffects = policy?.effects
                     }
                     tag.add(writingTo: &json) { view.write(fields, omitsEmptyHealth: true, into: &$0) }
                     try await meter.flush(json.count) { json.takeBytes() }

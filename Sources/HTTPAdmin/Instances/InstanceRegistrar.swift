@@ -3,9 +3,9 @@ import Basics
 import HTTPServer
 import RegistryStore
 
-/// The writes that depend on who holds an instance ID (see `InstanceHolders`).
+/// The writes that depend on the stored instance, such as on who holds its ID (see `InstanceHolders`).
 ///
-/// A write that changes the holders is conditional on the entry that it read, and is repeated if that has changed.
+/// Such a write is conditional on the entry that it read, and is repeated if that has changed.
 struct InstanceRegistrar: Sendable {
     /// The result of a registration.
     struct Grant: Sendable {
@@ -129,6 +129,34 @@ struct InstanceRegistrar: Sendable {
         }
         let hiddenKey: [UInt8] = registry.layout.hiddenKey(service: body.service, id: body.id)
         return previous.key == key || previous.key == hiddenKey ? [.modRevision(previous.modRevision)] : []
+    }
+
+    // MARK: Changing
+
+    /// Changes some fields of an instance. Its lease, holders and health stay as they are.
+    func apply(
+        _ patch: InstancePatch, to id: String, in namespace: Namespace, defaultTTL: ([HealthCheck]) -> UInt32
+    ) async throws(APIError) {
+        let conflict: String?
+        do throws(RegistryError) {
+            conflict = try await retrying { () async throws(RegistryError) -> String? in
+                guard let entry = try await find(id, in: namespace), let stored = entry.registration else {
+                    throw .notFound(key: [])
+                }
+                try ScopedAccess.current?.check(instance: entry)
+                if let conflict = patch.conflict(with: entry) { return conflict }
+                let changed: Registration = patch.applied(to: stored, defaultTTL: defaultTTL)
+                try await writer.apply([
+                    .put(
+                        namespace: namespace, key: entry.key, value: .registration(changed), lease: .keep,
+                        preconditions: [.modRevision(entry.modRevision)])
+                ])
+                return nil
+            }
+        } catch {
+            throw APIError(error, failing: InstancePatch.failure)
+        }
+        if let conflict { throw APIError(.conflict, InstancePatch.failure, detail: conflict) }
     }
 
     // MARK: Renewing and releasing

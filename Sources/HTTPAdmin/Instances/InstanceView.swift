@@ -1,5 +1,6 @@
 import APISupport
 import Basics
+import DNSServer
 import HTTPServer
 import JSON
 import RegistryStore
@@ -21,8 +22,8 @@ struct InstanceView {
     private let names: DNSNames?
     /// Whether it is already known that the default fields need no DNS names. See `DNSNames.add(to:listing:)`.
     var hasUsualNames: Bool = false
-    /// Whether failover holds the instance in reserve. Set it if the fields `needsStandby`.
-    var isStandby: Bool = false
+    /// The effects of the policy on the instance's service. Set them if the fields `needsPolicyEffects`.
+    var policyEffects: PolicyEffects?
 
     var host: ServiceHost { registration.host }
 
@@ -110,8 +111,15 @@ struct InstanceView {
     }
 
     private func writeExtensions(_ fields: InstanceFields, into json: inout JSONWriter) {
-        if fields.wants(.priority), registration.priority != 0 { json.member("priority", Int64(registration.priority)) }
-        if fields.wants(.weight), registration.weight != 0 { json.member("weight", Int64(registration.weight)) }
+        // A client that writes the instance back without the marker gets 1, whereas 0 would select the default.
+        if fields.wants(.priority), registration.priority != 0 {
+            json.member("priority", Int64(registration.priority))
+            if registration.srvPriority == 0 { json.member("zero_priority", json: true) }
+        }
+        if fields.wants(.weight), registration.weight != 0 {
+            json.member("weight", Int64(registration.weight))
+            if registration.srvWeight == 0 { json.member("zero_weight", json: true) }
+        }
         if fields.wants(.text), !registration.text.isEmpty { json.member("text", registration.text) }
         if fields.wants(.ttlAnswer), registration.ttl != 0 { json.member("ttl_answer", Int64(registration.ttl)) }
         let includesKey = fields.selected?.contains(.key) ?? isWrittenByEtcd
@@ -124,7 +132,7 @@ struct InstanceView {
         isWrittenByEtcd ? SkyDNSMessage.etcdOrigin : registration.instance?.origin ?? SkyDNSMessage.etcdOrigin
     }
 
-    /// Appends the `dns`, `standby`, `dns_reason` and `dns_names` fields.
+    /// Appends the `dns`, `standby`, `share`, `dns_reason` and `dns_names` fields.
     private func writeDNS(_ fields: InstanceFields, into json: inout JSONWriter) {
         guard fields.wants(.dns) || fields.wants(.dnsReason) || fields.wants(.dnsNames) else { return }
         if fields.selected == nil, omitsDNSFields { return }
@@ -144,7 +152,8 @@ struct InstanceView {
         if fields.wants(.dns) {
             json.name("dns")
             json.bool(unresolvedReason == nil)
-            if isStandby { json.member("standby", json: .bool(true)) }
+            if policyEffects?.standbys.contains(entry.key) == true { json.member("standby", json: .bool(true)) }
+            if let share = policyEffects?.shares[entry.key] { json.member("share", json: .number("\(share)")) }
         }
         if fields.wants(.dns) || fields.wants(.dnsReason), let unresolvedReason {
             json.member("dns_reason", unresolvedReason)

@@ -49,6 +49,7 @@ package struct InstancesAPI: Sendable {
             try await get(invocation)
         }
         add(.put, "/api/v1/instances/{id}", "Update") { invocation throws(APIError) in try await update(invocation) }
+        add(.patch, "/api/v1/instances/{id}", "Patch") { invocation throws(APIError) in try await patch(invocation) }
         add(.delete, "/api/v1/instances/{id}", "Deregister") { invocation throws(APIError) in
             try await deregister(invocation)
         }
@@ -77,7 +78,7 @@ package struct InstancesAPI: Sendable {
     private func register(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = body.id
-        let lease = leases.milliseconds(for: body.lease)
+        let lease = leases.milliseconds(for: body)
         let registration = try admit(body, id: id, for: invocation, failing: RegistrationBody.failed.message)
         let grant = try await registrar.register(registration, body, lease: lease, in: invocation.namespace)
         let links = links(to: id, for: invocation)
@@ -86,8 +87,7 @@ package struct InstancesAPI: Sendable {
         return response
     }
 
-    /// Replaces an existing instance. Instances written through the etcd API are rejected, because etcd clients would
-    /// not expect their value to change.
+    /// Replaces an existing instance.
     private func update(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = invocation.parameters[0]
@@ -99,14 +99,8 @@ package struct InstancesAPI: Sendable {
         guard let entry = try await find(id, in: invocation.namespace, failing: failure) else {
             throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
         }
-        guard entry.storedValue == nil else {
-            throw APIError(
-                .conflict, failure, detail: "this instance was written through the etcd API; update its key there")
-        }
-        if let origin = entry.sourceOrigin {
-            throw APIError(.conflict, failure, detail: APIError.managedInstanceDetail(origin: origin))
-        }
-        let lease = leases.milliseconds(for: body.lease)
+        if let reason = entry.readOnlyReason { throw APIError(.conflict, failure, detail: reason) }
+        let lease = leases.milliseconds(for: body)
         let key = registry.layout.primaryKey(service: body.service, id: id)
         var intents = [Intent]()
         if key != entry.key {
@@ -124,6 +118,18 @@ package struct InstancesAPI: Sendable {
         let isSameService: Bool = entry.identity?.service.isExactly(body.service) ?? true
         let grant = InstanceRegistrar.Grant(lease: lease, replaced: isSameService ? nil : entry)
         return registrationResponse(to: body, id: id, grant, links: links(to: id, for: invocation), status: .ok)
+    }
+
+    private func patch(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let id: String = invocation.parameters[0]
+        let patch = try InstancePatch(parsing: invocation.call.body)
+        try await registrar.apply(patch, to: id, in: invocation.namespace) { health?.ttl(for: $0) ?? 0 }
+        guard let entry = registry.entry(namespace: invocation.namespace, id: id),
+            let instance = InstanceView(entry, in: registry, names: names, showing: registry.localHealth.results)
+        else { throw APIError(.gone, InstancePatch.failure, detail: APIError.unknownInstanceDetail) }
+        var json = JSONWriter()
+        instance.write(.standard, into: &json)
+        return .json(.ok, json)
     }
 
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
@@ -242,7 +248,7 @@ package struct InstancesAPI: Sendable {
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure),
             var instance = InstanceView(entry, in: registry, names: names, showing: registry.localHealth.results)
         else { throw APIError(.notFound, failure, detail: APIError.unknownInstanceDetail) }
-        instance.isStandby = filter.fields.needsStandby && names?.standbyKeys(entry).contains(entry.key) == true
+        if filter.fields.needsPolicyEffects { instance.policyEffects = names?.policyEffects(entry) }
         var (json, tag) = (JSONWriter(), EntityTag())
         tag.add(writingTo: &json) { instance.write(filter.fields, into: &$0) }
         return tag.response(json).conditional(on: invocation.call)
@@ -321,7 +327,7 @@ package struct InstancesAPI: Sendable {
             json.endObject()
             links.instance?.writeRegistrationExtensions(into: &json)
             if !grant.holders.isEmpty { json.member("holders", grant.holders) }
-            var warnings = body.unknownFields.warnings(id: id)
+            var warnings = body.warnings(id: id)
             if let problem = links.instance?.host.listenAddressProblem {
                 warnings.append("endpoint.value: \(problem); register an address that clients can reach")
             }

@@ -29,7 +29,7 @@ extension AnswerNotes {
     /// Records the members that failover omitted.
     func failOver(_ members: [NameMember], to preferred: [NameMember], priority best: Int, defaults: RecordDefaults) {
         omit(members, but: preferred) { member in
-            "its priority \(defaults.priority(member.registration.priority)) is a fallback for priority \(best), "
+            "its priority \(defaults.priority(of: member.registration)) is a fallback for priority \(best), "
                 + "which has instances that resolve (failover)"
         }
     }

@@ -73,12 +73,13 @@ extension AnswerNotes {
                 text += " (a fallback for priority \(firstPriority))"
             }
             if let weights {
-                let stored = member.registration.weight
-                text += " and weight \(weights.served(stored))"
+                let weight: Int = member.registration.unscaledWeight
+                text += " and weight \(weights.served(weight))"
                 text +=
                     weights.isScaled
-                    ? " (scaled from \(SRVWeights.unscaled(stored)) of \(weights.sum) at this priority)"
-                    : stored == 0 ? " (the default, not scaled)" : " (as registered, not scaled)"
+                    ? " (scaled from \(weight) of \(weights.sum) at this priority)"
+                    : member.registration.srvWeight == nil
+                        ? " (the default, not scaled)" : " (as registered, not scaled)"
             }
         }
         if let weight = contents.selection?.weightDescription(of: candidate) { text += "; " + weight }

@@ -16,7 +16,7 @@ package struct NativeAPIFeature: Feature {
         let names = DNSNames(
             hasDomain: { served.isServed($0) }, ofEntry: { served.of($0) },
             ofService: { served.of(service: $0, in: $1) },
-            standbyKeys: { served.standbyKeys(inServiceOf: $0, registry) }, version: { served.version },
+            policyEffects: { served.policyEffects(inServiceOf: $0, registry) }, version: { served.version },
             areUsual: { served.areUsual(for: $0, mayWait: $1) })
         let operations = OperationsAPI(
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),

@@ -56,6 +56,24 @@ package struct InstanceAttributes: Hashable, Sendable {
             endpoint: endpoint, metadata: metadata, extra: extra, health: stored, origin: origin, beside: self)
     }
 
+    /// Returns a copy with the non-nil arguments replaced, and with the same health. `status` is the owner's status.
+    package func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes
+    {
+        InstanceAttributes(
+            service: service, id: id, tags: tags ?? self.tags, status: status ?? ownerStatus,
+            endpointType: endpointType, endpoint: endpoint, metadata: metadata ?? self.metadata, extra: extra,
+            origin: origin
+        ).withHealth(health)
+    }
+
+    /// Returns a copy with other API-specific fields, and with the same health.
+    package func replacing(extra: [UInt8]?) -> InstanceAttributes {
+        InstanceAttributes(
+            service: service, id: id, tags: tags, status: ownerStatus, endpointType: endpointType, endpoint: endpoint,
+            metadata: metadata, extra: extra, origin: origin
+        ).withHealth(health)
+    }
+
     /// The service name as registered, before conversion to a DNS label.
     package var service: String { record.common.service }
     /// The instance ID, which is unique within a namespace.

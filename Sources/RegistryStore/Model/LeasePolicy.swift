@@ -1,3 +1,4 @@
+import Basics
 import Synchronization
 
 /// The default lease and the lease limits for HTTP registrations: `--lease-default`, `--lease-min` and `--lease-max`.
@@ -33,10 +34,14 @@ package final class LeasePolicy: Sendable {
     package func use(_ bounds: Bounds) { self.bounds.withLock { $0 = bounds } }
 
     /// Returns the lease to grant for a requested length. 0 selects the default, which is not clamped, as in Amalgam8.
-    package func milliseconds(requestedSeconds seconds: UInt32) -> Int64 {
+    ///
+    /// - Parameter checks: Reports renew the lease, so the default and the maximum cover two of the longest TTL check.
+    package func milliseconds(requestedSeconds seconds: UInt32, checks: [HealthCheck] = []) -> Int64 {
         let bounds = bounds.withLock { $0 }
-        if seconds == 0 { return bounds.defaultMilliseconds }
-        return max(bounds.minMilliseconds, min(Int64(seconds) * 1000, bounds.maxMilliseconds))
+        let longest: Int64 = checks.lazy.filter { !$0.isActive }.map(\.ttl.wholeMilliseconds).max() ?? 0
+        let twoReports: Int64 = (2 * longest + 999) / 1000 * 1000
+        if seconds == 0 { return max(bounds.defaultMilliseconds, twoReports) }
+        return max(bounds.minMilliseconds, min(Int64(seconds) * 1000, max(bounds.maxMilliseconds, twoReports)))
     }
 
     /// Converts a lease to whole seconds for responses. Never returns 0, which would mean no lease.

@@ -7,9 +7,9 @@ package struct Registration: Hashable, Sendable {
     package var host: ServiceHost
     /// The SRV port as stored. It is sent modulo 65,536, as SkyDNS does.
     package var port: Int
-    /// SRV priority and MX preference; 0 means the configured default.
+    /// SRV priority and MX preference as stored; 0 means the configured default. See `srvPriority`.
     package var priority: Int
-    /// SRV weight; 0 counts as 100.
+    /// SRV weight as stored; 0 counts as 100. See `srvWeight`.
     package var weight: Int
     /// The content of the TXT record, or empty for none.
     package var text: String

@@ -40,3 +40,11 @@ package enum PlainText {
         }
     }
 }
+
+extension PlainText {
+    /// Formats a fraction as a whole percentage. Only exactly 0 and 1 become `0%` and `100%`.
+    package static func percentage(_ fraction: Double) -> String {
+        guard fraction > 0, fraction < 1 else { return fraction > 0 ? "100%" : "0%" }
+        return fraction < 0.01 ? "<1%" : fraction > 0.99 ? ">99%" : "\(Int(100 * fraction + 0.5))%"
+    }
+}

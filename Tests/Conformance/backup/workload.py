@@ -163,6 +163,7 @@ class Workload:
             return
         route = "/api/v1/instances/{id}"
         self.sometimes_write(f"PUT {route}", name, body=self.with_raw_json({**body, "text": self.text(KIB)}))
+        self.write(f"PATCH {route}", name, body={"weight" if len(name) % 2 else "priority": 0})
         self.write(f"PUT {route}/checks/{{check}}", name, "c0", body={"state": "warning", "output": self.text(KIB)})
         self.sometimes_write(f"PUT {route}/drain", name, body={"reason": self.text(KIB)})
         if self.random.random() < 0.2:

@@ -5,7 +5,7 @@ import NIOHTTP1
 extension RegdnsClient {
     // MARK: Checks
 
-    /// Reports the state of a TTL check. The report is valid for the check's TTL.
+    /// Reports the state of a TTL check. The report is valid for the check's TTL, and renews the instance's lease.
     ///
     /// - Parameters:
     ///   - check: The ID of the check, which is `ttl` unless it was given another.
@@ -142,7 +142,8 @@ extension RegdnsClient {
         try await link.send(.GET, "/api/v1/drains").status == 404
     }
 
-    private static func unsupported(_ why: String, _ link: ServerLink, status: Int) -> RegdnsError {
+    /// Returns the error for a server that runs an earlier release.
+    static func unsupported(_ why: String, _ link: ServerLink, status: Int) -> RegdnsError {
         var error = link.failure(.refused, why, status: status)
         error.needsServerUpgrade = true
         return error

@@ -31,10 +31,20 @@ public struct NewInstance: Hashable, Sendable {
     public var lease: Lease = .serverDefault
     /// The TTL of the instance's DNS records, or nil for the server's default.
     public var answerTTL: Duration?
-    /// The priority of its SRV record.
-    public var priority = 0
-    /// The weight of its SRV record.
-    public var weight = 0
+    /// The priority of its SRV record, which can be 0, or nil for the server's default.
+    public var srvPriority: Int?
+    /// The weight of its SRV record, which can be 0, or nil for the default.
+    public var srvWeight: Int?
+    /// ``srvPriority``, except that 0 selects the default, and an exact 0 reads as 1.
+    public var priority: Int {
+        get { srvPriority == 0 ? 1 : srvPriority ?? 0 }
+        set { srvPriority = newValue == 0 ? nil : newValue }
+    }
+    /// ``srvWeight``, except that 0 selects the default, and an exact 0 reads as 1.
+    public var weight: Int {
+        get { srvWeight == 0 ? 1 : srvWeight ?? 0 }
+        set { srvWeight = newValue == 0 ? nil : newValue }
+    }
     /// The text of its TXT record.
     public var text = ""
     /// Arbitrary JSON stored with the instance, at most 1,024 bytes.
@@ -64,7 +74,9 @@ public struct NewInstance: Hashable, Sendable {
         tags = instance.tags
         lease = instance.lease.map { .time($0) } ?? .never
         answerTTL = instance.answerTTL
-        (priority, weight, text) = (instance.priority, instance.weight, instance.text)
+        srvPriority = instance.srvPriority
+        srvWeight = instance.srvWeight
+        text = instance.text
         metadata = instance.metadata
         if case .object(let members) = instance.json {
             others = members.filter { !Self.known.contains($0.0) }
@@ -75,7 +87,7 @@ public struct NewInstance: Hashable, Sendable {
     private static let known: Set<String> = [
         "id", "instance_id", "service_name", "endpoint", "status", "tags", "ttl", "lease", "ttl_answer", "priority",
         "weight", "text", "metadata", "last_heartbeat", "links", "key", "dns", "dns_names", "dns_reason", "checks",
-        "health", "owner_status",
+        "health", "owner_status", "zero_priority", "zero_weight", "standby", "share",
     ]
 
     /// The registration as a request body.
@@ -95,6 +107,8 @@ public struct NewInstance: Hashable, Sendable {
         if !tags.isEmpty { members.append(("tags", .array(tags.map(JSONValue.string)))) }
         if priority != 0 { members.append(("priority", .number("\(priority)"))) }
         if weight != 0 { members.append(("weight", .number("\(weight)"))) }
+        if srvPriority == 0 { members.append(("zero_priority", true)) }
+        if srvWeight == 0 { members.append(("zero_weight", true)) }
         if !text.isEmpty { members.append(("text", .string(text))) }
         if let metadata { members.append(("metadata", metadata)) }
         if !checks.isEmpty { members.append(("checks", .array(checks.map(\.json)))) }
@@ -102,7 +116,7 @@ public struct NewInstance: Hashable, Sendable {
     }
 
     /// Converts a duration to whole seconds, rounding up.
-    private static func seconds(_ time: Duration) -> JSONValue {
+    static func seconds(_ time: Duration) -> JSONValue {
         let (seconds, rest) = time.components
         return .number("\(rest > 0 ? seconds + 1 : seconds)")
     }

@@ -227,6 +227,23 @@ extension RegdnsClient {
         return grant
     }
 
+    /// Changes the weight, priority, tags or TTL of an instance, until it is registered again.
+    ///
+    /// - Returns: The changed instance.
+    /// - Throws: `gone` if it does not exist, and `refused` if it belongs to a source or an etcd client, or if the
+    ///   server runs release 0.3.0 or earlier.
+    @discardableResult
+    public func update(_ id: String, with update: InstanceUpdate) async throws(RegdnsError) -> ServiceInstance {
+        let (reply, link) = try await servers.send(.PATCH, path(id), json: update.json.serialized())
+        guard reply.status != 405 else {
+            throw Self.unsupported("cannot change single fields, because it runs an earlier release", link, status: 405)
+        }
+        guard let changed = ServiceInstance(try link.document(reply)) else {
+            throw link.unexpected(reply, "has no \"id\" field")
+        }
+        return changed
+    }
+
     /// Changes the status of any instance. For an instance held by a ``ManagedRegistration``, set the status there so
     /// that it survives re-registration.
     ///

@@ -39,10 +39,18 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     public var lease: Duration? { seconds("ttl") }
     /// The TTL of the instance's DNS records, or nil for the server's default.
     public var answerTTL: Duration? { seconds("ttl_answer") }
-    /// The priority of its SRV record.
+    /// The priority as stored: 0 for the default, and 1 for an exact 0. Prefer ``srvPriority``.
     public var priority: Int { json.member("priority")?.int64Value.map { Int($0) } ?? 0 }
-    /// The weight of its SRV record.
+    /// The weight as stored: 0 for the default, and 1 for an exact 0. Prefer ``srvWeight``.
     public var weight: Int { json.member("weight")?.int64Value.map { Int($0) } ?? 0 }
+    /// The priority of its SRV record, or nil for the server's default.
+    public var srvPriority: Int? { json.member("zero_priority") == true ? 0 : priority == 0 ? nil : priority }
+    /// The weight of its SRV record, or nil for the default.
+    public var srvWeight: Int? { json.member("zero_weight") == true ? 0 : weight == 0 ? nil : weight }
+    /// Under a routing policy, the fraction of the address responses for its service that have this instance first.
+    public var share: Double? {
+        if case .number(let text)? = json.member("share") { Double(text) } else { nil }
+    }
     /// The text of its TXT record.
     public var text: String { string("text") ?? "" }
     /// The JSON metadata stored with the instance.

@@ -28,13 +28,15 @@ extension NamespaceWriter {
         }
         guard let instance = registration.instance else { throw Self.failure }
         let section = try section(of: instance)
+        let checks: [HealthCheck] = instance.health?.checks ?? []
         let length: Int64? =
             switch entry.lease {
             case .never: nil
             // Consul's DeregisterCriticalServiceAfter is not subject to --lease-min and --lease-max.
             case .seconds(let seconds) where section != nil && seconds > 0: seconds * 1_000
-            case .seconds(let seconds): api.leases.milliseconds(requestedSeconds: UInt32(clamping: seconds))
-            case .serverDefault: api.leases.milliseconds(requestedSeconds: 0)
+            case .seconds(let seconds):
+                api.leases.milliseconds(requestedSeconds: UInt32(clamping: seconds), checks: checks)
+            case .serverDefault: api.leases.milliseconds(requestedSeconds: 0, checks: checks)
             }
         let isSuspended = details?.isSuspended ?? instance.suspendsLease
         let lease: LeaseRequest =

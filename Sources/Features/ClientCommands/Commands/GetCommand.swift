@@ -13,7 +13,8 @@ struct GetCommand: AsyncParsableCommand {
             """
             If instances have health checks or are drained, a second table shows each check with its output, and each \
             drain with its reason. Checks that have moved to another node are listed below it. IN DNS is 'standby' for \
-            an instance that failover does not use at the moment.
+            an instance that failover does not use at the moment. Under a routing policy, SHARE is how often an \
+            instance comes first in the address responses for its service.
 
             Exits with status 1 if no instance matches.
             """,

@@ -22,10 +22,18 @@ struct InstanceOptions: ParsableArguments {
             "Endpoint type: tcp, udp, http, https or user (default: the URL's scheme, or tcp).", valueName: "TYPE"))
     var type: String?
 
-    @Option(help: ArgumentHelp("SRV priority.", valueName: "N")) var priority: Int?
-    @Option(help: ArgumentHelp("SRV weight.", valueName: "N")) var weight: Int?
+    @Option(help: priorityHelp) var priority: Int?
+    @Option(help: weightHelp) var weight: Int?
     @Option(help: ArgumentHelp("Text of the TXT record.", valueName: "TEXT")) var text: String?
     @Option(help: ArgumentHelp("Any JSON value to store with the instance.", valueName: "JSON")) var metadata: String?
+
+    static var priorityHelp: ArgumentHelp {
+        ArgumentHelp("Priority for SRV records and failover, from 0 (preferred) to 65535.", valueName: "N")
+    }
+
+    static var weightHelp: ArgumentHelp {
+        ArgumentHelp("Weight for SRV records and weighted policies, from 0 (last resort) to 65535.", valueName: "N")
+    }
 
     /// Builds the instance to register.
     ///
@@ -36,14 +44,7 @@ struct InstanceOptions: ParsableArguments {
         var instance = NewInstance(service, at: endpoint)
         if let type { instance.type = EndpointType(rawValue: type) }
         if let lease { instance.lease = try Self.lease(lease) }
-        if let ttl {
-            guard let seconds = ValueParser<Int>.seconds.read(ttl) else {
-                throw UserError(
-                    what: "--ttl", why: "\(PlainText.quoted(ttl)) is not a number of seconds",
-                    remedy: "use a value such as 3600 or 1h")
-            }
-            instance.answerTTL = .seconds(seconds)
-        }
+        if let ttl { instance.answerTTL = try Self.answerTTL(ttl) }
         if let metadata {
             do {
                 instance.metadata = try JSONValue.parse(Array(metadata.utf8))
@@ -56,8 +57,19 @@ struct InstanceOptions: ParsableArguments {
         instance.id = id
         instance.tags = tags
         instance.text = text ?? ""
-        (instance.priority, instance.weight) = (priority ?? 0, weight ?? 0)
+        instance.srvPriority = priority
+        instance.srvWeight = weight
         return instance
+    }
+
+    /// Parses the value of `--ttl`.
+    static func answerTTL(_ text: String) throws(UserError) -> Duration {
+        guard let seconds = ValueParser<Int>.seconds.read(text) else {
+            throw UserError(
+                what: "--ttl", why: "\(PlainText.quoted(text)) is not a number of seconds",
+                remedy: "use a value such as 3600 or 1h")
+        }
+        return .seconds(seconds)
     }
 
     private static func lease(_ text: String) throws(UserError) -> NewInstance.Lease {

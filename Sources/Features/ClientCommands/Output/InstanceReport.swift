@@ -42,7 +42,21 @@ enum InstanceReport {
                 ]
             })
         HealthReport.appendColumns(to: &table, for: instances.map(\.health))
+        if service != nil { appendRoutingColumns(to: &table, for: instances) }
         return table
+    }
+
+    /// Adds each column that has a value for any instance. They come last, so that the others keep their positions.
+    private static func appendRoutingColumns(to table: inout TextTable, for instances: [ServiceInstance]) {
+        let columns: [(title: String, values: [String?])] = [
+            ("PRIORITY", instances.map { $0.srvPriority.map(String.init) }),
+            ("WEIGHT", instances.map { $0.srvWeight.map(String.init) }),
+            ("SHARE", instances.map { $0.share.map(PlainText.percentage) }),
+        ]
+        for (title, values) in columns where values.contains(where: { $0 != nil }) {
+            table.append(
+                [.init(title: title, isNumber: true, dropPriority: 1)], cells: values.map { [.init($0 ?? "default")] })
+        }
     }
 
     private static func dnsCell(_ instance: ServiceInstance) -> TextTable.Cell {

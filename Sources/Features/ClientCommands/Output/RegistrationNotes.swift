@@ -20,6 +20,8 @@ struct RegistrationNotes: Sendable {
     var health: ServiceHealth?
     /// Whether the command keeps running and sends heartbeats (`--keep`).
     var sendsHeartbeats = false
+    /// Whether the instance has a TTL check, whose reports renew the lease.
+    var sendsReports: Bool = false
     /// The requested lease in seconds, or nil if none was requested.
     var requestedSeconds: Int64?
     /// The granted lease in seconds, or nil if the instance is permanent.
@@ -106,7 +108,9 @@ struct RegistrationNotes: Sendable {
         return UserError(
             what: what,
             why: "expires at \(end) without a heartbeat (the lease is \(lease)\(adjustment ?? ""))",
-            remedy: "use --keep to renew it, or --lease never to make it permanent")
+            remedy: sendsReports
+                ? "each report of a TTL check counts as a heartbeat"
+                : "use --keep to renew it, or --lease never to make it permanent")
     }
 }
 
@@ -118,6 +122,7 @@ extension RegistrationNotes {
             dnsReason: grant.dnsReason, hasText: !instance.text.isEmpty,
             isOutOfService: instance.status.rawValue.uppercased() == "OUT_OF_SERVICE", health: grant.health,
             leaseSeconds: grant.lease?.components.seconds)
+        sendsReports = instance.checks.contains { !$0.isActive }
         if case .time(let lease) = instance.lease { requestedSeconds = lease.components.seconds }
     }
 }

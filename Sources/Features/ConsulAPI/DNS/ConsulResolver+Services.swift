@@ -112,7 +112,8 @@ extension ConsulResolver {
             let current = domain.directory.healthDependentWeight(of: member.entry)
             // A change of health alone does not invalidate cached responses.
             if current != nil { lookup.validUntil = min(lookup.validUntil, lookup.now + Resolver.sampleMilliseconds) }
-            let weight = UInt16(clamping: current ?? max(1, registration.weight))
+            let weight: UInt16 =
+                registration.srvWeight == 0 ? 0 : UInt16(clamping: current ?? max(1, registration.weight))
             let data = PlainRecord.Data.srv(1, weight, UInt16(truncatingIfNeeded: registration.port), target)
             let record = PlainRecord(owner: lookup.queryName, type: .srv, ttl: 0, data: data)
             sections.answers.append(record.weighted(like: member))

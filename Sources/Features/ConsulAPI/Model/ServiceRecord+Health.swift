@@ -131,7 +131,7 @@ extension ServiceRecord {
         registration.instance = InstanceAttributes(
             service: instance.service, id: instance.id, tags: instance.tags, status: ownerStatus,
             endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: extra.serialized(), origin: instance.origin)
+            extra: ZeroFields(in: instance.extra).stored(in: extra.serialized()), origin: instance.origin)
         let hasAgent = !results.isEmpty && (isOfAgent || checks.contains(where: \.isOfAgent))
         return registration.withHealth(
             InstanceHealth(results: results, node: hasAgent ? node : health?.node ?? "", drain: health?.drain))

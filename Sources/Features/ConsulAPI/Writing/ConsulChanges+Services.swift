@@ -120,7 +120,7 @@ extension ConsulChanges {
         var record = record
         let context = prepare(&record, in: entry.namespace)
         var base = stored
-        if record.weight != known.weight { base.weight = record.weight }
+        if record.weight != known.weight, stored.srvWeight != 0 { base.weight = record.weight }
         if updatesTTL { base.ttl = dnsTTL(of: record, context) }
         // A service of an earlier version gets typed health with its next change, and not before.
         if known.health?.results.isEmpty != false, record.agentFailedSince == nil, base == stored,

@@ -184,7 +184,7 @@ extension RecordSource {
         let defaults = resolver.configuration.defaults
         let members = resolver.view.readTree { tree in
             tree.firstMembers(of: node, count: wanted, filter: filter, in: context.table) { registration in
-                bestPriority.map { $0 == defaults.priority(registration.priority) } ?? true
+                bestPriority.map { $0 == defaults.priority(of: registration) } ?? true
             }
         }
         return Resolver.collapse(members)

@@ -1,3 +1,5 @@
+import Basics
+import DNSServer
 import HTTPServer
 import JSON
 import RegistryStore
@@ -14,11 +16,14 @@ struct InstanceTable {
     let instances: [InstanceViewModel]
     /// If the instances belong to one service, the DNS names that the page already shows; otherwise nil.
     let serviceNames: [String]?
+    /// See `PolicyEffects.shares`.
+    let shares: [[UInt8]: Double]
 
     private static let id = Column("Instance", "id", sortedBy: .id)
     private static let service = Column("Service", "service", sortedBy: .name)
     private static let endpoint = Column("Endpoint", "endpoint", sortedBy: .endpoint)
     private static let status = Column("Status", "verdict", sortedBy: .status)
+    private static let weight = Column("Weight", "weight")
     private static let lease = Column("Lease", "lease")
     private static let tags = Column("Tags", "tags")
     private static let source = Column("Source", "source", sortedBy: .source)
@@ -42,17 +47,21 @@ struct InstanceTable {
             html.noMatches("No instance matches the filters.", clearing: address.adding(order.query))
             return
         }
+        let hasWeights: Bool =
+            serviceNames != nil && (!shares.isEmpty || instances.contains { $0.entry.registration?.srvWeight != nil })
         let columns: [Column] =
             [Self.id] + (serviceNames == nil ? [Self.service] : [])
-            + [Self.status, Self.endpoint, Self.lease, Self.tags, Self.source, Self.metadata]
+            + [Self.status, Self.endpoint] + (hasWeights ? [Self.weight] : []) + [
+                Self.lease, Self.tags, Self.source, Self.metadata,
+            ]
         let filtered: ListAddress = address.adding(filter.query)
         html.table("Instances", columns, sorting: (order, filtered)) { html in
-            for instance in instances { row(instance, &html) }
+            for instance in instances { row(instance, hasWeights: hasWeights, &html) }
         }
         html.pages(part, filtered.adding(order.query))
     }
 
-    private func row(_ instance: InstanceViewModel, _ html: inout HTMLWriter) {
+    private func row(_ instance: InstanceViewModel, hasWeights: Bool, _ html: inout HTMLWriter) {
         let namespaceParameter: String? = pageRequest.namespaceParameter(instance.entry.namespace)
         let namespaceLabel: String? = serviceNames == nil ? namespaceParameter : nil
         html.row(namespaceLabel.map { "\($0)/\(instance.id)" } ?? instance.id) { html in
@@ -74,6 +83,13 @@ struct InstanceTable {
                 html.add(.span, .class("kind")) { $0.name(name, pageRequest) }
             }
             html.cell(Self.endpoint) { $0.endpoint(of: instance, pageRequest) }
+            if hasWeights {
+                html.cell(Self.weight) { html in
+                    html.text("\(instance.entry.registration?.unscaledWeight ?? 0)")
+                    guard let share = shares[instance.entry.key] else { return }
+                    html.add(.span, .class("kind"), text: "\(PlainText.percentage(share)) share")
+                }
+            }
             html.cell(Self.lease) { $0.lease(instance.lease) }
             html.cell(Self.tags) { $0.tags(instance.tags) }
             html.cell(Self.source) { html in

@@ -85,6 +85,7 @@ struct RegisterPage {
                 throw invalidForm.with(detail: "\(field): expected a whole number, got \"\(form[field].prefix(40))\"")
             }
             json.member(jsonField, number)
+            if number == 0, field != "lease" { json.member("zero_\(field)", json: true) }
         }
         for (field, jsonField) in [("id", "instance_id"), ("text", "text")] where !form[field].isEmpty {
             json.member(jsonField, form[field])

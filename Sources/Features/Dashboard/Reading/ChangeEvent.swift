@@ -100,7 +100,7 @@ extension ChangeEvent {
             ("endpoint type", old.instance?.endpointType != new.instance?.endpointType),
             ("tags", previous.identity?.tags != current.identity?.tags),
             ("metadata", old.instance?.metadata != new.instance?.metadata),
-            ("priority", old.priority != new.priority), ("weight", old.weight != new.weight),
+            ("priority", old.srvPriority != new.srvPriority), ("weight", old.srvWeight != new.srvWeight),
             ("TTL", old.ttl != new.ttl), ("TXT record", old.text != new.text),
             ("checks", previous.health?.checks ?? [] != current.health?.checks ?? []),
             ("lease, was permanent", previous.lease == nil && current.lease != nil),

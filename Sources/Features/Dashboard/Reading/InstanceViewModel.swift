@@ -78,7 +78,9 @@ struct InstanceViewModel: Sendable {
     var metadata: JSONValue? { document.member("metadata") }
     /// The optional DNS fields that are set, by their API names.
     var optionalDNSFields: [(name: String, value: JSONValue)] {
-        ["priority", "weight", "text", "ttl_answer"].compactMap { name in document.member(name).map { (name, $0) } }
+        ["priority", "weight", "text", "ttl_answer"].compactMap { name in
+            document.member(name).map { (name, document.member("zero_\(name)") == nil ? $0 : .integer(0)) }
+        }
     }
     var key: String { document.text("key") }
     /// The time of the last heartbeat in RFC 3339; empty without a lease.
@@ -116,7 +118,7 @@ struct InstanceViewModel: Sendable {
         if let statusEditor { return try await statusEditor.setStatus(status, service: service, id: id, in: namespace) }
         var json = JSONWriter()
         json.beginObject()
-        for name in ["service_name", "endpoint", "ttl", "metadata", "tags", "checks"] {
+        for name in ["service_name", "endpoint", "ttl", "metadata", "tags", "checks", "zero_priority", "zero_weight"] {
             if let value = document.member(name) { json.member(name, json: value) }
         }
         for (name, value) in optionalDNSFields { json.member(name, json: value) }

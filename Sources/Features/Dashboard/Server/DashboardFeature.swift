@@ -16,6 +16,7 @@ package struct DashboardFeature: Feature {
             registry: server.registry, api: InternalDispatcher(server.http.routes),
             statusEditors: server.http.statusEditors, dialect: DashboardDialect(requiresTokens: !server.plan.isOpen),
             serviceNames: { served.of(service: $0, in: $1) }, routing: { served.routing(of: $0) },
+            shares: { [registry = server.registry] in served.policyEffects(inServiceOf: $0, registry).shares },
             withheld: { served.withheld }, times: revisions.times,
             traffic: { [rate = services.queryRate] in rate.history },
             externalKeys: { [keys = server.externalKeys] () async throws(APIError) in try await keys()?.registry },

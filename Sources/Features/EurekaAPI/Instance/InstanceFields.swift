@@ -102,20 +102,4 @@ extension InstanceAttributes {
     var isFromEurekaClient: Bool { origin == EurekaInstance.origin || origin.hasPrefix(Self.mirrorPrefix) }
 
     private static let mirrorPrefix: String = "\(EurekaInstance.origin)@"
-
-    /// Returns a copy with the non-nil arguments replaced, and with the same health. `status` is the owner's status.
-    func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes {
-        InstanceAttributes(
-            service: service, id: id, tags: tags ?? self.tags, status: status ?? ownerStatus,
-            endpointType: endpointType, endpoint: endpoint, metadata: metadata ?? self.metadata, extra: extra,
-            origin: origin
-        ).withHealth(health)
-    }
-
-    func replacing(extra: [UInt8]?) -> InstanceAttributes {
-        InstanceAttributes(
-            service: service, id: id, tags: tags, status: ownerStatus, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata, extra: extra, origin: origin
-        ).withHealth(health)
-    }
 }

@@ -32,9 +32,9 @@ package enum LeaseSpec: Hashable, Sendable {
 
 extension LeasePolicy {
     /// Returns the lease to grant, or nil for a permanent instance.
-    package func milliseconds(for spec: LeaseSpec) -> Int64? {
-        switch spec {
-        case .seconds(let seconds): milliseconds(requestedSeconds: seconds)
+    package func milliseconds(for body: RegistrationBody) -> Int64? {
+        switch body.lease {
+        case .seconds(let seconds): milliseconds(requestedSeconds: seconds, checks: body.checks)
         case .never: nil
         }
     }

@@ -15,8 +15,8 @@ package struct RegistrationBody: Sendable {
     let metadata: [UInt8]?
     // Extensions.
     package let instanceID: String?
-    let priority: Int
-    let weight: Int
+    private let priority: SRVField
+    private let weight: SRVField
     let text: String
     /// The `ttl_answer` field: the DNS TTL in seconds, or 0 if it is not set.
     let answerTTL: UInt32
@@ -51,8 +51,8 @@ package struct RegistrationBody: Sendable {
         let status = try fields.string("status") ?? ""
         tags = try fields.strings("tags") ?? []
         instanceID = try fields.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
-        priority = try fields.integer("priority", in: 0...65_535).map(Int.init) ?? 0
-        weight = try fields.integer("weight", in: 0...65_535).map(Int.init) ?? 0
+        priority = try SRVField("priority", marker: "zero_priority", in: fields)
+        weight = try SRVField("weight", marker: "zero_weight", in: fields)
         text = try fields.string("text") ?? ""
         answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
         holder = try Self.holder(fields.string("holder"), failing: Self.failed.message)
@@ -121,9 +121,15 @@ package struct RegistrationBody: Sendable {
         let attributes = InstanceAttributes(
             service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
             metadata: metadata)
-        return Registration(
-            host: host, port: port, priority: priority, weight: weight, text: text, ttl: answerTTL,
-            instance: attributes)
+        var registration = Registration(host: host, port: port, text: text, ttl: answerTTL, instance: attributes)
+        registration.srvPriority = priority.value
+        registration.srvWeight = weight.value
+        return registration
+    }
+
+    /// Returns the `warnings` of the response for the instance that was registered under `id`.
+    package func warnings(id: String) -> [String] {
+        unknownFields.warnings(id: id) + [priority.warning, weight.warning].compactMap { $0 }
     }
 
     /// Returns the store's request for a granted lease, which is nil for a permanent instance.
@@ -149,5 +155,24 @@ package struct RegistrationBody: Sendable {
     private static func stored(_ text: [UInt8]) -> [UInt8] {
         // The text was just parsed as JSON, so compacting cannot fail.
         (try? JSONText.compact(text)) ?? text
+    }
+}
+
+/// A priority or weight. 0 selects the default, so an exact 0 is sent as 1 with a marker that older servers ignore.
+private struct SRVField: Sendable {
+    /// Nil selects the default.
+    private(set) var value: Int?
+    private(set) var warning: String?
+
+    init(_ name: String, marker: String, in fields: JSONMembers) throws(APIError) {
+        value = try fields.integer(name, in: 0...65_535).map(Int.init)
+        switch (value, try fields.bool(marker) ?? false) {
+        case (0?, false):
+            value = nil
+            warning = "\(name): 0 selects the default; for a \(name) of 0, send \"\(name)\":1,\"\(marker)\":true"
+        case (let number?, true) where number > 1: warning = "\(marker): ignored, because \(name) is \(number)"
+        case (_, true): value = 0
+        case (_, false): break
+        }
     }
 }

@@ -9,8 +9,9 @@ package struct UnknownFields: Sendable {
         "service_name", "endpoint", "instance_id", "lease", "ttl", "status", "tags", "metadata", "priority", "weight",
         "text", "ttl_answer", "checks", "holder", "replace",
     ]
-    /// Amalgam8 clients send the whole instance, including the fields that only the server sets.
-    private static let accepted = known + ["id", "last_heartbeat", "links"]
+    /// Amalgam8 clients send the whole instance, including the fields that only the server sets. The markers
+    /// of an exact 0 are read too, but never suggested.
+    private static let accepted = known + ["zero_priority", "zero_weight", "id", "last_heartbeat", "links"]
     private static let maxNamed = 10
 
     /// The paths of the first `maxNamed` fields.

@@ -5,8 +5,16 @@ package import RegistryStore
 /// Every build has all of these, because a node without the API still stores and replicates its data. It must apply the
 /// same token scopes to that data as the other nodes, and must not omit it from a backup.
 package struct StoredAPI: Hashable, Sendable {
+    /// An API's own copy of an instance's weight.
+    package struct WeightField: Hashable, Sendable {
+        /// Its position in `InstanceAttributes.extra`.
+        package let path: [String]
+        package let `default`: Int
+    }
+
     package static let consul: StoredAPI = StoredAPI(
-        name: "Consul", origin: "consul", keyPrefix: Array("/consul/kv/".utf8), recordKind: .consul)
+        name: "Consul", origin: "consul", keyPrefix: Array("/consul/kv/".utf8), recordKind: .consul,
+        weightField: WeightField(path: ["Weights", "Passing"], default: 1), derivesTTL: true)
     package static let eureka: StoredAPI = StoredAPI(name: "Eureka", origin: "eureka", hasUppercaseNames: true)
     package static let all: [StoredAPI] = [consul, eureka]
 
@@ -20,6 +28,9 @@ package struct StoredAPI: Hashable, Sendable {
     package var recordKind: Namespace.Kind?
     /// Whether its clients send service names in uppercase. Token scopes then also match them in lowercase.
     var hasUppercaseNames: Bool = false
+    package var weightField: WeightField?
+    /// Whether it computes the DNS TTL of an instance again with each request.
+    package var derivesTTL: Bool = false
 
     package static func owner(ofOrigin origin: String?) -> StoredAPI? { all.first { $0.origin == origin } }
 

@@ -14,6 +14,21 @@ package enum InstanceRouting: Hashable, Sendable {
     package var isReturned: Bool { self == .returned || self == .failingOpen }
 }
 
+/// What a routing policy does to the instances of a service, by their keys. Empty without a policy.
+package struct PolicyEffects: Sendable {
+    package var standbys: Set<[UInt8]> = []
+    /// The fraction of the responses for the service's name, of the instance's address family, that have it first.
+    package var shares: [[UInt8]: Double] = [:]
+
+    package init() {}
+}
+
+/// The instances that compete for the first place in a response.
+private struct AddressSet: Hashable {
+    let name: [UInt8]
+    let isIPv6: Bool
+}
+
 extension ServedNames {
     /// Returns the routing of each instance, or nil if their namespace has no domain. O(instances), and the view's lock
     /// is held only briefly.
@@ -30,7 +45,7 @@ extension ServedNames {
             if entry.isAnswered { return .returned }
             return mayFailOpen && view.read { $0.serves(entry) } ? .failingOpen : .omitted
         }
-        guard hasFailover(first) else { return routing }
+        guard policy(of: first)?.failover == true else { return routing }
         // The keys that etcd clients write can put the instances of one service below several names.
         var members: [(index: Int, name: [UInt8], priority: Int)] = []
         var best: [[UInt8]: Int] = [:]
@@ -39,7 +54,7 @@ extension ServedNames {
             guard let registration = entry.registration, registration.host != .none,
                 let name = names.possibleNames(of: entry).first.flatMap(TreeName.parent(of:))
             else { continue }
-            let priority: Int = defaults.priority(registration.priority)
+            let priority: Int = defaults.priority(of: registration)
             members.append((index, name, priority))
             best[name] = min(best[name] ?? priority, priority)
         }
@@ -50,21 +65,38 @@ extension ServedNames {
         return routing
     }
 
-    /// Returns the keys of the standby instances in the service of an entry. It reads them only if that has failover.
-    package func standbyKeys(inServiceOf entry: Entry, _ registry: Registry) -> Set<[UInt8]> {
-        guard hasFailover(entry), let service = entry.indexedService else { return [] }
+    /// Returns the effects on the service of an entry. O(instances of the service) if that has a policy.
+    package func policyEffects(inServiceOf entry: Entry, _ registry: Registry) -> PolicyEffects {
+        var effects = PolicyEffects()
+        guard let policy = policy(of: entry), let service = entry.indexedService else { return effects }
         let instances: [Entry] = registry.instances(namespace: entry.namespace, service: service)
-        var keys: Set<[UInt8]> = []
-        for case (let instance, .standby) in zip(instances, routing(of: instances) ?? []) { keys.insert(instance.key) }
-        return keys
+        let names: EntryNames = view.entryNames
+        var sets: [AddressSet: [(key: [UInt8], weight: Int)]] = [:]
+        for (instance, routing) in zip(instances, routing(of: instances) ?? []) {
+            effects.shares[instance.key] = 0
+            if case .standby = routing { effects.standbys.insert(instance.key) }
+            guard routing.isReturned, let registration = instance.registration, registration.host != .none,
+                let name = names.possibleNames(of: instance).first.flatMap(TreeName.parent(of:))
+            else { continue }
+            let isIPv6: Bool = if case .ipv6 = registration.host { true } else { false }
+            sets[AddressSet(name: name, isIPv6: isIPv6), default: []]
+                .append((instance.key, policy.weighted ? registration.unscaledWeight : 1))
+        }
+        for members in sets.values {
+            let sum: Int = members.reduce(0) { $0 + $1.weight }
+            for (key, weight) in members {
+                effects.shares[key] = sum == 0 ? 1 / Double(members.count) : Double(weight) / Double(sum)
+            }
+        }
+        return effects
     }
 
-    private func hasFailover(_ entry: Entry) -> Bool {
+    private func policy(of entry: Entry) -> RoutingPolicy? {
         view.read { state in
             guard !state.tree.policies.isEmpty, let tenant = state.names.domains.number(of: entry.namespace),
                 let service = entry.indexedService
-            else { return false }
-            return state.tree.policies[ServiceKey(tenant: tenant, name: service)]?.failover == true
+            else { return nil }
+            return state.tree.policies[ServiceKey(tenant: tenant, name: service)]?.selection
         }
     }
 }

@@ -24,7 +24,7 @@ package struct PlainRecord: Hashable {
     /// The index in `LeaseDeadlines` of the lease whose remaining time limits the TTL.
     package var deadlineSlot: UInt32
     /// The record's weight under a weighted policy.
-    package var weight = Float(SRVWeights.unscaled(0))
+    package var weight = Float(SRVWeights.defaultWeight)
     package var data: Data
 
     package init(owner: [UInt8], type: RRType, ttl: UInt32, deadlineSlot: UInt32 = LeaseDeadlines.none, data: Data) {
@@ -62,7 +62,7 @@ package struct PlainRecord: Hashable {
     /// Returns the record with the weight of a registration, or a share of it if the registration has `count` records.
     package func weighted(like member: NameMember, sharedBy count: Int = 1) -> PlainRecord {
         var record = self
-        record.weight = Float(SRVWeights.unscaled(member.registration.weight)) / Float(count)
+        record.weight = Float(member.registration.unscaledWeight) / Float(count)
         return record
     }
 

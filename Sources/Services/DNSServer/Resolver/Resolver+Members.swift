@@ -27,15 +27,15 @@ package struct NameMember {
     package struct Identity: Hashable {
         let host: ServiceHost
         let port: Int
-        let priority: Int
-        let weight: Int
+        let priority: Int?
+        let weight: Int?
         let text: String
     }
 
     package var identity: Identity {
         Identity(
-            host: registration.host, port: registration.port, priority: registration.priority,
-            weight: registration.weight, text: registration.text)
+            host: registration.host, port: registration.port, priority: registration.srvPriority,
+            weight: registration.srvWeight, text: registration.text)
     }
 
     /// Orders members by key, comparing labels from the root.
@@ -222,7 +222,7 @@ extension Resolver {
         while true {
             for found in part.elements.prefix(remaining) {
                 guard let registration = found.entry.registration else { continue }
-                let priority = configuration.defaults.priority(registration.priority)
+                let priority = configuration.defaults.priority(of: registration)
                 guard preferred.accepts(priority),
                     let member = choose(
                         NameMember(entry: found.entry, registration: registration, name: found.name.name)),

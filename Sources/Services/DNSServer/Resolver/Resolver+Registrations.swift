@@ -132,7 +132,7 @@ extension Resolver {
             let priority = priority(of: member)
             let isScaled = lookup.scalesWeights && !lookup.zoneFilePriorities.contains(priority)
             byPriority[priority, default: SRVWeights(isScaled: isScaled)]
-                .add(member.registration.weight, isExplicit: member.registration.hasExplicitWeight)
+                .add(member.registration.unscaledWeight, isExplicit: member.registration.hasExplicitWeight)
         }
         var sections = Sections()
         var seen = Set<[UInt8]>()
@@ -142,7 +142,7 @@ extension Resolver {
                 continue
             }
             let data = PlainRecord.Data.srv(
-                UInt16(truncatingIfNeeded: priority(of: member)), weights.served(registration.weight),
+                UInt16(truncatingIfNeeded: priority(of: member)), weights.served(registration.unscaledWeight),
                 UInt16(truncatingIfNeeded: registration.port), target)
             let record = PlainRecord(
                 owner: owner, type: .srv, ttl: ttl(of: member), deadlineSlot: member.entry.deadlineSlot, data: data)
@@ -228,7 +228,7 @@ extension Resolver {
     }
 
     package func priority(of member: NameMember) -> Int {
-        configuration.defaults.priority(member.registration.priority)
+        configuration.defaults.priority(of: member.registration)
     }
 
     // MARK: TXT records

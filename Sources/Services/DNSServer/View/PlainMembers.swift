@@ -11,7 +11,9 @@ struct PlainMember: Hashable, Sendable {
     /// The slot of the lease's deadline in `LeaseDeadlines`, or `LeaseDeadlines.none` without a lease.
     let deadlineSlot: UInt32
     let port: UInt16
+    /// 0 selects the default.
     let priority: UInt16
+    /// See `Registration.unscaledWeight`.
     let weight: UInt16
     let hasExplicitWeight: Bool
 
@@ -20,7 +22,7 @@ struct PlainMember: Hashable, Sendable {
         guard let registration = entry.registration, case .ipv4(let address) = registration.host, address != 0,
             registration.text.isEmpty, registration.group.isEmpty, registration.targetStrip == 0,
             !registration.isPortlessPod, registration.instance?.kubernetesHostName == nil,
-            let priority = UInt16(exactly: registration.priority),
+            let priority = UInt16(exactly: registration.priority), priority != 1 || registration.srvPriority != 0,
             let weight = UInt16(exactly: registration.weight)
         else { return nil }
         self.treeIndex = treeIndex
@@ -29,7 +31,7 @@ struct PlainMember: Hashable, Sendable {
         deadlineSlot = entry.deadlineSlot
         port = UInt16(truncatingIfNeeded: registration.port)
         self.priority = priority
-        self.weight = weight
+        self.weight = UInt16(weight == 0 ? SRVWeights.defaultWeight : registration.unscaledWeight)
         hasExplicitWeight = registration.hasExplicitWeight
     }
 }

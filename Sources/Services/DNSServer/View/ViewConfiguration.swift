@@ -1,5 +1,5 @@
 package import DNSWire
-import RegistryStore
+package import RegistryStore
 
 /// The settings that determine the view's responses. Most correspond to SkyDNS settings.
 package struct ViewConfiguration: Sendable {
@@ -67,7 +67,9 @@ package struct RecordDefaults {
         return deadlineSlot == LeaseDeadlines.none ? ttl : UInt32(Int32.max)
     }
 
-    package func priority(_ stored: Int) -> Int { stored == 0 ? priority : stored }
+    func priority(_ stored: Int) -> Int { stored == 0 ? priority : stored }
+
+    package func priority(of registration: Registration) -> Int { registration.srvPriority ?? priority }
 }
 
 extension ViewConfiguration {

@@ -3,7 +3,8 @@ package import RegistryStore
 
 /// Accepting the reports of TTL checks.
 extension HealthService {
-    /// Records a report of a TTL check, which is valid for the check's TTL. Long output is truncated.
+    /// Records a report of a TTL check, which is valid for the check's TTL, and renews the instance's lease. Long
+    /// output is truncated.
     ///
     /// If this node runs the instance's checks, the result is stored when the call returns. Otherwise the node that
     /// does stores it as soon as the report has replicated.
@@ -42,7 +43,7 @@ extension HealthService {
                 registry.entry(namespace: records, key: key).flatMap(CheckReport.init)?.state == state
             else { throw error }
             try await writer.apply([.renew(namespace: records, key: key)])
-            return
+            return try await renewLease(of: entry, id: instanceID)
         }
         try await amend([entry.key], in: namespace) { entry, health in
             guard health.node == membership.localNode else { return }
@@ -52,9 +53,15 @@ extension HealthService {
                 stored.type == CheckResult.nodeType ? stored : results[stored.id] ?? stored
             }
         }
+        try await renewLease(of: entry, id: instanceID)
     }
 
-    /// A non-blocking `report` that only restarts the TTL. Returns false and does nothing unless the report repeats
+    private func renewLease(of entry: Entry, id: String) async throws(RegistryError) {
+        guard entry.lease != nil, !entry.isFromSource else { return }
+        try await writer.renew(namespace: entry.namespace, id: id)
+    }
+
+    /// A non-blocking `report` that only restarts the TTL and the lease. Returns false unless the report repeats
     /// both the last one and the check's result.
     ///
     /// In a gossip cluster every report is a write, which must override one that is on its way from another node.
@@ -74,5 +81,6 @@ extension HealthService {
             record.storedValue == CheckReport(state: state, output: output).value
         else { return false }
         return registry.tryRenew(record, ifLasting: check.ttl.wholeMilliseconds)
+            && (entry.lease == nil || registry.tryRenew(entry))
     }
 }

@@ -90,10 +90,13 @@ package final class HealthService: Service, ServerPart {
                 ProbeTarget(check, of: registration, hasLocalRegistrant: health.localRegistrant != nil))
         }
         var admitted = registration.withHealth(health)
-        if admitted.ttl == 0, let period = checks.map(\.period).min() {
-            admitted.ttl = min(UInt32(clamping: max(1, period.components.seconds)), defaultTTL)
-        }
+        if admitted.ttl == 0 { admitted.ttl = ttl(for: checks) }
         return admitted
+    }
+
+    /// Returns the DNS TTL to store for an instance that requests none. It is 0 if there are no checks.
+    package func ttl(for checks: [HealthCheck]) -> UInt32 {
+        checks.map(\.period).min().map { min(UInt32(clamping: max(1, $0.components.seconds)), defaultTTL) } ?? 0
     }
 
     /// Returns whether a client on this machine registered the checks of a stored instance.

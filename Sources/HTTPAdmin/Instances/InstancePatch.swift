@@ -1,0 +1,76 @@
+import APISupport
+import Basics
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// The body of `PATCH /api/v1/instances/{id}`. As in RFC 7396, an absent field is unchanged, and `null` resets one.
+struct InstancePatch: Sendable {
+    static let failure: String = "Failed to change instance"
+    private static let fields: [String] = ["weight", "priority", "tags", "ttl_answer"]
+
+    /// The inner nil selects the default. The same holds for `priority`.
+    private var weight: Int??
+    private var priority: Int??
+    private var tags: [String]?
+    /// 0 selects the default.
+    private var ttl: UInt32?
+
+    init(parsing bytes: [UInt8]) throws(APIError) {
+        let expected: String = "expected weight, priority, tags or ttl_answer (the DNS TTL)"
+        let invalid = APIError(.badRequest, Self.failure, detail: "body: no fields; \(expected)")
+        let body = try JSONMembers(parsing: bytes, failure: invalid)
+        if let other = body.fields(otherThan: Self.fields).first {
+            throw invalid.with(detail: "body: \(PlainText.quoted(other.name)) cannot be changed; \(expected)")
+        }
+        func has(_ field: String) -> Bool { body.raw(field) != nil }
+        guard Self.fields.contains(where: has) else { throw invalid }
+        if has("weight") { weight = .some(try body.integer("weight", in: 0...65_535).map(Int.init)) }
+        if has("priority") { priority = .some(try body.integer("priority", in: 0...65_535).map(Int.init)) }
+        if has("tags") { tags = try body.strings("tags") ?? [] }
+        if has("ttl_answer") { ttl = UInt32(try body.integer("ttl_answer", in: 0...Int64(Int32.max)) ?? 0) }
+    }
+
+    /// Returns why the changes cannot be made to an entry, or nil if they can.
+    func conflict(with entry: Entry) -> String? {
+        if let reason = entry.readOnlyReason { return reason }
+        guard ttl != nil, let api = StoredAPI.owner(ofOrigin: entry.instance?.origin), api.derivesTTL else {
+            return nil
+        }
+        return "ttl_answer: the TTL of a \(api.name) service follows from its checks and the server's settings"
+    }
+
+    /// - Parameter defaultTTL: Returns the TTL that a registration with these checks gets if it requests none.
+    func applied(to stored: Registration, defaultTTL: ([HealthCheck]) -> UInt32) -> Registration {
+        var registration: Registration = stored
+        if let weight {
+            let api: StoredAPI? = StoredAPI.owner(ofOrigin: stored.instance?.origin)
+            if let field = api?.weightField, let instance = stored.instance,
+                let extra = instance.extra.flatMap({ try? JSONValue.parse($0) })
+            {
+                let changed: JSONValue = Self.replacing(field.path[...], in: extra, by: max(1, weight ?? field.default))
+                registration.instance = instance.replacing(extra: changed.serialized())
+            }
+            registration.srvWeight = weight ?? api?.weightField?.default
+        }
+        if let priority { registration.srvPriority = priority }
+        if let tags { registration.instance = registration.instance?.replacing(tags: tags) }
+        if let ttl { registration.ttl = ttl == 0 ? defaultTTL(stored.instance?.health?.checks ?? []) : ttl }
+        return registration
+    }
+
+    private static func replacing(_ path: ArraySlice<String>, in json: JSONValue, by number: Int) -> JSONValue {
+        guard let name = path.first else { return .integer(number) }
+        guard case .object(let members) = json else { return json }
+        return .object(members.map { ($0, $0 == name ? replacing(path.dropFirst(), in: $1, by: number) : $1) })
+    }
+}
+
+extension Entry {
+    /// Why the HTTP API cannot change the instance, or nil if it can. etcd clients would not expect their value to
+    /// change, and a source would overwrite the change.
+    var readOnlyReason: String? {
+        if storedValue != nil { return "this instance was written through the etcd API; update its key there" }
+        return sourceOrigin.map(APIError.managedInstanceDetail)
+    }
+}

@@ -1,0 +1,60 @@
+"""What the tests of this suite share."""
+
+import json
+import os
+import re
+import subprocess
+from unittest import mock
+
+from memory.ballast import start_store
+from servers import ServerTest
+
+
+def command(node, name, *arguments):
+    return [os.environ["REGDNS"], name, "--server", f"http://{node.http}", *map(str, arguments)]
+
+
+def run(node, *arguments):
+    return subprocess.run(
+        command(node, *arguments), stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60, check=False
+    )
+
+
+def output(node, *arguments):
+    """Returns the JSON output of a command that must succeed."""
+    result = run(node, *arguments, "--output", "json")
+    if result.returncode != 0:
+        raise AssertionError(f"{arguments} exited with {result.returncode}: {result.stderr}")
+    return json.loads(result.stdout)
+
+
+def srv(node, service):
+    """Returns the priority and the weight of each SRV record, by its port."""
+    fields = [record[4][:3] for record in node.records(service, "SRV")]
+    return {port: (priority, weight) for priority, weight, port in fields}
+
+
+def page(node, path):
+    """Returns the text of a dashboard page."""
+    return " ".join(re.sub("<[^>]*>", " ", node.call("GET", path)).split())
+
+
+def eureka_instance(app, lease=90):
+    fields = {"instanceId": "e1", "hostName": "e1", "app": app, "ipAddr": "10.0.0.5", "vipAddress": app.lower()}
+    fields |= {"status": "UP", "port": {"$": 80, "@enabled": "true"}, "dataCenterInfo": {"name": "MyOwn"}}
+    return {"instance": {**fields, "leaseInfo": {"durationInSecs": lease}}}
+
+
+class ChangeTest(ServerTest):
+    def pair(self, store, *flags):
+        """Starts two nodes that share their data by `gossip`, or through `etcd` or `redis`."""
+        if store == "gossip":
+            return self.cluster(2, *flags)
+        flags = (*start_store(self, store), *flags)
+        return [self.server(*flags, node=name) for name in ("n1", "n2")]
+
+    def released(self):
+        """Returns a context in which servers start with the binary of 0.3.0."""
+        if "REGDNS_LATEST" not in os.environ:
+            self.skipTest("REGDNS_LATEST does not name the binary of 3890c1c")
+        return mock.patch.dict(os.environ, REGDNS=os.environ["REGDNS_LATEST"])
