@@ -76,7 +76,11 @@ extension Registry {
     /// store would.
     package func plan(_ intents: [Intent]) throws(RegistryError) -> [PlannedWrite] {
         try locked { (state) throws(RegistryError) in
-            try state.core.dryRun(intents, isOperatorRestore: OperatorRestore.isActive, now: clock.now)
+            let plan = try state.core.dryRun(intents, isOperatorRestore: OperatorRestore.isActive, now: clock.now)
+            for case .delete(let entry, _) in plan where isMirror {
+                for observer in state.observers { observer.registryWillDelete(entry) }
+            }
+            return plan
         }
     }
 }

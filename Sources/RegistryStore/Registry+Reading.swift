@@ -33,6 +33,11 @@ extension Registry {
         }
     }
 
+    /// Returns whether a service of exactly this name has an instance. O(log n).
+    package func hasInstance(namespace: Namespace, service: String) -> Bool {
+        locked { $0.core.namespaces[namespace]?.byService.hasInstance(of: service) ?? false }
+    }
+
     /// Returns the instances of all services whose name matches `service` ignoring case, sorted by name and key.
     package func instances(namespace: Namespace, ofServiceInAnyCase service: String) -> [Entry] {
         serviceNames(namespace: namespace, inAnyCaseOf: service).flatMap {

@@ -1,4 +1,9 @@
 extension Registry {
+    /// Returns the version of the operation that removed a key, while its tombstone lasts.
+    package func removalVersion(of key: EntryKey) -> Version? {
+        locked { $0.core.tombstones.find(key.namespace, key.key)?.version }
+    }
+
     /// Returns whether an entry is gone because another node of the cluster expired it, and no client has deleted it
     /// since.
     ///

@@ -17,12 +17,15 @@ package protocol RegistryObserver: AnyObject, Sendable {
     /// Takes entries that were replaced by copies with a newer version. Nothing that clients see has changed, and the
     /// revision stays. Observers that hold on to entries can release the old ones.
     func registryDidRestamp(_ changes: [Change])
+    /// Called in a mirror before this node asks the external store to delete an entry, which may then fail.
+    func registryWillDelete(_ entry: Entry)
 }
 
 extension RegistryObserver {
     package var readsContent: Bool { true }
     package func finishLongBatch() {}
     package func registryDidRestamp(_ changes: [Change]) {}
+    package func registryWillDelete(_ entry: Entry) {}
 }
 
 /// The thread-safe store behind all APIs. Writes are serialized.

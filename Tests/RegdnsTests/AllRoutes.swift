@@ -75,6 +75,6 @@ enum AllRoutes {
         "InstancesAPI.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
-        "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift",
+        "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
     ]
 }

@@ -102,6 +102,8 @@ struct OutputPageTests {
                 ["policy", "db", "--weighted", "--failover", "--fail-open", "9", "--max-answers", "2"], 0
             ),
             ("policy", ["policy"], 0), ("policy SERVICE --delete", ["policy", "db", "--delete"], 0),
+            ("add", ["add", "job", "10.0.0.4:80", "--check", "ttl:1m", "--weight", "0"], 0),
+            ("list --down", ["list", "--down"], 0),
             ("get", ["get", "web"], 0), ("undrain", ["undrain", "web/one"], 0),
             ("undrain", ["undrain", "--host", "10.0.0.3"], 0),
             ("get", ["list", "--instances"], 0), ("list", ["list"], 0), ("lookup", ["lookup", "web.skydns.local"], 0),

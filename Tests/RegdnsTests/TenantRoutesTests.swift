@@ -55,6 +55,8 @@ struct TenantRoutesTests {
         "POST /api/v1/heartbeats": [RouteRequest(path: "/api/v1/heartbeats", body: #"{"ids":["ID"]}"#)],
         "GET /api/v1/services": [RouteRequest(path: "/api/v1/services")],
         "GET /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
+        "DELETE /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
+        "GET /api/v1/down-services": [RouteRequest(path: "/api/v1/down-services")],
         "GET /api/v1/events": [RouteRequest(path: "/api/v1/events")],
         "GET /api/v1/prometheus/targets": [
             RouteRequest(path: "/api/v1/prometheus/targets"),

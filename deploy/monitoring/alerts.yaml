@@ -48,9 +48,9 @@ groups:
         annotations:
           summary: "{{ $labels.service }} in the namespace {{ $labels.namespace }} has no healthy instance"
           description: >-
-            The service has instances, but on at least one node each of them fails a check, is drained or is not `UP`.
-            Unless the service is failing open, its name has no records there. `regdns get SERVICE` and the service's
-            page in the dashboard show the cause for each instance. The alert ends when the last instance is removed.
+            The service's last instance expired, crashed or was removed by a check, or on at least one node each of its
+            instances fails a check, is drained or is not `UP`. Unless the service is failing open, its name has no
+            records there. `regdns list --down` shows the cause. If the service was retired, run `regdns delete SERVICE`.
           runbook: docs/reference/alerts.md#regdnsservicedown
 
       - alert: RegdnsDataFailing

@@ -13,7 +13,7 @@ extension DashboardAPI {
         let address = ListAddress(.service, [("name", name), ("ns", pageRequest.namespaceParameter(namespace))])
         let content = ServicePage(
             pageRequest: pageRequest, service: name, names: names, policy: policy.flatMap { RoutingPolicy($0) },
-            routing: routing,
+            routing: routing, loss: registry.downService(name, in: namespace),
             table: try await table(of: entries, at: address, pageRequest, service: (routing, names)))
         return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
     }

@@ -172,7 +172,7 @@ package struct DashboardAPI: Sendable {
         guard pageRequest.visibility == .all, pageRequest.untrimmed("ns").isEmpty else {
             return [pageRequest.namespace.with(kind)]
         }
-        return registry.namespaces().filter { $0.kind == kind }
+        return kind == .registrations ? registry.serviceNamespaces() : registry.namespaces().filter { $0.kind == kind }
     }
 
     /// The namespaces that an operator's namespace field suggests. A tenant gets none.

@@ -33,20 +33,24 @@ package final class ContainerChecks: Sendable {
     private let clock: RegistryClock
     private let acceptsHeartbeats: Bool
     private let storedInstance: @Sendable (String) -> InstanceAttributes?
+    private let willDeregister: @Sendable (String) -> Void
     private let state = Mutex(State())
 
     /// - Parameters:
     ///   - running: The caller runs it.
     ///   - acceptsHeartbeats: Whether heartbeats can reach this process. If not, TTL checks are skipped.
     ///   - storedInstance: Returns the registry's instance with the given ID.
+    ///   - willDeregister: Called with the ID of an instance that its check is about to remove.
     package init(
         running: RunningChecks, clock: RegistryClock, acceptsHeartbeats: Bool = true,
-        storedInstance: @escaping @Sendable (String) -> InstanceAttributes? = { _ in nil }
+        storedInstance: @escaping @Sendable (String) -> InstanceAttributes? = { _ in nil },
+        willDeregister: @escaping @Sendable (String) -> Void = { _ in }
     ) {
         self.running = running
         self.clock = clock
         self.acceptsHeartbeats = acceptsHeartbeats
         self.storedInstance = storedInstance
+        self.willDeregister = willDeregister
     }
 
     /// Sets a container's checks from its instances. Unchanged checks keep their state. An invalid check is skipped
@@ -106,7 +110,10 @@ package final class ContainerChecks: Sendable {
                 defer { state.changed = [] }
                 return state.changed
             }
-            for container in changed { emit(container) }
+            for container in changed {
+                for id in results(of: container).deregistered { willDeregister(id) }
+                emit(container)
+            }
         }
     }
 

@@ -24,7 +24,10 @@ package struct DockerDiscovery: DiscoverySource {
             rules.replaces = { [node = context.node] in configuration.containers.leftovers($0, node: node) }
         }
         let checks = ContainerChecks(running: context.health.checks, clock: context.clock) {
-            [registry = context.registry] id in registry.entry(namespace: .default, id: id)?.instance
+            [registry = context.registry] id in
+            registry.entry(namespace: .default, id: id)?.instance
+        } willDeregister: { [registry = context.registry, monitor = context.health.downServices] id in
+            if let entry = registry.entry(namespace: .default, id: id) { monitor.report(entry, cause: .check) }
         }
         let catalog = DockerFeed(configuration, clock: context.clock, checks: checks)
         var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")

@@ -34,7 +34,7 @@ package final class EtcdStore: Sendable {
         self.clock = clock
         connection = ClusterConnection(configuration, clock: clock)
         applied = AppliedRevision()
-        leases = LeaseLengthFetcher(registry: registry, connection: connection, counters: counters)
+        leases = LeaseLengthFetcher(registry: registry, connection: connection, counters: counters, clock: clock)
         keepAlives = KeepAlivePool(connection: connection, clock: clock)
         keys = ClusterKeyMapping(configuration)
         let recovery = LeaseRecovery(

@@ -21,7 +21,7 @@ package final class StoreCounters: Sendable, MetricSet {
     let restoredLeases = AtomicCounter(
         "restored_leases", "Leases that ran out while no node could reach the store, and that this node restored.")
     let leaseLengthRequests = AtomicCounter(
-        "lease_questions", "Requests to the etcd cluster for the duration of a lease.")
+        "lease_questions", "Requests to the etcd cluster for the duration or the deadline of a lease.")
     let droppedRevocations = AtomicCounter(
         "dropped_revocations", "Lease revocations dropped because their queue was full.")
     let proxiedCalls = AtomicCounter("proxied_calls", "Unary v3 calls proxied to the etcd cluster.")

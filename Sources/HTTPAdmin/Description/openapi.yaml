@@ -169,6 +169,7 @@ paths:
       summary: Deregister an instance
       description: With holder, removes that holder, and deregisters the instance only if it was the last.
       parameters:
+        - {name: exit_status, in: query, description: 'Other than 0 if the program crashed. Its service is then down if this was its last instance', schema: {type: integer, minimum: 0, maximum: 255}}
         - $ref: '#/components/parameters/holder'
       responses:
         <<: *tenant
@@ -274,6 +275,47 @@ paths:
                   service_name: {type: string}
                   instances: {type: array, items: {$ref: '#/components/schemas/Instance'}}
         '404': {$ref: '#/components/responses/NotFound'}
+    delete:
+      operationId: DeleteService
+      tags: [services]
+      summary: Delete a service
+      description: Deregisters all instances that no source manages, and ends the down state. The policy, the definition and drains stay.
+      parameters:
+        - {name: name, in: path, required: true, description: 'Service name', schema: {type: string, minLength: 1}, example: web}
+      responses:
+        <<: *tenant
+        '200':
+          description: What was deleted
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [deleted, remaining, was_down]
+                properties:
+                  deleted: {type: array, items: {type: string}, description: 'Instance IDs'}
+                  remaining: {type: integer, description: 'The number of instances that a source manages'}
+                  was_down: {type: boolean, description: 'Whether the service had lost its last instance'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/down-services:
+    get:
+      operationId: ListDownServices
+      tags: [services]
+      summary: List the services that have no healthy instance
+      description: Includes those that lost their last instance in the past 24 hours, unless it was removed deliberately.
+      responses:
+        <<: *tenant
+        '200':
+          description: The services, sorted by name
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [services]
+                properties:
+                  services: {type: array, items: {$ref: '#/components/schemas/DownService'}}
   /api/v1/events:
     get:
       operationId: Events
@@ -1282,6 +1324,18 @@ components:
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
         checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
+    DownService:
+      type: object
+      description: A service without a healthy instance
+      additionalProperties: false
+      required: [service_name, cause, reason, instance_id, endpoint]
+      properties:
+        service_name: {type: string}
+        cause: {type: string, enum: [expired, check, crashed, unhealthy], description: 'How it lost its last instance, or unhealthy if it still has instances'}
+        reason: {type: string, description: 'The cause in words'}
+        since: {type: string, description: 'RFC 3339 time, if it is known'}
+        instance_id: {type: string, description: 'The instance that failed last'}
+        endpoint: {type: string, description: 'The endpoint of that instance'}
     Patch:
       type: object
       description: The fields to change. null restores the default

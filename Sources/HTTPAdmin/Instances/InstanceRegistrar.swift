@@ -191,8 +191,11 @@ struct InstanceRegistrar: Sendable {
 
     /// Removes a holder, and deregisters the instance if it was the last. Throws `notFound` if it is not a holder.
     ///
+    /// - Parameter didDeregister: Called with the instance if it was removed.
     /// - Returns: The names of the remaining holders.
-    func release(_ id: String, holder name: String, in namespace: Namespace) async throws(RegistryError) -> [String] {
+    func release(_ id: String, holder name: String, in namespace: Namespace, didDeregister: (Entry) -> Void)
+        async throws(RegistryError) -> [String]
+    {
         try await retrying { () async throws(RegistryError) -> [String] in
             let found: Entry? = try await find(id, in: namespace)
             var holders: InstanceHolders = self.holders(of: found)
@@ -202,6 +205,7 @@ struct InstanceRegistrar: Sendable {
                 try await writer.apply([
                     .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
                 ])
+                didDeregister(entry)
             } else {
                 try await store(holders, in: entry)
             }

@@ -1,4 +1,5 @@
 package import APISupport
+import Basics
 import HTTPServer
 package import HealthChecks
 import JSON
@@ -45,6 +46,7 @@ package struct InstancesAPI: Sendable {
         }
         add(.post, "/api/v1/instances", "Register") { invocation throws(APIError) in try await register(invocation) }
         InstanceLists(registry: registry, writer: writer, names: names, cache: cache).addRoutes(to: &routes)
+        ServicesAPI(registry: registry, writer: writer, monitor: health?.downServices).addRoutes(to: &routes)
         add(.get, "/api/v1/instances/{id}", "GetInstance") { invocation throws(APIError) in
             try await get(invocation)
         }
@@ -134,10 +136,14 @@ package struct InstancesAPI: Sendable {
 
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to deregister instance"
+        let exitStatus: UInt8 = try Self.exitStatus(of: invocation, failing: failure)
         if let holder = try Self.holder(of: invocation, failing: failure) {
             let others: [String]
             do throws(RegistryError) {
                 others = try await registrar.release(invocation.parameters[0], holder: holder, in: invocation.namespace)
+                {
+                    reportExit(of: $0, status: exitStatus)
+                }
             } catch {
                 throw APIError(error, failing: failure)
             }
@@ -152,7 +158,12 @@ package struct InstancesAPI: Sendable {
         }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await writer.apply([intent], failing: failure)
+        reportExit(of: entry, status: exitStatus)
         return HTTPResponse(status: .ok)
+    }
+
+    private func reportExit(of entry: Entry, status: UInt8) {
+        if status != 0 { health?.downServices.report(entry, cause: .crashed, detail: "exit status \(status)") }
     }
 
     private func renew(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
@@ -195,12 +206,23 @@ package struct InstancesAPI: Sendable {
 
     private static let renewalFailure = "Failed to renew instance registration"
 
-    /// Returns the `holder` parameter. Others are ignored, as in Amalgam8.
     private static func holder(of invocation: Invocation, failing message: String) throws(APIError) -> String? {
+        try RegistrationBody.holder(parameter("holder=", of: invocation), failing: message)
+    }
+
+    private static func exitStatus(of invocation: Invocation, failing message: String) throws(APIError) -> UInt8 {
+        guard let text = parameter("exit_status=", of: invocation) else { return 0 }
+        guard let status = UInt8(text) else {
+            throw APIError(.badRequest, message, detail: "exit_status: \(PlainText.quoted(text)), expected 0 to 255")
+        }
+        return status
+    }
+
+    /// Returns the value of one parameter. Others are ignored even if they are malformed, as in Amalgam8.
+    private static func parameter(_ prefix: String, of invocation: Invocation) -> String? {
         let parameters: [Substring] = invocation.call.query?.split(separator: "&") ?? []
-        guard let parameter = parameters.first(where: { $0.hasPrefix("holder=") }) else { return nil }
-        let text: String = URLText.queryItems(String(parameter))?.first?.value ?? String(parameter)
-        return try RegistrationBody.holder(text, failing: message)
+        guard let parameter = parameters.first(where: { $0.hasPrefix(prefix) }) else { return nil }
+        return URLText.queryItems(String(parameter))?.first?.value ?? String(parameter)
     }
 
     /// Returns the registration with its checks. Throws if the client may not have their targets probed.

@@ -62,6 +62,16 @@ struct AbsentRegistrations {
         return found
     }
 
+    /// Returns the services that the name may refer to and that have lost their last instance.
+    func downServices() -> [DownService] {
+        let labels = queried.dropFirst(domainLabels)
+        let matching = registry.downServices(in: namespace).lazy.filter { record in
+            let label = TreeLabel.make(record.service)
+            return labels.contains { !WildcardPattern.isWildcard($0) && labelMatches($0, label[...]) }
+        }
+        return Array(matching.prefix(Self.maxServices))
+    }
+
     /// Returns the recent removals, newest first.
     func recentRemovals() -> [Change] {
         var found: [[UInt8]: Change] = [:]

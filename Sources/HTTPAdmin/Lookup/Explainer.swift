@@ -124,6 +124,10 @@ final class Explainer: Sendable {
         }
         if let absent { reasons += removals(absent, notes) }
         if message.answers.isEmpty {
+            for down in absent?.downServices() ?? [] {
+                let time: String = CivilTime(unixMilliseconds: down.since).rfc3339
+                reasons.append(AnswerReason(.health, "\(down.service) has been down since \(time): \(down.reason)."))
+            }
             reasons.append(AnswerReason(.nothing, emptyAnswerReason(message, question, notes)))
         }
         return reasons

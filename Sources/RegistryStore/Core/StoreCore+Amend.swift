@@ -149,6 +149,9 @@ extension [Intent] {
             switch intent {
             case .amend, .expire: amends = true
             case .renew, .reassert, .require: break
+            // Only a client deletes such a record.
+            case .delete(let namespace, let key, _)
+            where key.starts(with: DownService.keyPrefix) && namespace.kind == .health: return false
             case .put, .delete, .deleteRange:
                 switch intent.namespace.kind {
                 case let kind? where kind.holdsAPIRecords: writesAPIRecords = true

@@ -118,7 +118,7 @@ struct StoreCore: ~Copyable {
                 if changes[index].current != nil {
                     puts += 1
                 } else if changes[index].kind == .expiry {
-                    expirations += 1
+                    if changes[index].previous?.isDownRecord != true { expirations += 1 }
                 } else {
                     deletes += 1
                 }

@@ -70,8 +70,8 @@ struct EntryOverhead {
     /// The part of `ownBytes` in the store, the DNS view and the health monitor.
     private static func decodedBytes(of entry: Entry) -> Int {
         var bytes = leafBytes(of: entry)
-        // The cost of a scope record covers all of it, because it has no names and is in only one index.
-        guard let rare = entry.rare, !entry.isScopeRecord else { return bytes }
+        // The cost of such a record covers all of it, because it has no names and is in only one index.
+        guard let rare = entry.rare, !entry.isScopeRecord, !entry.isDownRecord else { return bytes }
         bytes += rareFieldsBytes + unusedBytes(of: rare.metadata) + unusedBytes(of: rare.extra)
         bytes += unusedBytes(of: rare.storedValue)
         if let health = rare.health {

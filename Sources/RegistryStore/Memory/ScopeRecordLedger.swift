@@ -2,7 +2,7 @@
 ///
 /// The estimate of a nested SkyDNS key or of a Eureka instance has room for one record, which is that entry's *credit*.
 /// A tenant's records beyond its credit are its *surplus*: mostly those that precede or outlive their subject. Only the
-/// surplus beyond `allowanceBytes` counts toward the limits.
+/// surplus beyond `allowanceBytes` counts toward the limits. `DownService` records never count.
 struct ScopeRecordLedger {
     /// The sizes of one entry or one tenant. The two kinds of record do not share their credit.
     private struct Balance: Equatable {
@@ -51,7 +51,7 @@ struct ScopeRecordLedger {
 
     /// Returns how `exemptBytes` changes when `current` replaces `previous`.
     func exemptGrowth(from previous: Entry?, to current: Entry) -> Int {
-        guard surplusBytes > allowanceBytes || current.isScopeRecord,
+        guard surplusBytes > allowanceBytes || current.isScopeRecord || current.isDownRecord,
             let (_, before, after) = change(from: previous, to: current)
         else { return 0 }
         let charged: Int = charge(for: surplusBytes + after.surplus - before.surplus) - charge(for: surplusBytes)
@@ -95,6 +95,7 @@ struct ScopeRecordLedger {
         guard rare.storedValue != nil else {
             return Balance(instanceBytes: -(apis.first { $0.origin == entry.common.origin }?.scopeRecordBytes ?? 0))
         }
+        if entry.isDownRecord { return Balance(recordBytes: entry.cost) }
         if entry.isScopeRecord {
             let cost: Int = entry.cost
             return ByteOrder.starts(entry.key, with: ConfinedKey.recordPrefix)

@@ -16,7 +16,8 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case settings = 0x6f
         /// The store IDs of etcd leases whose usual ID was already taken by another tenant.
         case leaseAliases = 0x6c
-        /// Drains, the reports of TTL checks, the presence of nodes that share an external store, and `ScopeRecord`s.
+        /// Drains, the reports of TTL checks, the presence of nodes that share an external store, `DownService` records
+        /// and `ScopeRecord`s.
         case health = 0x68
         /// Routing policies, keyed by service name.
         case policies = 0x70

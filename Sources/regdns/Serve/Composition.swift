@@ -167,7 +167,8 @@ struct Composition: Sendable {
         server.add(
             ServiceMetrics(
                 server.registry, viewed: { served.withheld.viewed($0) },
-                countReturned: { served.routing(of: $0)?.count(where: \.isReturned) }))
+                countReturned: { served.routing(of: $0)?.count(where: \.isReturned) },
+                hasDomain: { served.isServed($0) }))
         server.add(ListenerTLSPart(plan.http, context: context))
         server.add(health, .writers)
         return SharedServices(dns: dns, writer: writer, health: health, guards: guards, queryRate: queryRate)

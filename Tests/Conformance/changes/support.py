@@ -7,7 +7,7 @@ import subprocess
 from unittest import mock
 
 from memory.ballast import start_store
-from servers import ServerTest
+from servers import ServerTest, wait_for
 
 
 def command(node, name, *arguments):
@@ -32,6 +32,18 @@ def srv(node, service):
     """Returns the priority and the weight of each SRV record, by its port."""
     fields = [record[4][:3] for record in node.records(service, "SRV")]
     return {port: (priority, weight) for priority, weight, port in fields}
+
+
+def down(node, headers=None):
+    """Returns the cause for each service that is down."""
+    services = node.call("GET", "/api/v1/down-services", None, headers)["services"]
+    return {service["service_name"]: service["cause"] for service in services}
+
+
+def expire(node, service):
+    """Lets the only instance of a new service expire. The node needs a low `--lease-min`."""
+    node.register(service, "10.0.0.1:80", instance_id=f"{service}-1", ttl=1)
+    wait_for(lambda: service in down(node), f"{service} is down")
 
 
 def page(node, path):

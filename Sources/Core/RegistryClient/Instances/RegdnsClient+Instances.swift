@@ -269,9 +269,12 @@ extension RegdnsClient {
 
     /// Removes a holder from an instance, which the server deregisters with its last one.
     ///
+    /// - Parameter exitStatus: Other than 0 if the program has crashed.
     /// - Returns: The remaining holders. Empty if the instance is gone or is not this holder's.
-    func release(_ id: String, holder: String) async throws(RegdnsError) -> [String] {
-        let (reply, link) = try await servers.send(.DELETE, path(id) + "?holder=\(PercentEncoding.part(holder))")
+    func release(_ id: String, holder: String, exitStatus: Int32 = 0) async throws(RegdnsError) -> [String] {
+        let query: String =
+            "?holder=\(PercentEncoding.part(holder))" + (exitStatus == 0 ? "" : "&exit_status=\(exitStatus)")
+        let (reply, link) = try await servers.send(.DELETE, path(id) + query)
         if Self.isGone(reply) { return [] }
         _ = try link.accepted(reply)
         // An earlier release sends no body.

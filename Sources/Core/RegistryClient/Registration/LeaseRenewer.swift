@@ -127,13 +127,15 @@ final class LeaseRenewer: Sendable {
     }
 
     /// Deregisters the instance, unless another copy shares it or the ID is now another instance's.
-    func release(with client: RegdnsClient) async throws(RegdnsError) {
+    func release(with client: RegdnsClient, exitStatus: Int32) async throws(RegdnsError) {
         guard state.withLock({ $0.isHeld }) else {
             try await client.deregister(id)
             return
         }
-        var others: [String] = try await client.release(id, holder: holder)
-        for killed in others.filter(HolderName.hasExited) { others = try await client.release(id, holder: killed) }
+        var others: [String] = try await client.release(id, holder: holder, exitStatus: exitStatus)
+        for killed in others.filter(HolderName.hasExited) {
+            others = try await client.release(id, holder: killed, exitStatus: exitStatus)
+        }
         if !others.isEmpty { client.report(RegdnsNotice(.stillShared, id: id, server: client.server)) }
     }
 

@@ -42,13 +42,17 @@ public final class ManagedRegistration: Sendable {
 
     /// Stops the heartbeats and deregisters the instance, unless another registration shares it or has replaced it. It
     /// runs even if the calling task is cancelled, and each request takes at most ten seconds.
-    public func deregister() async throws(RegdnsError) {
+    public func deregister() async throws(RegdnsError) { try await deregister(exitStatus: 0) }
+
+    /// - Parameter exitStatus: Other than 0 if the program has crashed. Its service may then be down.
+    package func deregister(exitStatus: Int32) async throws(RegdnsError) {
         let (client, renewer, heartbeatTask) = (client, renewer, heartbeatTask)
         let ended = Task { () async -> Result<Void, RegdnsError> in
             await renewer.end()
             heartbeatTask.cancel()
             do throws(RegdnsError) {
-                try await renewer.release(with: client.withTotalTimeout(ServerLinks.failoverTimeout * 2))
+                try await renewer.release(
+                    with: client.withTotalTimeout(ServerLinks.failoverTimeout * 2), exitStatus: exitStatus)
                 return .success(())
             } catch {
                 return .failure(error)

@@ -50,6 +50,12 @@ struct GetCommand: AsyncParsableCommand {
             InstanceReport.print(instances, client.format, of: target?.service ?? name)
         }
         guard instances.isEmpty else { return }
+        let down = try? await api.call { client throws(RegdnsError) in try await client.downServices() }
+        if let service = down?.first(where: { $0.text("service_name") == name && $0.text("cause") != "unhealthy" }) {
+            throw UserError(
+                .refused, what: name, why: "has no instances, because \(PlainText.oneLine(service.text("reason")))",
+                remedy: "run 'regdns list --down' to see when")
+        }
         throw notFoundError(target, among: try await api.instances())
     }
 

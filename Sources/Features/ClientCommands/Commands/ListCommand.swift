@@ -1,7 +1,9 @@
 import ArgumentParser
 import Basics
 import CommandSupport
+import RegistryClient
 import ServerRuntime
+import Settings
 
 /// `regdns list`: lists all services or all instances.
 struct ListCommand: AsyncParsableCommand {
@@ -11,15 +13,20 @@ struct ListCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             NAME is the DNS name that resolves to the instances that are UP.
+
+            --down lists the services that have no healthy instance. That includes those whose last instance expired, \
+            was removed by a check or crashed under 'regdns run' in the past 24 hours.
             """,
-            examples: "regdns list", "regdns list --instances",
+            examples: "regdns list", "regdns list --instances", "regdns list --down",
             "regdns list --token-file operator.token --namespace team"))
 
     @Flag(help: "List instances instead of services.") var instances = false
+    @Flag(help: "List the services that are down, with the cause.") var down: Bool = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
+        if down { return try await listDown() }
         let all = try await client.api().instances()
         if instances {
             InstanceReport.print(all, client.format)
@@ -31,5 +38,24 @@ struct ListCommand: AsyncParsableCommand {
             StandardStreams.printError(
                 "regdns: no services are registered in \(scope); add one with 'regdns add SERVICE HOST:PORT'")
         }
+    }
+
+    private func listDown() async throws(UserError) {
+        guard !instances else {
+            throw UserError(what: "--down", why: "conflicts with --instances", remedy: "use only one of them")
+        }
+        let services = try await client.api().call { client throws(RegdnsError) in try await client.downServices() }
+        let columns: [TextTable.Column] = [
+            .init(title: "SERVICE", cut: .end), .init(title: "CAUSE"), .init(title: "SINCE"),
+            .init(title: "ENDPOINT", cut: .middle, dropPriority: 1), .init(title: "REASON", cut: .middle),
+        ]
+        let rows: [[TextTable.Cell]] = services.map { service in
+            [
+                .init(service.text("service_name")), .init(service.text("cause"), .down),
+                HealthReport.time(service.member("since")?.stringValue), .init(service.text("endpoint")),
+                HealthReport.text(service.text("reason")),
+            ]
+        }
+        client.format.print(table: TextTable(columns: columns, rows: rows), json: .array(services))
     }
 }

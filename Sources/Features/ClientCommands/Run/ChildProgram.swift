@@ -45,10 +45,10 @@ struct ChildProgram: Sendable {
         return family.map(\.pid)
     }
 
-    /// Calls `handler` on another thread when the process has exited.
+    /// Calls `handler` on another thread when the process has exited, with the status that `reap()` will return.
     ///
     /// Meanwhile it reaps other children, because PID 1 of a container inherits all orphaned processes.
-    func onExit(_ handler: @escaping @Sendable (_ wasKilled: Bool) -> Void) {
+    func onExit(_ handler: @escaping @Sendable (_ wasKilled: Bool, _ status: Int32) -> Void) {
         DispatchQueue.global().async { [pid] in
             // SAFETY: `info` is a live local that the call writes. It fills the SIGCHLD fields of the union.
             var info = unsafe siginfo_t()
@@ -61,7 +61,8 @@ struct ChildProgram: Sendable {
                 if exited == pid { break }
                 waitpid(exited, nil, 0)
             }
-            handler(unsafe info.si_code != CLD_EXITED)
+            let wasKilled: Bool = unsafe info.si_code != CLD_EXITED
+            handler(wasKilled, unsafe info._sifields._sigchld.si_status + (wasKilled ? 128 : 0))
         }
     }
 

@@ -2,6 +2,7 @@ import CommandSupport
 import RegistryClient
 import ServerRuntime
 import Settings
+import Synchronization
 
 /// Keeps the program of `regdns run` registered, waiting for the registry if it is unavailable.
 struct ProgramRegistration: Sendable {
@@ -15,8 +16,14 @@ struct ProgramRegistration: Sendable {
         case ended(wasRegistered: Bool)
     }
 
+    /// The exit status of a program that failed on its own, or 0. Set it before cancelling `run`.
+    final class Failure: Sendable {
+        let exitStatus = Atomic<Int32>(0)
+    }
+
     let instance: NewInstance
     let client: RegdnsClient
+    let failure: Failure
     let emit: @Sendable (Event) -> Void
 
     private static let maxRetryDelay = Duration.seconds(2)
@@ -27,7 +34,7 @@ struct ProgramRegistration: Sendable {
         while (try? await Task.sleep(for: .seconds(1 << 30))) != nil {}
         do throws(UserError) {
             // This first waits for a re-registration in flight, and prevents any later one.
-            try await registration?.deregisterRetrying()
+            try await registration?.deregisterRetrying(exitStatus: failure.exitStatus.load(ordering: .acquiring))
         } catch {
             StandardStreams.printError(error.with(remedy: "the instance is removed when its lease expires").description)
         }

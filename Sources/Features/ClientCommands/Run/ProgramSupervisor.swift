@@ -3,6 +3,7 @@ import Glibc
 import RegistryClient
 import ServerRuntime
 import Settings
+import Synchronization
 import UnixSignals
 
 /// The event loop of `regdns run`: it registers the instance, starts the program, and stops both in the right order.
@@ -24,7 +25,7 @@ struct ProgramSupervisor {
     private enum Event: Sendable {
         case signal(UnixSignal)
         case registration(ProgramRegistration.Event)
-        case programExited(wasKilled: Bool)
+        case programExited(wasKilled: Bool, status: Int32)
         case groupIsDue
         case registrationIsSlow
         case ttlElapsed
@@ -40,6 +41,7 @@ struct ProgramSupervisor {
     private let stopTimeout: Duration
     /// Unbounded, because no event may be lost and the loop handles each one without waiting.
     private let events = AsyncStream<Event>.makeStream()
+    private let failure = ProgramRegistration.Failure()
 
     private var phase = Phase.registering
     private var program: ChildProgram?
@@ -84,7 +86,7 @@ struct ProgramSupervisor {
         let queue = events.continuation
         let signals = await UnixSignalsSequence(trapping: UnixSignal.ofRun)
         Task { for await signal in signals { queue.yield(.signal(signal)) } }
-        let programRegistration = ProgramRegistration(instance: instance, client: client) {
+        let programRegistration = ProgramRegistration(instance: instance, client: client, failure: failure) {
             queue.yield(.registration($0))
         }
         registration = Task { await programRegistration.run() }
@@ -111,7 +113,9 @@ struct ProgramSupervisor {
             hasProgramExited = true
             // A wrapper's children keep serving until the drain ends.
             if program?.isAnyRunning() != true { stopProgram() }
-        case (.programExited(wasKilled: true), .running):
+        case (.programExited(let wasKilled, let status), .running):
+            noteExit(status: status)
+            guard wasKilled else { return finish(status: program?.reap() ?? 0) }
             hasProgramExited = true
             registration?.cancel()
             stopProgram()
@@ -123,9 +127,18 @@ struct ProgramSupervisor {
         }
     }
 
+    /// Makes the deregistration report a crash. As in systemd, a signal that asks a program to stop is not one. It can
+    /// reach the program before this process, from a terminal or a service manager.
+    private func noteExit(status: Int32) {
+        let isStop: Bool = [SIGHUP, SIGINT, SIGTERM, stopSignal.rawValue].contains(status - 128)
+        failure.exitStatus.store(isStop ? 0 : status, ordering: .releasing)
+    }
+
     /// Each SIGTERM, SIGINT or stop signal advances the shutdown by one step.
     private mutating func handleStopSignal(_ signal: UnixSignal) {
         defer { hasReceivedStopSignal = true }
+        // The program may have just exited because of the same signal.
+        noteExit(status: 0)
         switch phase {
         case .registering: finish(status: 128 + signal.rawValue)
         case .running:
@@ -179,10 +192,11 @@ struct ProgramSupervisor {
         do throws(ProgramLauncher.LaunchError) {
             let program = try launcher.launch(
                 watchedBy: watchdog, stopSignal: stopSignal.rawValue, stopTimeout: stopTimeout)
-            program.onExit { [queue = events.continuation] in queue.yield(.programExited(wasKilled: $0)) }
+            program.onExit { [queue = events.continuation] in queue.yield(.programExited(wasKilled: $0, status: $1)) }
             (self.program, phase) = (program, .running)
         } catch {
             StandardStreams.printError(error.message.description)
+            noteExit(status: error.exitStatus)
             finish(status: error.exitStatus)
         }
     }

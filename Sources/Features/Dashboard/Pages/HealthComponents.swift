@@ -33,7 +33,7 @@ extension HTMLWriter {
     /// Adds the health of a service or a host.
     mutating func health(_ health: ServiceHealth, withCause: Bool = false) {
         switch health.level {
-        case .down: add(.strong, .class("down"), text: "No healthy instances")
+        case .down: add(.strong, .class("down"), text: health.loss == nil ? "No healthy instances" : "Down")
         case .degraded: add(.span, .class("status fair degraded"), text: "\(grouped(health.unhealthy)) unhealthy")
         case .maintenance: break
         case .healthy: status("Healthy")
@@ -41,6 +41,12 @@ extension HTMLWriter {
         if health.inMaintenance > 0 { status("\(grouped(health.inMaintenance)) in maintenance", .maintenance) }
         if health.warnings > 0 { status(counted(health.warnings, "warning"), .fair) }
         if withCause, let cause = health.cause { add(.span, .class("kind"), text: cause.text) }
+        guard withCause, let loss = health.loss else { return }
+        add(.span, .class("kind"), text: loss.reason)
+        add(.span, .class("kind")) { html in
+            html.text("since ")
+            html.time(loss.since)
+        }
     }
 
     /// Adds an instance's status, followed by each cause in full.

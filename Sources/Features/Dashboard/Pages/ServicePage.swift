@@ -8,12 +8,14 @@ struct ServicePage {
     let names: [String]
     let policy: RoutingPolicy?
     let routing: ServiceRouting
+    let loss: DownService?
     let table: InstanceTable
 
     func write(into html: inout HTMLWriter) {
         html.add(.div, .class("title")) { html in
             html.add(.h1, text: service)
             if table.list.total > 0 { html.health(table.list.health) }
+            if let loss { html.health(ServiceSummary(loss).health) }
             html.add(.span, .class("hint"), text: table.countText)
             let namespaceParameter: String? = pageRequest.namespaceParameter(pageRequest.namespace)
             html.add(.a, .href(Link(.changes, ["service": service, "ns": namespaceParameter])), text: "Changes")
@@ -27,8 +29,22 @@ struct ServicePage {
             if !names.isEmpty { html.add(.span, .class("hint"), text: " for ") }
             for name in names { html.name(name, pageRequest) }
         }
+        if let loss { write(loss, into: &html) }
         if let policy { html.policy(policy) }
         table.write(into: &html, ifEmpty: "This service has no registered instances.")
+    }
+
+    private func write(_ loss: DownService, into html: inout HTMLWriter) {
+        html.add(.p, .class("policy")) { html in
+            html.text("Down since ")
+            html.time(loss.since)
+            html.text(": \(loss.reason). Its endpoint was \(loss.endpoint).")
+        }
+        html.add(.p, .class("policy hint")) { html in
+            html.text("The service stays listed for 24 hours, until it returns, or until you remove it with ")
+            html.add(.code, text: "regdns delete")
+            html.text(".")
+        }
     }
 
     private var summary: String {

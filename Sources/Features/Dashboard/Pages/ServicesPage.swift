@@ -122,7 +122,9 @@ struct ServicesPage {
                 isBad: list.down > 0, to: list.down == 0 ? nil : unhealthyLink)
             html.tile(
                 "Instances", grouped(list.instances),
-                note: isEmpty ? "none yet" : notes.isEmpty ? "all healthy" : notes.joined(separator: ", "),
+                note: isEmpty
+                    ? "none yet"
+                    : list.instances == 0 ? "none" : notes.isEmpty ? "all healthy" : notes.joined(separator: ", "),
                 isBad: list.unhealthy > 0,
                 to: isEmpty
                     ? nil : Link(.instances, address.query + [("status", notes.isEmpty ? nil : ListFilter.notUp)]))

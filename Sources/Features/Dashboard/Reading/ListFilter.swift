@@ -41,6 +41,11 @@ struct ListFilter: Sendable {
             || identity.tags.contains(where: isIn)
     }
 
+    func matches(_ loss: DownService) -> Bool {
+        tag.isEmpty && ["", Self.notUp, "DOWN"].contains(status) && ["", loss.sourceName].contains(source)
+            && [loss.service, loss.instanceID, loss.endpoint].contains(where: isIn)
+    }
+
     private func hasStatus(_ entry: Entry) -> Bool {
         switch status {
         case Self.notUp: !entry.isHealthy
@@ -69,6 +74,11 @@ struct ListFilter: Sendable {
 
     /// Converts the 26 ASCII letters from `A` (0x41) to lower case.
     static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
+}
+
+extension DownService {
+    /// See `Entry.sourceName`.
+    var sourceName: String { origin == "amalgam8" ? "api" : origin }
 }
 
 /// Display values for an entry written through any API.

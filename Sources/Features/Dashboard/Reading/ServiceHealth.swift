@@ -16,7 +16,11 @@ struct ServiceHealth: Sendable {
     /// The health that needs attention most: a failed check, then maintenance, then a warning.
     private var mostUrgent: InstanceHealth?
 
+    /// Set for a service that has lost its last instance.
+    var loss: DownService?
+
     var level: Level {
+        if loss != nil { return .down }
         if unhealthy + inMaintenance == 0 { return .healthy }
         if unhealthy + inMaintenance == total { return .down }
         return unhealthy > 0 ? .degraded : .maintenance

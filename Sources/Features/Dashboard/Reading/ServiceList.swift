@@ -22,6 +22,12 @@ struct ServiceList: Sendable {
         _ withheld: WithheldInstances
     ) async throws(APIError) {
         for namespace in namespaces {
+            for loss in registry.downServices(in: namespace) {
+                let summary = ServiceSummary(loss)
+                count(summary)
+                choices.add(summary.labels)
+                if filter.matches(loss) { matching.append(summary) }
+            }
             guard filter.isEmpty, withheld.isEmpty, let summaries = try await index.read(namespace, { $0.summaries })
             else {
                 await scan(withheld.viewed(registry.instances(namespace: namespace)), filter)

@@ -33,6 +33,15 @@ final class ServiceSummary: Sendable {
         (self.namespace, self.name, self.health, self.labels) = (namespace, name, health, labels)
     }
 
+    init(_ loss: DownService) {
+        var health = ServiceHealth()
+        health.loss = loss
+        namespace = loss.namespace
+        name = loss.service
+        self.health = health
+        labels = Labels(sources: [loss.sourceName])
+    }
+
     var tags: [String] { Array(labels.tags.prefix(Self.maxLabels)) }
     var hasMoreTags: Bool { labels.tags.count > Self.maxLabels }
     var sources: [String] { Array(labels.sources.prefix(Self.maxLabels)) }

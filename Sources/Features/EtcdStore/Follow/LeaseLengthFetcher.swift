@@ -1,3 +1,4 @@
+import Basics
 import DequeModule
 import EtcdMessages
 import GRPC
@@ -8,26 +9,45 @@ import Synchronization
 /// Fetches the length of each mirrored lease once, because a DNS answer must not be cached for longer than its lease.
 /// Requests are rate-limited and run in the background. Until the response arrives, the record's own TTL applies.
 ///
-/// A lease is queued at most once.
+/// A lease is queued at most once. With the remaining capacity, the leases of instances are read again just before their
+/// deadlines, so that the mirror can tell an expiry from a delete even if the heartbeats bypass this node.
 final class LeaseLengthFetcher: Sendable {
+    private struct Recheck: HeapElement {
+        let lease: LeaseID
+        /// In monotonic milliseconds.
+        let due: Int64
+        /// Whether the mirror has been given a deadline that is about to pass.
+        var isEnding: Bool = false
+
+        func precedes(_ other: Recheck) -> Bool { due < other.due }
+    }
+
     private struct State {
         var queue = Deque<LeaseID>()
         var queued: Set<LeaseID> = []
+        var rechecks = Heap<Recheck>()
+        var watched: Set<LeaseID> = []
     }
 
     private let registry: Registry
     private let connection: ClusterConnection
     private let counters: StoreCounters
+    private let clock: RegistryClock
     private let state = Mutex(State())
 
     /// Limits the rate to 50 requests per second.
     private static let pause: Duration = .milliseconds(20)
     private static let pauseAfterFailure: Duration = .seconds(1)
+    /// How long before its deadline a lease is read again.
+    private static let leadMilliseconds: Int64 = 1_000
+    /// How long a lease that has ended can stay in `rechecks`.
+    private static let maxRecheckMilliseconds: Int64 = 300_000
 
-    init(registry: Registry, connection: ClusterConnection, counters: StoreCounters) {
+    init(registry: Registry, connection: ClusterConnection, counters: StoreCounters, clock: RegistryClock) {
         self.registry = registry
         self.connection = connection
         self.counters = counters
+        self.clock = clock
     }
 
     var waiting: Int { state.withLock { $0.queue.count } }
@@ -50,11 +70,17 @@ final class LeaseLengthFetcher: Sendable {
     /// Processes the queue until the task is cancelled.
     func run() async {
         while (try? await Task.sleep(for: Self.pause)) != nil {
-            guard connection.isConnected, let lease = next() else { continue }
+            guard connection.isConnected else { continue }
+            guard let lease = next() else {
+                await recheckNext()
+                continue
+            }
+            watch(lease)
             // Skip leases that are gone, or whose length is known from a grant or renewal.
             guard registry.hasLease(lease), registry.lease(lease) == nil else { continue }
             do throws(GRPCStatus) {
-                try await fetch(lease)
+                guard let response = try await timeToLive(of: lease) else { continue }
+                registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
             } catch {
                 fetch(for: [lease])
                 if (try? await Task.sleep(for: Self.pauseAfterFailure)) == nil { return }
@@ -62,15 +88,58 @@ final class LeaseLengthFetcher: Sendable {
         }
     }
 
-    private func fetch(_ lease: LeaseID) async throws(GRPCStatus) {
+    private func watch(_ lease: LeaseID) {
+        guard registry.keys(of: lease).contains(where: \.isVisibleInstance) else { return }
+        state.withLock { if $0.watched.insert(lease).inserted { $0.rechecks.update(Recheck(lease: lease, due: 0)) } }
+    }
+
+    /// Reads the next lease whose known deadline is near.
+    private func recheckNext() async {
+        while let recheck = nextRecheck() {
+            let lease: LeaseID = recheck.lease
+            guard registry.hasLease(lease) else {
+                state.withLock { _ = $0.watched.remove(lease) }
+                continue
+            }
+            let known: Int64 = registry.lease(lease).map { $0.renewedAt + $0.lengthMilliseconds } ?? 0
+            guard known - clock.unixMilliseconds() <= Self.leadMilliseconds else {
+                schedule(lease, remaining: known - clock.unixMilliseconds())
+                continue
+            }
+            guard let response = try? await timeToLive(of: lease) else { return schedule(lease, remaining: 0) }
+            let remaining: Int64 = min(response.ttl, Self.maxRecheckMilliseconds / 1000) * 1000
+            let isEnding: Bool = remaining <= 2 * Self.leadMilliseconds
+            // A distant deadline would be outdated when it passes, and a delete at that time would look like an expiry.
+            // It only replaces one that is already about to pass.
+            if isEnding || recheck.isEnding || known > clock.unixMilliseconds() {
+                registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
+            }
+            return schedule(lease, remaining: remaining, isEnding: isEnding)
+        }
+    }
+
+    private func nextRecheck() -> Recheck? {
+        state.withLock { state in
+            guard let first = state.rechecks.first, first.due <= clock.monotonicMilliseconds() else { return nil }
+            state.rechecks.removeFirst()
+            return first
+        }
+    }
+
+    private func schedule(_ lease: LeaseID, remaining: Int64, isEnding: Bool = false) {
+        let delay: Int64 = min(max(remaining - Self.leadMilliseconds, 1_000), Self.maxRecheckMilliseconds)
+        let recheck = Recheck(lease: lease, due: clock.monotonicMilliseconds() + delay, isEnding: isEnding)
+        state.withLock { $0.rechecks.update(recheck) }
+    }
+
+    /// Returns nil if the lease has expired, and its keys will be deleted.
+    private func timeToLive(of lease: LeaseID) async throws(GRPCStatus) -> EtcdLeaseTimeToLiveResponse? {
         counters.leaseLengthRequests.count()
         var request = EtcdLeaseTimeToLiveRequest()
         request.id = lease.rawValue
         let response: EtcdLeaseTimeToLiveResponse = try await connection.call(
             "/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: .seconds(3))
-        // A TTL of -1 means that the lease has expired and its keys will be deleted.
-        guard response.ttl >= 0 else { return }
-        registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
+        return response.ttl >= 0 ? response : nil
     }
 }
 

@@ -64,6 +64,11 @@ extension ScopedAccess {
             if let previous, previous.isVisibleInstance { try check(instance: previous) }
             try check(registration, over: previous)
         case .service: try check(service: KeyLayout.decode(key))
+        case .drain where value == nil && key.starts(with: DownService.keyPrefix):
+            guard let record = registry.entry(namespace: target, key: key).flatMap(DownService.init) else { return }
+            guard scope.includes(service: record.service, origin: record.origin) else {
+                throw .denied(service: record.service)
+            }
         case .drain: try checkDrain(key: key, in: target, isRemoval: value == nil)
         case .directory:
             guard let path = DirectoryMarker.path(of: key) else { throw Self.internalWrite }

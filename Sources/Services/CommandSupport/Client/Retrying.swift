@@ -31,10 +31,12 @@ func retrying<Result>(
 
 extension ManagedRegistration {
     /// Deregisters the instance even if the server is restarting or busy, and even if the task is cancelled.
-    package func deregisterRetrying() async throws(UserError) {
+    package func deregisterRetrying(exitStatus: Int32 = 0) async throws(UserError) {
         let attempts = Task { () async -> UserError? in
             do throws(RegdnsError) {
-                try await retrying(if: \.isTemporary) { () async throws(RegdnsError) in try await deregister() }
+                try await retrying(if: \.isTemporary) { () async throws(RegdnsError) in
+                    try await deregister(exitStatus: exitStatus)
+                }
                 return nil
             } catch {
                 return UserError(error)

@@ -15,6 +15,7 @@ package final class HealthService: Service, ServerPart {
 
     /// Runs the checks of the whole server, including those of the Consul API and of containers.
     package let checks: RunningChecks
+    package let downServices: DownServiceMonitor
     package let targetPolicy: TargetPolicy
     package let membership: NodeMembership
     /// Nil unless clients can write the store directly, as with etcd.
@@ -57,6 +58,7 @@ package final class HealthService: Service, ServerPart {
             registry.affordable(output: $0, in: $1)
         }
         self.membership = membership ?? .standalone(registry.node)
+        downServices = DownServiceMonitor(registry: registry, writer: writer, clock: clock)
         self.signer = signer
         self.defaultTTL = defaultTTL
         self.isStoreCurrent = isStoreCurrent
@@ -114,6 +116,7 @@ package final class HealthService: Service, ServerPart {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await self.checks.run() }
+                group.addTask { await self.downServices.run() }
                 if let presence {
                     group.addTask {
                         var monitor = presence
@@ -149,6 +152,6 @@ package final class HealthService: Service, ServerPart {
             "regdns_health_queue_overflows_total",
             "Times that the queue of changed instances was full, so that the store was scanned instead.",
             inbox.overflows)
-        return statistics.metrics() + [overflows] + checks.scheduler.metrics()
+        return statistics.metrics() + [overflows] + checks.scheduler.metrics() + downServices.metrics()
     }
 }

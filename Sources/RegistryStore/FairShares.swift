@@ -1,7 +1,7 @@
 /// Divides a limit among tenants by max-min fairness.
-enum FairShares {
+package enum FairShares {
     /// Returns how much of each demand is granted. All get an equal share, and what some do not need goes to the rest.
-    static func divide(_ limit: Int, among demands: [Int]) -> [Int] {
+    package static func divide(_ limit: Int, among demands: [Int]) -> [Int] {
         var shares: [Int] = demands
         var remaining: Int = limit
         for (rank, index) in demands.indices.sorted(by: { demands[$0] < demands[$1] }).enumerated() {

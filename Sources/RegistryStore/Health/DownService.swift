@@ -1,0 +1,133 @@
+import JSON
+
+/// Records that a service lost its last instance without anyone removing it.
+///
+/// It is a permanent entry in `Namespace.Kind.health`, which releases up to 0.3.0 replicate and otherwise ignore. It
+/// does not count toward the memory limits, because `DownServiceMonitor` limits the number of records.
+package struct DownService: Hashable, Sendable {
+    package enum Cause: String, Sendable {
+        case expired
+        /// A check failed for so long that the instance was deregistered.
+        case check
+        /// The program of `regdns run` failed.
+        case crashed
+    }
+
+    package static let keyPrefix: [UInt8] = Array("down/".utf8)
+    package static let retentionMilliseconds: Int64 = 24 * 3_600_000
+    /// Longer texts are truncated, and a service with a longer name is not recorded.
+    private static let maxTextBytes: Int = 255
+
+    /// The tenant's registrations namespace.
+    package let namespace: Namespace
+    package let service: String
+    package let cause: Cause
+    /// When the last instance was removed, in Unix milliseconds.
+    package let since: Int64
+    package let instanceID: String
+    package let endpoint: String
+    /// The `InstanceAttributes.origin` of that instance, or the name of its source.
+    package let origin: String
+    /// The failing check or the exit status. May be empty.
+    package let detail: String
+
+    /// Returns nil if the entry is not an instance.
+    ///
+    /// - Parameter detail: Nil for the reason of the instance's health.
+    package init?(losing entry: Entry, cause: Cause, detail: String? = nil, at time: Int64) {
+        guard let service = entry.indexedService, let id = entry.indexedID, service.utf8.count <= Self.maxTextBytes
+        else { return nil }
+        namespace = entry.namespace
+        self.service = service
+        self.cause = cause
+        since = time
+        instanceID = Self.truncated(id)
+        endpoint = Self.truncated(entry.endpointText)
+        let api: String? = entry.storedValue == nil ? entry.instance?.origin : nil
+        origin = Self.truncated(entry.sourceOrigin?.source ?? api ?? SkyDNSMessage.etcdOrigin)
+        self.detail = Self.truncated(detail ?? entry.health?.reason ?? "")
+    }
+
+    /// Returns nil if the entry is not a valid record.
+    package init?(_ entry: Entry) {
+        guard entry.isDownRecord, let json = entry.storedValue.flatMap({ try? JSONValue.parse($0) }),
+            let since = json.member("since")?.int64Value
+        else { return nil }
+        namespace = entry.namespace.with(.registrations)
+        service = json.text("service")
+        cause = Cause(rawValue: json.text("cause")) ?? .expired
+        self.since = since
+        instanceID = json.text("id")
+        endpoint = json.text("endpoint")
+        origin = json.text("origin")
+        detail = json.text("detail")
+    }
+
+    private static func truncated(_ text: String) -> String {
+        text.utf8.count <= maxTextBytes ? text : String(decoding: text.utf8.prefix(maxTextBytes), as: UTF8.self)
+    }
+
+    package static func key(of service: String) -> [UInt8] { keyPrefix + ScopeRecord.segment(for: Array(service.utf8)) }
+
+    /// The write that stores the record.
+    package var put: Intent {
+        let value = JSONValue.object([
+            ("service", .string(service)), ("cause", .string(cause.rawValue)), ("since", .integer(Int(since))),
+            ("id", .string(instanceID)), ("endpoint", .string(endpoint)), ("origin", .string(origin)),
+            ("detail", .string(detail)),
+        ])
+        return .put(
+            namespace: namespace.with(.health), key: Self.key(of: service), value: .bytes(value.serialized().compacted),
+            lease: .permanent)
+    }
+
+    /// What happened, such as `its last instance, web-1, crashed (exit status 2)`.
+    package var reason: String {
+        let event: String =
+            switch cause {
+            case .expired: "stopped renewing its lease"
+            case .check: "was removed by a failing check"
+            case .crashed: "crashed"
+            }
+        return "its last instance, \(instanceID), \(event)" + (detail.isEmpty ? "" : " (\(detail))")
+    }
+}
+
+extension Entry {
+    /// Whether the entry holds a `DownService`.
+    package var isDownRecord: Bool {
+        !isService && ByteOrder.starts(key, with: DownService.keyPrefix) && namespace.kind == .health
+    }
+}
+
+/// These reads skip the record of a service that has returned, which is removed a little later.
+extension Registry {
+    /// Returns a tenant's services that are down, sorted by name.
+    package func downServices(in tenant: Namespace) -> [DownService] {
+        downRecords(in: tenant).compactMap(currentDownService).sorted { ByteOrder.compare($0.service, $1.service) < 0 }
+    }
+
+    package func downService(_ service: String, in tenant: Namespace) -> DownService? {
+        entry(namespace: tenant.with(.health), key: DownService.key(of: service)).flatMap(currentDownService)
+    }
+
+    /// Returns all of a tenant's records, including outdated ones.
+    package func downRecords(in tenant: Namespace) -> [Entry] {
+        let keys = KeyRange(prefix: DownService.keyPrefix)
+        return range(namespace: tenant.with(.health), lower: keys.lower, upper: keys.upper).entries
+    }
+
+    /// The registrations namespaces of the tenants that may have a service, including one that is down.
+    package func serviceNamespaces() -> [Namespace] {
+        Set(namespaces().filter { $0.kind == .registrations || $0.kind == .health }.map { $0.with(.registrations) })
+            .sorted()
+    }
+
+    private func currentDownService(_ entry: Entry) -> DownService? {
+        guard let record = DownService(entry),
+            record.since > clock.unixMilliseconds() - DownService.retentionMilliseconds,
+            !hasInstance(namespace: record.namespace, service: record.service)
+        else { return nil }
+        return record
+    }
+}

@@ -1,0 +1,161 @@
+"""Services that have lost their last instance, and the deletion of a whole service."""
+
+import base64
+import json
+import subprocess
+import time
+import urllib.request
+
+from memory.ballast import start_store
+from servers import wait_for
+from support import ChangeTest, command, down, eureka_instance, expire, output, page, run
+
+SHORT = ("--lease-min", "1s")
+LABELS = '{namespace="default",service="ledger"}'
+
+
+class OneNode(ChangeTest):
+    def setUp(self):
+        self.node = self.server(*SHORT, persistent=True)
+
+    def test_it_is_shown_with_its_cause_also_after_a_restart(self):
+        node = self.node
+        expire(node, "ledger")
+        [listed] = output(node, "list", "--down")
+        node.stop()
+        self.assertEqual(output(node.start(), "list", "--down"), [listed])
+        for name in ("registry_service_instances", "registry_service_healthy_instances", "dns_service_instances"):
+            self.assertEqual(node.metric(f"regdns_{name}{LABELS}"), 0)
+        for text in (
+            node.table("list", "--down"),
+            explanation(node),
+            run(node, "get", "ledger").stderr,
+            page(node, "/ui/"),
+            page(node, "/ui/?status=not-up"),
+            page(node, "/ui/service?name=ledger"),
+        ):
+            self.assertIn("its last instance, ledger-1, stopped renewing its lease", text)
+        self.assertIn(listed["since"], explanation(node))
+        self.assertIn("1 down", page(node, "/ui/"))
+        self.assertEqual((output(node, "list"), node.call("GET", "/api/v1/services")), ([], {"services": []}))
+
+        self.assertEqual(output(node, "delete", "ledger"), {"deleted": [], "was_down": True})
+        node.kill()
+        self.assertNotIn(LABELS, node.start().call("GET", "/metrics"))
+        self.assertEqual(run(node, "delete", "ledger").returncode, 1)
+
+    def test_only_a_failure_of_the_last_instance_counts(self):
+        node = self.node
+        expire(node, "returned")
+        node.register("returned", "10.0.0.1:80", instance_id="again")
+        node.register("shrunk", "10.0.0.1:80", instance_id="short", ttl=1)
+        node.register("shrunk", "10.0.0.2:80", instance_id="long")
+        wait_for(lambda: not node.instance("short"), "one instance has expired")
+        for name in ("again", "long"):
+            node.call("DELETE", f"/api/v1/instances/{name}")
+        node.call("POST", "/eureka/apps/ORDERS", eureka_instance("ORDERS", lease=1))
+        node.call("PUT", '/v2/keys/skydns/local/skydns/db/x?ttl=2&value={"host":"10.0.0.1"}')
+        node.call("PUT", "/v2/keys/lock?ttl=1&value=x")
+        wait_for(lambda: {"ORDERS", "db"} <= down(node).keys(), "the services of other APIs are down")
+        self.assertEqual(down(node), {"ORDERS": "expired", "db": "expired"})
+
+    def test_a_crash_under_run(self):
+        scripts = {"done": "true", "stopped": "kill $$", "failed": "exit 3", "killed": "kill -9 $$"}
+        for service, script in scripts.items():
+            run(self.node, "run", service, "10.0.0.1:80", "--", "sh", "-c", script)
+        wait_for(lambda: "killed" in down(self.node), "the last one is down")
+        self.assertEqual(down(self.node), {"failed": "crashed", "killed": "crashed"})
+        self.assertRegex(self.node.table("list", "--down"), r"\(exit status 3\)\n.*\(exit status 137\)")
+
+    def test_the_list_has_services_whose_instances_are_all_unhealthy(self):
+        self.node.register("web", "10.0.0.1:80")
+        self.node.register("job", "10.0.0.2:80", {"type": "ttl", "ttl": "1m"})
+        self.assertEqual(down(self.node), {"job": "unhealthy"})
+
+    def test_a_name_with_a_slash(self):
+        expire(self.node, "team/web")
+        output(self.node, "delete", "team/web")
+        self.assertEqual(down(self.node), {})
+
+    def test_a_delete_rejects_filters_and_leaves_sources_alone(self):
+        files = self.directory()
+        (files / "default.yaml").write_text("instances: [{service_name: web, endpoint: {value: 10.0.0.1}}]")
+        node = self.server("--catalog-files", files)
+        node.register("web", "10.0.0.2:80", instance_id="own")
+        self.assertEqual(node.request("DELETE", "/api/v1/services/web?healthy=false")[0], 400)
+        expected = {"deleted": ["own"], "remaining": 1, "was_down": False}
+        self.assertEqual(node.call("DELETE", "/api/v1/services/web"), expected)
+        self.assertEqual(node.request("DELETE", "/api/v1/services/web")[0], 409)
+
+    def test_tenants_and_scopes(self):
+        (secret := self.directory() / "secret").write_text("s" * 32)
+        node = self.server(*SHORT, "--auth", "jwt", "--jwt-secret-file", secret)
+
+        def token(namespace, *scope):
+            arguments = [command(node, "")[0], "token", "--jwt-secret-file", secret, "--namespace", namespace, *scope]
+            return {"Authorization": "Bearer " + subprocess.check_output(arguments, text=True, timeout=60).strip()}
+
+        owner, other = token("a", "--service", "orders"), token("b")
+        node.call("POST", "/eureka/apps/ORDERS", eureka_instance("ORDERS", lease=1), owner)
+        wait_for(lambda: down(node, owner), "the service is down")
+        self.assertEqual(down(node, other), {})
+        tokens = (other, token("a", "--service", "web"), token("a", "--read-only"), owner)
+        statuses = [node.request("DELETE", "/api/v1/services/ORDERS", None, headers)[0] for headers in tokens]
+        self.assertEqual(statuses, [404, 403, 403, 200])
+
+
+def explanation(node):
+    return str(node.call("GET", "/api/v1/lookup?name=_ledger._tcp.skydns.local&type=SRV"))
+
+
+class SeveralNodes(ChangeTest):
+    def check(self, store):
+        first, second = nodes = self.pair(store, *SHORT)
+
+        def wait_until_down(services):
+            wait_for(lambda: all(down(node) == services for node in nodes), f"all nodes list {services}")
+
+        expire(first, "ledger")
+        crashes = [
+            subprocess.Popen(command(node, "run", "job", f"10.0.0.{n}:80", "--", "false"), stderr=subprocess.DEVNULL)
+            for n, node in enumerate(nodes, 1)
+        ]
+        self.assertEqual([process.wait(60) for process in crashes], [1, 1])
+        wait_until_down({"ledger": "expired", "job": "crashed"})
+        output(second, "delete", "ledger")
+        for number in range(150):
+            second.register("job", f"10.0.1.{number}:80", tags=["a", "b"], lease="never")
+        wait_for(lambda: all(node.metric("regdns_health_down_services") == 0 for node in nodes), "no record is left")
+        self.assertEqual(len(output(second, "delete", "job")["deleted"]), 150)
+        expire(first, "last")
+        wait_until_down({"last": "expired"})
+
+    def test_gossip(self):
+        self.check("gossip")
+
+    def test_etcd(self):
+        self.check("etcd")
+
+    def test_redis(self):
+        self.check("redis")
+
+    def test_a_lease_that_a_client_renewed_in_etcd_itself(self):
+        flags = start_store(self, "etcd")
+        node = self.server(*flags)
+
+        def etcd(path, **body):
+            with urllib.request.urlopen(f"{flags[-1]}/v3/{path}", json.dumps(body).encode(), timeout=30) as response:
+                return json.load(response)
+
+        leases = {service: etcd("lease/grant", TTL=5)["ID"] for service in ("dead", "retired")}
+        for service, lease in leases.items():
+            key, value = f"/skydns/local/skydns/{service}/x".encode(), b'{"host":"10.0.0.1"}'
+            etcd("kv/put", key=base64.b64encode(key).decode(), value=base64.b64encode(value).decode(), lease=lease)
+        # The heartbeats outlast the deadline that the node read first.
+        for _ in range(12):
+            time.sleep(0.5)
+            for lease in leases.values():
+                etcd("lease/keepalive", ID=lease)
+        etcd("lease/revoke", ID=leases["retired"])
+        wait_for(lambda: "dead" in down(node), "the expiry is noticed")
+        self.assertEqual(down(node), {"dead": "expired"})
