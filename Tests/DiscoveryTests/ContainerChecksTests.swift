@@ -68,6 +68,19 @@ struct ContainerChecksTests {
         #expect(checks.results(of: "c1") == ContainerChecks.Results())
     }
 
+    @Test("A removal by a check is announced before the container's change")
+    func announcedRemoval() async {
+        let (events, event) = AsyncStream.makeStream(of: String.self)
+        let checks = ContainerChecks(running: running, clock: clock.registryClock, willDeregister: { event.yield($0) })
+        checks.setChecks(from: [item(#""check_ttl":"30s","check_deregister_after":"2m""#)], of: "c1")
+        #expect(heartbeat(.critical))
+        clock.advance(milliseconds: 120_000)
+        running.applyDeadlines()
+        let task = Task { await checks.run { event.yield($0) } }
+        defer { task.cancel() }
+        #expect(await events.first { _ in true } == Self.id)
+    }
+
     @Test("A heartbeat keeps a TTL check passing until the TTL expires")
     func heartbeats() {
         let checks = makeChecks()
