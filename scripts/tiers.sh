@@ -18,7 +18,7 @@ authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dn
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node
 integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads
 backup=backup/test_restore,test_full_servers
-changes=changes/test_set,test_down
+changes=changes/test_set,test_down,test_restore
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')

@@ -156,7 +156,7 @@ extension ConsulAPI: BackupSection {
             &record.checks, of: record.checkSubject, current: current, isLocalClient: isLocalClient, in: namespace)
         let hasNoAgent = lacksAgent(record, in: namespace)
 
-        var base = saved
+        var base: Registration = followingNode(saved, &record, in: namespace)
         if record.weight != savedWeight, saved.srvWeight != 0 { base.weight = record.weight }
         let registration = changes.registration(importing: record, from: base, lacksAgent: hasNoAgent, in: namespace)
         let intents = changes.heartbeatIntents(
@@ -168,6 +168,20 @@ extension ConsulAPI: BackupSection {
                 + "72 hours, or register the service again"
             : unauthorized.map { Self.warning(unauthorized: $0, node: record.node) }
         return .write(registration, intents: intents, warning: warning)
+    }
+
+    /// Moves a service that uses its node's address, if a catalog node has moved and was not restored with it.
+    private func followingNode(_ saved: Registration, _ record: inout ServiceRecord, in namespace: Namespace)
+        -> Registration
+    {
+        guard record.address.isEmpty, let node = changes.node(record.node, in: namespace), !node.isOfAgent,
+            node.name != agent.node, !node.address.isEmpty, node.address != record.nodeAddress
+        else { return saved }
+        record.nodeAddress = node.address
+        var moved: Registration = saved
+        moved.host = record.baseRegistration.host
+        moved.instance = record.baseRegistration.instance?.replacing(extra: saved.instance?.extra)
+        return moved
     }
 
     private static func warning(unauthorized check: String, node: String) -> String {

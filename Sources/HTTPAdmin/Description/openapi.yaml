@@ -704,6 +704,7 @@ paths:
         are skipped. The body may be up to 16 MiB. A namespace other than the client's own requires the operator token.
       parameters:
         - {name: ns, in: query, description: "Namespace to write to; the default is the client's own", schema: *namespace, example: default}
+        - {name: service, in: query, description: 'Skip the operations that would change anything but this service and Consul nodes', schema: {type: string}}
         - {name: dry_run, in: query, description: 'Whether to only validate the operations', schema: {type: string, enum: ['true', 'false']}}
       requestBody:
         required: true

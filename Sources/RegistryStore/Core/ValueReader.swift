@@ -38,6 +38,12 @@ package struct ValueReader: Sendable {
         return StoreCore.Draft(content: .service(registration), storedValue: bytes)
     }
 
+    /// Returns the service under which a raw value would be listed, or nil if it is not an instance.
+    package func service(of bytes: [UInt8], key: [UInt8], in namespace: Namespace) -> String? {
+        guard case .service(let registration) = draft(bytes, key: key, in: namespace).content else { return nil }
+        return registration.instance?.service ?? layout.identity(ofKey: key, in: namespace)?.service
+    }
+
     private static func opaque(_ bytes: [UInt8], because reason: String? = nil) -> StoreCore.Draft {
         StoreCore.Draft(content: .opaque, storedValue: bytes, skipReason: reason)
     }

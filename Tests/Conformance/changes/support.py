@@ -28,6 +28,11 @@ def output(node, *arguments):
     return json.loads(result.stdout)
 
 
+def token(secret, namespace, *scope):
+    arguments = [os.environ["REGDNS"], "token", "--jwt-secret-file", secret, "--namespace", namespace, *scope]
+    return subprocess.check_output(arguments, text=True, timeout=60).strip()
+
+
 def srv(node, service):
     """Returns the priority and the weight of each SRV record, by its port."""
     fields = [record[4][:3] for record in node.records(service, "SRV")]

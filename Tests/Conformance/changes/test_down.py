@@ -8,7 +8,7 @@ import urllib.request
 
 from memory.ballast import start_store
 from servers import wait_for
-from support import ChangeTest, command, down, eureka_instance, expire, output, page, run
+from support import ChangeTest, command, down, eureka_instance, expire, output, page, run, token
 
 SHORT = ("--lease-min", "1s")
 LABELS = '{namespace="default",service="ledger"}'
@@ -91,15 +91,14 @@ class OneNode(ChangeTest):
         (secret := self.directory() / "secret").write_text("s" * 32)
         node = self.server(*SHORT, "--auth", "jwt", "--jwt-secret-file", secret)
 
-        def token(namespace, *scope):
-            arguments = [command(node, "")[0], "token", "--jwt-secret-file", secret, "--namespace", namespace, *scope]
-            return {"Authorization": "Bearer " + subprocess.check_output(arguments, text=True, timeout=60).strip()}
+        def bearer(*arguments):
+            return {"Authorization": "Bearer " + token(secret, *arguments)}
 
-        owner, other = token("a", "--service", "orders"), token("b")
+        owner, other = bearer("a", "--service", "orders"), bearer("b")
         node.call("POST", "/eureka/apps/ORDERS", eureka_instance("ORDERS", lease=1), owner)
         wait_for(lambda: down(node, owner), "the service is down")
         self.assertEqual(down(node, other), {})
-        tokens = (other, token("a", "--service", "web"), token("a", "--read-only"), owner)
+        tokens = (other, bearer("a", "--service", "web"), bearer("a", "--read-only"), owner)
         statuses = [node.request("DELETE", "/api/v1/services/ORDERS", None, headers)[0] for headers in tokens]
         self.assertEqual(statuses, [404, 403, 403, 200])
 

@@ -82,12 +82,21 @@ struct BackupClient: Sendable {
 
     /// Returns one result for each operation.
     func send(
-        _ operations: [RestoreOperation], to namespace: String, isDryRun: Bool
+        _ operations: [RestoreOperation], to namespace: String, service: String? = nil, isDryRun: Bool
     ) async throws(UserError) -> [RestoreResult] {
-        let path = BackupAPI.restorePath + "?ns=\(PercentEncoding.part(namespace))&dry_run=\(isDryRun)"
+        let path =
+            BackupAPI.restorePath + "?ns=\(PercentEncoding.part(namespace))&dry_run=\(isDryRun)"
+            + (service.map { "&service=" + PercentEncoding.part($0) } ?? "")
         let reply = try await server.send(
             .POST, path, type: "application/json", body: RestoreOperation.encode(operations))
         guard reply.status != 404 else { throw unsupported }
+        // Invalid entries are reported in the results, so the server has rejected the parameter.
+        if reply.status == 400, service != nil {
+            throw UserError(
+                .refused, what: "--service",
+                why: "the server runs an earlier release, which cannot restore one service",
+                remedy: "use an upgraded node")
+        }
         try server.accept(reply)
         guard let results = RestoreResult.decode(reply.body, count: operations.count) else {
             throw api.unexpected(reply, "does not have a result for each entry")

@@ -19,7 +19,7 @@ struct RestoreCommand: AsyncParsableCommand {
             --namespace to restore one namespace of the backup. Revocations are added, and never removed. It is safe \
             to run a restore again.
             """,
-            examples: "regdns restore registry.backup --dry-run",
+            examples: "regdns restore registry.backup --dry-run", "regdns restore registry.backup --service billing",
             "regdns restore registry.backup --token-file operator.token",
             "gunzip -c registry.backup.gz | regdns restore - --prune --yes"))
 
@@ -27,6 +27,12 @@ struct RestoreCommand: AsyncParsableCommand {
         help: ArgumentHelp("File written by 'regdns backup', or - for standard input.", valueName: "FILE"),
         completion: .file())
     var file: String
+
+    @Option(
+        help: ArgumentHelp(
+            "Restore and prune only this service's instances, their drains, its policy and its definition.",
+            valueName: "NAME"))
+    var service: String?
 
     @Flag(help: "Show what would change, without changing anything.") var dryRun = false
 
@@ -45,13 +51,13 @@ struct RestoreCommand: AsyncParsableCommand {
                 remedy: "review the deletions with --dry-run, then add --yes")
         }
         let backup = try await BackupFile(path: file, prunes: prune)
-        let plans = try selectedPlans(of: backup)
+        let plans = try limitedToService(selectedPlans(of: backup))
         let server = try await BackupClient(client)
         var restore = RestoreRun(client: server, plans: plans)
         StandardStreams.printError(
             PlainText.oneLine("verified the backup of node \(backup.header.node) from \(backup.header.created)"))
         let revocations: [Revocation] = backup.header.revocations.filter {
-            [nil, $0.tenant].contains(client.namespace)
+            service == nil && [nil, $0.tenant].contains(client.namespace)
         }
         if !revocations.isEmpty {
             StandardStreams.printError(
@@ -92,6 +98,25 @@ struct RestoreCommand: AsyncParsableCommand {
             throw UserError(
                 what: "--namespace", why: "the backup does not contain \(PlainText.quoted(namespace))",
                 remedy: "use one of its namespaces: \(names)\(backup.plans.count > 10 ? ", ..." : "")")
+        }
+        return plans
+    }
+
+    private func limitedToService(_ all: [RestorePlan]) throws(UserError) -> [RestorePlan] {
+        guard let service else { return all }
+        let plans: [RestorePlan] = all.map { $0.limited(to: service) }.filter { !$0.steps.isEmpty }
+        guard !plans.isEmpty else {
+            let names = all.flatMap(\.steps).filter { $0.id.kind == .instance }
+                .map { String(decoding: $0.id.name, as: UTF8.self) }
+            throw UserError(
+                what: "--service", why: "the backup does not contain \(PlainText.quoted(service))",
+                remedy: EditDistance.suggestionText(service, among: Set(names))
+                    + "a backup omits leased and discovered instances")
+        }
+        guard plans.count == 1 else {
+            throw UserError(
+                what: "--service", why: "the backup has \(PlainText.quoted(service)) in \(plans.count) namespaces",
+                remedy: "add --namespace, such as \(plans.prefix(3).map(\.namespace).joined(separator: " or "))")
         }
         return plans
     }

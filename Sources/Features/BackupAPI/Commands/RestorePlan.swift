@@ -13,6 +13,7 @@ struct RestorePlan: Sendable {
         let id: EntryID
         let operation: RestoreOperation
         fileprivate var intended: Outcome
+        fileprivate var isSent: Bool = true
         /// The server's latest response for this step.
         fileprivate(set) var result = RestoreResult(.ok)
 
@@ -35,6 +36,8 @@ struct RestorePlan: Sendable {
 
     let namespace: String
     private let prunes: Bool
+    /// Set if only one service is restored.
+    private(set) var selection: ServiceSelection?
     /// The writes in file order, then the deletions.
     private(set) var steps: [Step] = []
     private var indexOfWrite: [EntryID: Int] = [:]
@@ -58,9 +61,28 @@ struct RestorePlan: Sendable {
         return true
     }
 
+    /// Returns a plan with only the entries of one service. Call it before `compare`.
+    func limited(to service: String) -> RestorePlan {
+        let saved = steps.lazy.compactMap { step -> (entry: SavedEntry, line: [UInt8])? in
+            guard case .put(let line) = step.operation, step.id.kind != .instance || step.id.isNamed(after: service)
+            else { return nil }
+            return (try? SavedEntry(backupLine: line)).map { ($0, line) }
+        }
+        var plan = RestorePlan(namespace: namespace, prunes: prunes)
+        let selection = ServiceSelection(service, in: saved.map(\.entry))
+        plan.selection = selection
+        for (entry, line) in saved where selection.includes(entry) { _ = plan.add(entry.id, line: line) }
+        return plan
+    }
+
     /// Compares a permanent entry that the server has now with the backup.
     mutating func compare(_ id: EntryID, line: [UInt8]) {
-        if let index = indexOfWrite[id] {
+        if selection != nil, id.kind == .consulNode {
+            // Other services share the node, so it is restored only if it is missing.
+            guard let index = indexOfWrite[id] else { return }
+            steps[index].intended = .unchanged
+            steps[index].isSent = false
+        } else if let index = indexOfWrite[id] {
             steps[index].intended = steps[index].operation == .put(line: line) ? .unchanged : .updated
         } else if prunes || isReplaced(id) {
             steps.append(Step(id: id, operation: .delete(id), intended: .deleted))
@@ -84,7 +106,7 @@ struct RestorePlan: Sendable {
         let indexes = phase == .write ? Array(0..<writeCount) : Array((writeCount..<steps.count).reversed())
         var batches: [[Int]] = []
         var bytes = 0
-        for index in indexes where !onlyFailed || steps[index].outcome == .failed {
+        for index in indexes where steps[index].isSent && (!onlyFailed || steps[index].outcome == .failed) {
             let size = steps[index].operation.lineBytes
             if batches.isEmpty || batches.last?.count == RestoreOperation.batchLimit || bytes + size > Self.batchBytes {
                 batches.append([])

@@ -30,6 +30,7 @@ struct RestoreRun {
                 guard isEntry else { return }
                 progress.show("comparing namespace \(namespace)")
                 let entry = try BackupClient.entry(on: line)
+                guard plans[index].selection?.includes(entry) != false else { return }
                 plans[index].compare(entry.id, line: entry.compactLine(for: line))
             }
         }
@@ -58,7 +59,9 @@ struct RestoreRun {
         for (index, batch) in requests {
             let operations = batch.map { plans[index].steps[$0].operation }
             do throws(UserError) {
-                let results = try await client.send(operations, to: plans[index].namespace, isDryRun: isDryRun)
+                let results = try await client.send(
+                    operations, to: plans[index].namespace, service: plans[index].selection?.service, isDryRun: isDryRun
+                )
                 plans[index].record(results, for: batch)
             } catch {
                 guard !isDryRun else { throw error }

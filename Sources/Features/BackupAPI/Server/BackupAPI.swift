@@ -133,7 +133,7 @@ struct BackupAPI: Sendable {
 
     private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = NamespaceWriter.restoreError
-        let query = try Self.query(of: invocation, allowing: ["ns", "dry_run"], failing: failure.message)
+        let query = try Self.query(of: invocation, allowing: ["ns", "dry_run", "service"], failing: failure.message)
         guard let isDryRun = Bool(query["dry_run"] ?? "false") else {
             throw failure.with(detail: "dry_run: expected true or false")
         }
@@ -146,7 +146,7 @@ struct BackupAPI: Sendable {
         try writer.checkContent(failing: failure.message)
         let results = try await NamespaceWriter(
             api: self, tenant: tenant, isLocalClient: call.isFromLocalProgram, isDryRun: isDryRun,
-            isOperator: isOpen || invocation.visibility == .all
+            isOperator: isOpen || invocation.visibility == .all, service: query["service"]
         )
         .restore(operations)
         return HTTPResponse(

@@ -83,8 +83,12 @@ extension NamespaceWriter {
     private func result(of request: Request) async -> Result<RestoreResult, APIError> {
         do throws(APIError) {
             switch request {
-            case .put(let entry, _, let claimedID): return .success(try await put(entry, claimedID: claimedID))
-            case .delete(let id): return .success(try await delete(id))
+            case .put(let entry, let id, let claimedID):
+                if let reason = exclusion(of: id, writing: entry) { return .success(.init(.skipped, reason: reason)) }
+                return .success(try await put(entry, claimedID: claimedID))
+            case .delete(let id):
+                if let reason = exclusion(of: id, writing: nil) { return .success(.init(.skipped, reason: reason)) }
+                return .success(try await delete(id))
             case .invalid(let reason): return .success(RestoreResult(.failed, reason: reason))
             }
         } catch {

@@ -18,6 +18,8 @@ struct NamespaceWriter: Sendable {
     var isDryRun: Bool = false
     /// Whether a restore is an `OperatorRestore`.
     var isOperator: Bool = false
+    /// The service that a restore is limited to.
+    var service: String?
 
     var registry: Registry { api.registry }
     private var health: HealthService { api.health }
