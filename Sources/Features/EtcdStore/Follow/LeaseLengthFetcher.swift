@@ -9,7 +9,7 @@ import Synchronization
 /// Fetches the length of each mirrored lease once, because a DNS answer must not be cached for longer than its lease.
 /// Requests are rate-limited and run in the background. Until the response arrives, the record's own TTL applies.
 ///
-/// A lease is queued at most once. With the remaining capacity, the leases of instances are read again just before their
+/// A lease is queued at most once. With spare capacity, the leases of instances are read again just before their
 /// deadlines, so that the mirror can tell an expiry from a delete even if the heartbeats bypass this node.
 final class LeaseLengthFetcher: Sendable {
     private struct Recheck: HeapElement {
