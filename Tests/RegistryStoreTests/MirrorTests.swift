@@ -94,6 +94,21 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
+    @Test("Late removals count as expiries only while the store works through a backlog of them")
+    func expiryBacklog() {
+        let registry = make()
+        let numbers: ClosedRange<Int64> = 1...5
+        registry.mirror(numbers.map { put("k\($0)", "x", at: $0, lease: $0) }, revision: 5, restarts: true)
+        for number in numbers {
+            registry.setMirroredLease(LeaseID(number), lengthMilliseconds: 9_000, remainingMilliseconds: 1_000)
+        }
+        let kinds = numbers.map { number in
+            clock.advance(milliseconds: number == 5 ? 4_000 : 2_000)
+            return registry.mirror([.delete(key: key("k\(number)"))], revision: 5 + number).receipt.changes.first?.kind
+        }
+        #expect(kinds == [.expiry, .expiry, .expiry, .expiry, .delete])
+    }
+
     @Test("Mirrored leases limit TTLs, never expire locally and are released with their last key")
     func leases() throws {
         let registry = make()

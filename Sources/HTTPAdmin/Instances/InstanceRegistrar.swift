@@ -145,18 +145,28 @@ struct InstanceRegistrar: Sendable {
                 }
                 try ScopedAccess.current?.check(instance: entry)
                 if let conflict = patch.conflict(with: entry) { return conflict }
-                let changed: Registration = patch.applied(to: stored, defaultTTL: defaultTTL)
-                try await writer.apply([
-                    .put(
-                        namespace: namespace, key: entry.key, value: .registration(changed), lease: .keep,
-                        preconditions: [.modRevision(entry.modRevision)])
-                ])
+                try await store(patch.applied(to: stored, defaultTTL: defaultTTL), over: entry)
                 return nil
             }
         } catch {
             throw APIError(error, failing: InstancePatch.failure)
         }
         if let conflict { throw APIError(.conflict, InstancePatch.failure, detail: conflict) }
+    }
+
+    /// With gossip this must be a put, which no health change on another node overrides. An external store orders all
+    /// writes, and Redis compares the value and preserves the deadline only for an amend.
+    private func store(_ changed: Registration, over entry: Entry) async throws(RegistryError) {
+        let value = PutValue.registration(changed)
+        var intent = Intent.put(
+            namespace: entry.namespace, key: entry.key, value: value, lease: .keep,
+            preconditions: [.modRevision(entry.modRevision)])
+        if writer.takesSingleWrites {
+            // An amend alone would not be held to the client's quotas.
+            _ = try registry.plan([intent])
+            intent = .amend(namespace: entry.namespace, key: entry.key, value: value, modRevision: entry.modRevision)
+        }
+        try await writer.apply([intent])
     }
 
     // MARK: Renewing and releasing
@@ -193,7 +203,7 @@ struct InstanceRegistrar: Sendable {
     ///
     /// - Parameter didDeregister: Called with the instance if it was removed.
     /// - Returns: The names of the remaining holders.
-    func release(_ id: String, holder name: String, in namespace: Namespace, didDeregister: (Entry) -> Void)
+    func release(_ id: String, holder name: String, in namespace: Namespace, didDeregister: (Entry) async -> Void)
         async throws(RegistryError) -> [String]
     {
         try await retrying { () async throws(RegistryError) -> [String] in
@@ -205,7 +215,7 @@ struct InstanceRegistrar: Sendable {
                 try await writer.apply([
                     .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
                 ])
-                didDeregister(entry)
+                await didDeregister(entry)
             } else {
                 try await store(holders, in: entry)
             }

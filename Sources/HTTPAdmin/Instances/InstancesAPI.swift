@@ -142,7 +142,7 @@ package struct InstancesAPI: Sendable {
             do throws(RegistryError) {
                 others = try await registrar.release(invocation.parameters[0], holder: holder, in: invocation.namespace)
                 {
-                    reportExit(of: $0, status: exitStatus)
+                    await reportExit(of: $0, status: exitStatus)
                 }
             } catch {
                 throw APIError(error, failing: failure)
@@ -158,12 +158,12 @@ package struct InstancesAPI: Sendable {
         }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await writer.apply([intent], failing: failure)
-        reportExit(of: entry, status: exitStatus)
+        await reportExit(of: entry, status: exitStatus)
         return HTTPResponse(status: .ok)
     }
 
-    private func reportExit(of entry: Entry, status: UInt8) {
-        if status != 0 { health?.downServices.report(entry, cause: .crashed, detail: "exit status \(status)") }
+    private func reportExit(of entry: Entry, status: UInt8) async {
+        if status != 0 { await health?.downServices.recordCrash(of: entry, detail: "exit status \(status)") }
     }
 
     private func renew(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {

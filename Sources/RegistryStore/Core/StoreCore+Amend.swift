@@ -83,6 +83,16 @@ extension StoreCore {
             && ByteOrder.same(lease.ownerNode, leases.ownerNodeName(entry.deadlineSlot))
     }
 
+    /// Returns whether a peer has changed how an instance is served, and left its lease with this node. That is not a
+    /// sign of life either: a changed registration would have taken the lease over.
+    func isPatch(_ operation: RemoteOperation, of entry: Entry) -> Bool {
+        guard let lease = operation.lease, lease.id == entry.lease, leases.isOwnedLocally(entry.deadlineSlot),
+            ByteOrder.same(lease.ownerNode, leases.node), hasSameLeaseTerms(operation, as: entry),
+            case .registration(let new)? = operation.value, let old = entry.registration
+        else { return false }
+        return new.differsInRouting(from: old) || new.instance?.tags != old.instance?.tags
+    }
+
     /// Returns whether a peer's write amends only the entry's health, which a repeated registration would inherit.
     func amendsOnlyHealth(_ operation: RemoteOperation, of entry: Entry) -> Bool {
         guard operation.version.isSameClientWrite(as: entry.version), entry.storedValue == nil,

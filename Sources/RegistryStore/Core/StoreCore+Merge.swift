@@ -171,7 +171,8 @@ extension StoreCore {
         let reclaimsLease = previous.map { !keepsLease && revertsTakeover(operation, of: $0, now: now) } ?? false
         var draft = draft(of: value, key: operation.key, in: index)
         draft.shareStrings(in: index)
-        let lease = acquireRemoteLease(operation, of: previous, restarts: !keepsLease, &batch, now: now)
+        let restarts: Bool = !keepsLease && previous.map { isPatch(operation, of: $0) } != true
+        let lease = acquireRemoteLease(operation, of: previous, restarts: restarts, &batch, now: now)
         let amended = previous.flatMap { operation.version.isSameClientWrite(as: $0.version) ? $0 : nil }
         let current = Entry(
             in: index.namespaceBox, key: previous?.key ?? operation.key, content: draft.content,

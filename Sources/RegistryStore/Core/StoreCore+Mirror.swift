@@ -151,7 +151,9 @@ extension StoreCore {
     /// The external store does not report why a key was deleted, so a lease counts as expired if all its keys are
     /// deleted together near its known deadline. This is a heuristic: an explicit delete in that window looks like an
     /// expiry, and the expiry of a lease that was renewed elsewhere without this node's knowledge looks like a delete.
-    private func endedLeases(by spaces: [MirroredSpace], now: Moment) -> [UInt32: Int64] {
+    ///
+    /// A store falls behind when many leases end together, so each expiry extends the window for those that follow it.
+    private mutating func endedLeases(by spaces: [MirroredSpace], now: Moment) -> [UInt32: Int64] {
         var overdue: [UInt32: Int64] = [:]
         var removedCounts: [UInt32: Int] = [:]
         for space in spaces {
@@ -159,13 +161,22 @@ extension StoreCore {
             for change in space.changes {
                 guard case .delete(let key) = change, let entry = index.byKey.find(key), entry.lease != nil,
                     let late = leases.millisecondsOverdue(entry.deadlineSlot, now: now),
-                    Self.expiryWindow.contains(late)
+                    late >= Self.expiryWindow.lowerBound
                 else { continue }
                 overdue[entry.deadlineSlot] = late
                 removedCounts[entry.deadlineSlot, default: 0] += 1
             }
         }
-        return overdue.filter { slot, _ in removedCounts[slot] == leases.attached(slot).entries.count }
+        var ended: [UInt32: Int64] = [:]
+        for (slot, late) in overdue.sorted(by: { $0.value < $1.value })
+        where removedCounts[slot] == leases.attached(slot).entries.count {
+            let age: Int64 = now.monotonic &- expiryBacklog.seenAt
+            let backlog: Int64 = age <= Self.expiryWindow.upperBound ? expiryBacklog.milliseconds : 0
+            guard late <= backlog + Self.expiryWindow.upperBound else { break }
+            if late >= backlog - age { expiryBacklog = (max(0, late), now.monotonic) }
+            ended[slot] = late
+        }
+        return ended
     }
 
     /// Removes an entry that the external store no longer has.

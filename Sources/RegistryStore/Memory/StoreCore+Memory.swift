@@ -4,6 +4,8 @@ package import Basics
 extension StoreCore {
     /// The most that a status change, or the update of an API's record, may add to an entry out of the reserve.
     private static let maxStatusGrowth = 8_192
+    /// The most text that a change of weight or priority adds to an instance (see `ZeroFields`).
+    private static let maxMarkerBytes: Int = 64
     /// How far urgent entries may exceed the reserve. Replicated ones get twice as much, because nodes differ a little.
     private static let urgentBytes: Int = 256 << 10
     /// How far a restore may exceed the reserve, because the estimate of a write's growth is not exact.
@@ -137,10 +139,15 @@ extension StoreCore {
 
     private func reserveStart(_ ceilings: MemoryCeilings) -> Int { max(ceilings.replicatedBytes, restoredBytes) }
 
-    /// Whether a put changes an instance's status or an API's record, such as a TTL check, or releases a lock.
+    /// Whether a put changes an instance's status or an API's record, such as a TTL check, or releases a lock. Moving
+    /// traffic with a weight or a priority counts as a change of status.
     private func changesStatus(_ current: Entry, of previous: Entry?) -> Bool {
         guard let previous else { return limits.apis.releasesLock(current) }
-        return current.isAPIRecord || current.instance?.status != previous.instance?.status
+        if current.isAPIRecord || current.instance?.status != previous.instance?.status { return true }
+        guard current.storedValue == nil, current.cost - previous.cost <= Self.maxMarkerBytes,
+            let new = current.registration, let old = previous.registration
+        else { return false }
+        return new.differsInRouting(from: old) && new.instance?.tags == old.instance?.tags
     }
 }
 

@@ -52,6 +52,11 @@ extension Registration {
         set { weight = store(newValue, as: .weight) }
     }
 
+    /// Whether the priority, the weight or the TTL differs.
+    func differsInRouting(from other: Registration) -> Bool {
+        srvPriority != other.srvPriority || srvWeight != other.srvWeight || ttl != other.ttl
+    }
+
     /// A marker counts only beside a 1, because a writer that does not know it may have changed the number.
     private func value(of field: ZeroFields, stored: Int) -> Int? {
         guard stored != 0 else { return nil }

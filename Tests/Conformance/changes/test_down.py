@@ -126,8 +126,22 @@ class SeveralNodes(ChangeTest):
             second.register("job", f"10.0.1.{number}:80", tags=["a", "b"], lease="never")
         wait_for(lambda: all(node.metric("regdns_health_down_services") == 0 for node in nodes), "no record is left")
         self.assertEqual(len(output(second, "delete", "job")["deleted"]), 150)
+        self.retire_after_crashes(first, second)
         expire(first, "last")
         wait_until_down({"last": "expired"})
+
+    def retire_after_crashes(self, first, second):
+        def crash(service):
+            first.call("DELETE", f"/api/v1/instances/{first.register(service, '10.0.0.1:80')}?exit_status=1")
+
+        survivor = second.register("pair", "10.0.0.2:80")
+        wait_for(lambda: first.instance(survivor), "both nodes have the instance")
+        crash("pair")
+        crash("retried")
+        crash("deleted")
+        first.call("DELETE", "/api/v1/services/deleted")
+        for name in (second.register("retried", "10.0.0.2:80"), survivor):
+            second.call("DELETE", f"/api/v1/instances/{name}")
 
     def test_gossip(self):
         self.check("gossip")

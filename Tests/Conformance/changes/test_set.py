@@ -1,6 +1,8 @@
 """`regdns set`, weights and priorities of 0, and the leases of instances that report a TTL check."""
 
+import itertools
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from servers import wait_for
 from support import ChangeTest, eureka_instance, output, page, run, srv
@@ -120,6 +122,46 @@ class Set(ChangeTest):
         self.assertNotIn("tags", output(first, "set", "shop/canary", "--no-tags"))
         first.call("PATCH", CANARY, {"weight": None, "priority": None})
         self.assertEqual(srv(first, "shop"), {82: (10, 100)})
+
+    def test_it_is_not_a_heartbeat(self):
+        for store in ("gossip", "redis"):
+            with self.subTest(store):
+                self.check_it_is_not_a_heartbeat(*self.pair(store, "--lease-min", "1s"))
+
+    def check_it_is_not_a_heartbeat(self, first, second):
+        first.register("shop", "10.0.0.2:82", instance_id="canary", ttl=4)
+        wait_for(lambda: second.instance("canary"), "both nodes have the instance")
+        weights = itertools.count()
+
+        def is_gone():
+            time.sleep(0.7)
+            return second.request("PATCH", CANARY, {"weight": next(weights)})[0] == 410
+
+        wait_for(is_gone, "the instance has expired")
+
+    def test_concurrent_changes_in_redis(self):
+        nodes = self.pair("redis")
+        nodes[0].register("shop", "10.0.0.2:82", instance_id="canary", lease="never")
+        with ThreadPoolExecutor() as pool:
+            for number in range(2, 12):
+                bodies = {"weight": number}, {"priority": number}
+                list(pool.map(lambda node, body: node.call("PATCH", CANARY, body), nodes, bodies))
+                stored = nodes[0].call("PATCH", CANARY, {"ttl_answer": number})
+                self.assertEqual((stored.get("weight"), stored.get("priority")), (number, number))
+
+    def test_a_full_server(self):
+        node = self.server("--memory-limit", "64MiB")
+        node.register("shop", "10.0.0.2:82", instance_id="canary", lease="never")
+        numbers = itertools.count()
+        for size in (100_000, 3_000, 1):
+            while node.request("PUT", f"/v1/kv/{next(numbers)}", "x" * size)[0] == 200:
+                pass
+        body = {"service_name": "shop", "endpoint": {"type": "tcp", "value": "10.0.0.2:82"}, "lease": "never"}
+        while node.request("POST", "/api/v1/instances", {**body, "instance_id": f"{next(numbers)}"})[0] == 201:
+            pass
+        for instance in output(node, "get", "shop"):
+            output(node, "set", f"shop/{instance['id']}", "--weight", 0)
+        self.assertEqual(node.request("PATCH", CANARY, {"weight": 5, "tags": ["x" * 2000]})[0], 503)
 
     def test_a_consul_service(self):
         node = self.server(node="n1")

@@ -3,7 +3,7 @@ import Basics
 import HTTPServer
 import RegistryStore
 
-/// Keeps the restore of one service away from the entries of others.
+/// Limits a restore to one service.
 extension NamespaceWriter {
     /// Returns why an operation must be skipped, or nil if it concerns only `service` or that is not set.
     ///

@@ -9,6 +9,8 @@ package final class DownServiceMonitor: RegistryObserver {
     private typealias Loss = DownServiceTracker.Loss
 
     private static let maxWritesPerStep: Int = 256
+    /// The most records in one write, which must fit in an etcd transaction.
+    private static let batchSize: Int = 32
     private static let sweepMilliseconds: Int64 = 10_000
     /// How long a record may exist beside older instances, whose removal may be on its way from another node.
     private static let settleMilliseconds: Int64 = 20_000
@@ -42,6 +44,21 @@ package final class DownServiceMonitor: RegistryObserver {
         wakeups.continuation.yield()
     }
 
+    /// Reports that an instance has crashed and been deleted. If it was the last, the record exists on return, unless
+    /// the store is unavailable.
+    package func recordCrash(of entry: Entry, detail: String) async {
+        // The other instances may have crashed just before, behind nodes whose deletes the mirror has not seen yet.
+        if registry.isMirror, let service = entry.indexedService {
+            for id in registry.instances(namespace: entry.namespace, service: service).compactMap(\.indexedID) {
+                try? await writer.fetchMissing(namespace: entry.namespace, id: id)
+                if registry.entry(namespace: entry.namespace, id: id) != nil { break }
+            }
+        }
+        report(entry, cause: .crashed, detail: detail)
+        // A detached task does not inherit the scope of the request's token.
+        await Task.detached { await self.step() }.value
+    }
+
     /// Deletes the record of a service on behalf of a client. Its tombstone stops a peer that learns of the loss later
     /// from recording it again.
     package func clear(_ service: String, in namespace: Namespace) async throws(RegistryError) {
@@ -62,9 +79,10 @@ package final class DownServiceMonitor: RegistryObserver {
     package func registryDidChange(_ batch: ChangeBatch) {
         let hasWork: Bool = tracker.withLock { tracker in
             var time: Moment?
+            let isBulk: Bool = batch.isLong
             // Use a span, because copying would touch every entry of a large batch.
             let changes = batch.changes.span
-            for index in changes.indices where tracker.concerns(changes[index]) {
+            for index in changes.indices where tracker.concerns(changes[index], isBulk: isBulk) {
                 let now: Moment = time ?? clock.now
                 time = now
                 tracker.take(changes[index], now: now)
@@ -114,16 +132,28 @@ package final class DownServiceMonitor: RegistryObserver {
             let now: Moment = clock.now
             let due = tracker.withLock { $0.takeDue(limit: Self.maxWritesPerStep, now: now) }
             let losses: [(key: EntryKey, value: Loss)] = due.losses.filter { needsRecord($1, at: $0, now: now) }
-            for ((key, loss), error) in zip(losses, await writer.applySeparately(losses.map(\.value.record.put))) {
-                if case .unavailable? = error { continue }
-                tracker.withLock { tracker in
-                    tracker.forgetLoss(at: key, ifStill: loss)
-                    if error != nil { tracker.dropped += 1 }
-                }
+            for start in stride(from: 0, to: losses.count, by: Self.batchSize) {
+                guard await record(losses[start...].prefix(Self.batchSize)) else { return }
             }
             _ = await writer.applySeparately(due.outdated.values.compactMap { removal(of: $0, now: now) })
             if !losses.isEmpty { trim(now: now) }
         }
+    }
+
+    /// Returns false if the store is unavailable, in which case the losses remain due.
+    private func record(_ losses: ArraySlice<(key: EntryKey, value: Loss)>) async -> Bool {
+        let error: RegistryError? = await writer.failure(applying: losses.map(\.value.record.put))
+        if case .unavailable? = error { return false }
+        guard error == nil || losses.count == 1 else {
+            // One tenant's quota must not cost the others their records.
+            for index in losses.indices { guard await record(losses[index...index]) else { return false } }
+            return true
+        }
+        tracker.withLock { tracker in
+            for (key, loss) in losses { tracker.forgetLoss(at: key, ifStill: loss) }
+            if error != nil { tracker.dropped += 1 }
+        }
+        return true
     }
 
     /// Also forgets a loss that will never need one.

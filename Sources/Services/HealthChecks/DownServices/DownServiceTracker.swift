@@ -33,11 +33,13 @@ struct DownServiceTracker: Sendable {
     private let isMirror: Bool
     private let maxPending: Int
     private var random: SplitMix64
-    /// By tenant and service name, like `losses`, `returns` and `remoteDeletes`.
+    /// By tenant and service name, like `losses`, `returns`, `localDeletes` and `remoteDeletes`.
     private(set) var records: [EntryKey: Stored] = [:]
     private var losses: [EntryKey: Loss] = [:]
     /// When to remove each record whose service has returned.
     private var returns: [EntryKey: Int64] = [:]
+    /// When a client deleted an instance through this node. A peer's earlier record may still be on its way.
+    private var localDeletes: [EntryKey: Moment] = [:]
     /// When a peer's delete arrived. A sync does not show whether it came before or after a peer's expiry.
     private var remoteDeletes: [EntryKey: Int64] = [:]
     /// When this node asked the external store to delete an instance, by tenant and ID. Mirrors mistake a delete near
@@ -60,9 +62,9 @@ struct DownServiceTracker: Sendable {
     // MARK: Following changes
 
     /// Whether `take` could have an effect. False for most changes, which then need no clock.
-    func concerns(_ change: borrowing Change) -> Bool {
+    func concerns(_ change: borrowing Change, isBulk: Bool) -> Bool {
         if !records.isEmpty || !losses.isEmpty || !requestedDeletes.isEmpty { return change.contentChanged }
-        return change.current?.isDownRecord ?? (change.kind == .expiry || change.version.origin != origin)
+        return change.current?.isDownRecord ?? (!isBulk || change.kind == .expiry || change.version.origin != origin)
     }
 
     mutating func take(_ change: Change, now: Moment) {
@@ -92,9 +94,10 @@ struct DownServiceTracker: Sendable {
         returns[key] = nil
         records[key] = isRemoved ? nil : Stored(entry: entry, service: record.service, since: record.since)
         if let loss = losses[key], isCovered(loss, by: entry) { losses[key] = nil }
-        if !isRemoved, record.cause == .expired, wasDeleteRequested(record.instanceID, in: record.namespace, now: now) {
-            returns[key] = now.monotonic
-        }
+        let wasDeleted: Bool =
+            record.cause == .expired && wasDeleteRequested(record.instanceID, in: record.namespace, now: now)
+        let wasRetired: Bool = localDeletes[key].map { $0.unix > record.since } ?? false
+        if !isRemoved, wasDeleted || wasRetired { returns[key] = now.monotonic }
     }
 
     /// Whether a record makes another one unnecessary. Never on the one node that is responsible for the loss, because
@@ -115,13 +118,15 @@ struct DownServiceTracker: Sendable {
         if let loss = losses[key] {
             // This delete carries out a reported loss.
             if loss.isReported, loss.written == entry.version.hlc { return }
-            // Another node's delete can be a crash at the same time, and a mirror cannot tell which came first.
-            let isLater: Bool =
-                isMirror
-                ? !loss.isReported || wasDeleteRequested(entry.indexedID ?? "", in: entry.namespace, now: now)
-                : !loss.isLocal || version.origin == origin || version.milliseconds > loss.record.since
-            if isLater { losses[key] = nil }
+            // A peer's earlier delete may have been a crash too, which that peer leaves to this node.
+            if !loss.isLocal || version.origin == origin || version.milliseconds > loss.record.since {
+                losses[key] = nil
+            }
         }
+        let isLocal: Bool =
+            isMirror
+            ? wasDeleteRequested(entry.indexedID ?? "", in: entry.namespace, now: now) : version.origin == origin
+        if isLocal, localDeletes.count < maxPending { localDeletes[key] = now }
         if version.origin != origin, remoteDeletes.count < maxPending { remoteDeletes[key] = now.monotonic }
         // A mirror can see the removal that a record describes after the record.
         if !isMirror { outdateRecord(at: key, by: version, now: now) }
@@ -147,7 +152,8 @@ struct DownServiceTracker: Sendable {
         losses[key] = Loss(
             record: record, written: entry.version.hlc, isLocal: isLocal, isReported: isReported,
             noticed: now.monotonic,
-            due: now.monotonic + delay(isLocal: isLocal))
+            due: now.monotonic + (isReported ? 0 : delay(isLocal: isLocal)))
+        localDeletes[key] = nil
     }
 
     mutating func noteDeleteRequest(of entry: Entry, now: Moment) {
@@ -199,6 +205,7 @@ struct DownServiceTracker: Sendable {
     }
 
     mutating func forgetOldDeletes(now: Moment) {
+        localDeletes = localDeletes.filter { Self.isRecent($0.value.monotonic, now: now) }
         remoteDeletes = remoteDeletes.filter { Self.isRecent($0.value, now: now) }
         requestedDeletes = requestedDeletes.filter { Self.isRecent($0.value, now: now) }
     }
