@@ -86,7 +86,8 @@ class Prometheus:
     def rung(self):
         """Alerts that have fired, also those that are over."""
         alerts = self.get("query", query='max_over_time(ALERTS{alertstate="firing"}[10m])').get("data", {})
-        return {(one["metric"]["alertname"], one["metric"]["instance"]) for one in alerts.get("result", [])}
+        labels = [one["metric"] for one in alerts.get("result", [])]
+        return {(one["alertname"], one.get("service") or one["instance"]) for one in labels}
 
 
 class Trouble:
@@ -168,7 +169,7 @@ EXPECTED = {
     ("RegdnsDown", "dead"), ("RegdnsDown", "hanging"), ("RegdnsNotReady", "empty"), ("RegdnsStoreStale", "empty"),
     ("RegdnsDataFailing", "lonely"), ("RegdnsLeasesEnd", "well"), ("RegdnsSourceLost", "lonely"),
     ("RegdnsForwardersFail", "lonely"), ("RegdnsCertificateEnds", "lonely"), ("RegdnsMembersLost", "well"),
-    ("RegdnsGossipKeys", "well"),
+    ("RegdnsGossipKeys", "well"), *(("RegdnsServiceDown", f"brief{number}") for number in range(20)),
 }
 
 
@@ -188,9 +189,10 @@ def run(check, folder):
     prometheus.until(all_ring)
     seen = prometheus.rung()
     for alert, instance in sorted(EXPECTED):
-        check(f"{alert} rings for the server {instance}", (alert, instance) in seen, sorted(seen))
+        check(f"{alert} rings for {instance}", (alert, instance) in seen, sorted(seen))
     # Late pages are no fault of the servers, and all nodes of a cluster see leases end.
-    more = {one for one in seen - EXPECTED if one[0] != "RegdnsDown" and one[1] not in ("lonely", "dead")}
+    # The service "again" can expire, because "lonely" refuses its writes.
+    more = {one for one in seen - EXPECTED if one[0] != "RegdnsDown" and one[1] not in ("lonely", "again", "dead")}
     check("no other alert rings", not more, more)
     names(check, [row for name in ("well", "lonely", "empty") for row in series(trouble.targets[name])])
     dashboard(check, prometheus, trouble)
