@@ -131,7 +131,7 @@ class Page:
         operations = [
             (path, method, {**operation, "parameters": item.get("parameters", []) + operation.get("parameters", [])})
             for path, item in about["paths"].items() for method, operation in item.items()
-            if method in ("get", "put", "post", "delete") ]
+            if method in ("get", "put", "post", "patch", "delete") ]
         refusals = about["components"]["responses"]
         statuses = [set(operation["responses"]) for _, _, operation in operations]
         self.everywhere = sorted(set.intersection(*statuses) - {"200"})

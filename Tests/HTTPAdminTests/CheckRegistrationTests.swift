@@ -30,7 +30,7 @@ struct CheckRegistrationTests {
         "An active check replaces the default lease",
         arguments: [
             (tcpCheck, nil), (tcpCheck + #","ttl":0"#, nil), (tcpCheck + #","ttl":60"#, "60"),
-            (tcpCheck + #","lease":"20s""#, "20"), (ttlCheck, "30"),
+            (tcpCheck + #","lease":"20s""#, "20"), (ttlCheck, "60"),
         ] as [(String, String?)])
     func leases(fields: String, ttl: String?) async throws {
         let fixture = try APIFixture()

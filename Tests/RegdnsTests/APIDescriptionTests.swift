@@ -44,7 +44,8 @@ struct APIDescriptionTests {
         var described: [String: String] = [:]
         for (path, item) in paths {
             guard case .object(let operations) = item else { continue }
-            for (method, operation) in operations where ["get", "head", "put", "post", "delete"].contains(method) {
+            for (method, operation) in operations
+            where ["get", "head", "put", "post", "patch", "delete"].contains(method) {
                 described["\(method.uppercased()) \(path)"] = operation.member("operationId")?.stringValue
             }
         }
