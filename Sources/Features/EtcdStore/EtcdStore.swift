@@ -122,7 +122,10 @@ package final class EtcdStore: Sendable {
         let waiting: MetricFamily = .gauge(
             "regdns_store_lease_questions_waiting",
             "Leases in the etcd cluster whose duration this node has not read yet.", leases.waiting)
-        return [waiting] + counters.families()
+        let watched: MetricFamily = .gauge(
+            "regdns_store_watched_leases",
+            "Leases in the etcd cluster that this node reads again before their deadlines.", leases.watched)
+        return [waiting, watched] + counters.families()
     }
 
     /// Waits until the mirror shows every write to a range that the cluster has committed so far.

@@ -1,4 +1,3 @@
-import Basics
 import DequeModule
 import EtcdMessages
 import GRPC
@@ -12,21 +11,9 @@ import Synchronization
 /// A lease is queued at most once. With spare capacity, the leases of instances are read again just before their
 /// deadlines, so that the mirror can tell an expiry from a delete even if the heartbeats bypass this node.
 final class LeaseLengthFetcher: Sendable {
-    private struct Recheck: HeapElement {
-        let lease: LeaseID
-        /// In monotonic milliseconds.
-        let due: Int64
-        /// Whether the mirror has been given a deadline that is about to pass.
-        var isEnding: Bool = false
-
-        func precedes(_ other: Recheck) -> Bool { due < other.due }
-    }
-
     private struct State {
         var queue = Deque<LeaseID>()
         var queued: Set<LeaseID> = []
-        var rechecks = Heap<Recheck>()
-        var watched: Set<LeaseID> = []
     }
 
     private let registry: Registry
@@ -34,9 +21,11 @@ final class LeaseLengthFetcher: Sendable {
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let state = Mutex(State())
+    private let rechecks = Mutex(LeaseRechecks())
 
     /// Limits the rate to 50 requests per second.
     private static let pause: Duration = .milliseconds(20)
+    private static let maxSkipsPerPause: Int = 1_000
     private static let pauseAfterFailure: Duration = .seconds(1)
     /// How long before its deadline a lease is read again.
     private static let leadMilliseconds: Int64 = 1_000
@@ -51,6 +40,7 @@ final class LeaseLengthFetcher: Sendable {
     }
 
     var waiting: Int { state.withLock { $0.queue.count } }
+    var watched: Int { rechecks.withLock { $0.count } }
 
     func fetch(for leases: [LeaseID]) {
         guard !leases.isEmpty else { return }
@@ -71,13 +61,10 @@ final class LeaseLengthFetcher: Sendable {
     func run() async {
         while (try? await Task.sleep(for: Self.pause)) != nil {
             guard connection.isConnected else { continue }
-            guard let lease = next() else {
+            guard let lease = nextUnknown() else {
                 await recheckNext()
                 continue
             }
-            watch(lease)
-            // Skip leases that are gone, or whose length is known from a grant or renewal.
-            guard registry.hasLease(lease), registry.lease(lease) == nil else { continue }
             do throws(GRPCStatus) {
                 guard let response = try await timeToLive(of: lease) else { continue }
                 registry.setMirroredLease(lease, seconds: response.ttl, of: response.grantedTtl)
@@ -88,19 +75,26 @@ final class LeaseLengthFetcher: Sendable {
         }
     }
 
-    private func watch(_ lease: LeaseID) {
-        guard registry.keys(of: lease).contains(where: \.isVisibleInstance) else { return }
-        state.withLock { if $0.watched.insert(lease).inserted { $0.rechecks.update(Recheck(lease: lease, due: 0)) } }
+    /// Skips the leases that are gone, or whose length is known from a grant or renewal. They need no request, so they
+    /// must not use up the rate.
+    private func nextUnknown() -> LeaseID? {
+        for _ in 0..<Self.maxSkipsPerPause {
+            guard let lease = next() else { break }
+            if registry.keys(of: lease).contains(where: \.isVisibleInstance) { add(.init(lease: lease, due: 0)) }
+            if registry.hasLease(lease), registry.lease(lease) == nil { return lease }
+        }
+        return nil
+    }
+
+    private func add(_ recheck: LeaseRechecks.Recheck) {
+        rechecks.withLock { $0.add(recheck, isLive: registry.hasLease) }
     }
 
     /// Reads the next lease whose known deadline is near.
     private func recheckNext() async {
-        while let recheck = nextRecheck() {
+        while let recheck = rechecks.withLock({ $0.take(dueAt: clock.monotonicMilliseconds()) }) {
             let lease: LeaseID = recheck.lease
-            guard registry.hasLease(lease) else {
-                state.withLock { _ = $0.watched.remove(lease) }
-                continue
-            }
+            guard registry.hasLease(lease) else { continue }
             let known: Int64 = registry.lease(lease).map { $0.renewedAt + $0.lengthMilliseconds } ?? 0
             guard known - clock.unixMilliseconds() <= Self.leadMilliseconds else {
                 schedule(lease, remaining: known - clock.unixMilliseconds())
@@ -118,18 +112,9 @@ final class LeaseLengthFetcher: Sendable {
         }
     }
 
-    private func nextRecheck() -> Recheck? {
-        state.withLock { state in
-            guard let first = state.rechecks.first, first.due <= clock.monotonicMilliseconds() else { return nil }
-            state.rechecks.removeFirst()
-            return first
-        }
-    }
-
     private func schedule(_ lease: LeaseID, remaining: Int64, isEnding: Bool = false) {
         let delay: Int64 = min(max(remaining - Self.leadMilliseconds, 1_000), Self.maxRecheckMilliseconds)
-        let recheck = Recheck(lease: lease, due: clock.monotonicMilliseconds() + delay, isEnding: isEnding)
-        state.withLock { $0.rechecks.update(recheck) }
+        add(.init(lease: lease, due: clock.monotonicMilliseconds() + delay, isEnding: isEnding))
     }
 
     /// Returns nil if the lease has expired, and its keys will be deleted.
