@@ -52,6 +52,10 @@ package protocol Cluster: Sendable {
     func advertise(source: String, isLoaded: Bool)
     /// Returns the furthest state that any peer has reached in the initial load of `source`.
     func peerLoadState(of source: String) -> SourceLoadState
+    /// Responds to the requests that peers send about a topic, such as `history`.
+    func serve(_ topic: String, with handler: @escaping @Sendable ([UInt8]) async -> [UInt8])
+    /// Returns the other nodes, including those that have failed or left recently.
+    func requestPeers() async -> [ClusterPeer]
 }
 
 /// How far the other nodes that follow a discovery source are with its first load.

@@ -35,6 +35,8 @@ package struct NodeCapabilities: Hashable, Sendable {
     private var hasConfirmations: Bool = true
     /// Whether its release rejects revoked tokens.
     package private(set) var hasRevocations: Bool = true
+    /// Whether its release responds to `SyncStreams.request`.
+    package private(set) var servesRequests: Bool = true
 
     /// `1` or `0`.
     package static let readyTag: String = "r"
@@ -45,6 +47,7 @@ package struct NodeCapabilities: Hashable, Sendable {
     /// One letter for each of `unmanagedKinds`.
     private static let unmanagedTag: String = "u"
     private static let revocationsTag: String = "rv"
+    private static let requestsTag: String = "q"
 
     /// Creates those of a node of this release that is not ready yet.
     package init() {}
@@ -60,6 +63,7 @@ package struct NodeCapabilities: Hashable, Sendable {
         unmanagedKinds = tags[Self.unmanagedTag]?.utf8.compactMap(Namespace.Kind.init(rawValue:)) ?? []
         hasChecks = checks != nil
         hasRevocations = tags[Self.revocationsTag] != nil
+        servesRequests = tags[Self.requestsTag] != nil
         // Release 0.2.0 does not say whether it is fenced, and sends 1 because it has no confirmations.
         hasConfirmations = checks ?? 0 >= 2 || hasChecks && tags["v"]?.hasPrefix("0.2.") != true
         isFenced = hasConfirmations && checks == 1
@@ -68,6 +72,7 @@ package struct NodeCapabilities: Hashable, Sendable {
     package var tags: [String: String] {
         var tags: [String: String] = [Self.readyTag: isReady ? "1" : "0", Self.checksTag: isFenced ? "1" : "2"]
         if hasRevocations { tags[Self.revocationsTag] = "1" }
+        if servesRequests { tags[Self.requestsTag] = "1" }
         if isFull { tags[Self.fullTag] = "1" }
         if hasNeverSynced { tags[Self.neverSyncedTag] = "1" }
         if !unmanagedKinds.isEmpty {

@@ -100,7 +100,7 @@ extension SeededRandom {
                 ByeFrame(
                     reason: ByeFrame.Reason(rawValue: UInt8(below(256))),
                     retryMilliseconds: Int64(next() >> UInt64(1 + below(63)))))
-        default: return Frame(.unknown(kind: UInt8(10 + below(240)), bytes(upTo: 20)))
+        default: return Frame(.unknown(kind: UInt8(12 + below(240)), bytes(upTo: 20)))
         }
         var extensions: [FrameExtension] = []
         var type: UInt64 = 0

@@ -99,6 +99,8 @@ struct FrameTests {
         ),
         ("d01009 01 e807", Frame(.bye(ByeFrame(reason: .busy, retryMilliseconds: 1000)))),
         ("d01009 ff 00", Frame(.bye(ByeFrame(reason: ByeFrame.Reason(rawValue: 255))))),
+        ("d0100a 0168 020102", Frame(.request(topic: "h", [1, 2]))),
+        ("d0100b 020102", Frame(.response([1, 2]))),
         ("d01042 0102", Frame(.unknown(kind: 0x42, [1, 2]))),
         (
             "d01001 00 00 00 07 02 aabb 8001 00",

@@ -18,6 +18,9 @@ package struct Frame: Hashable, Sendable {
         case hello(HelloFrame)
         case page(session: UInt64, SyncPage)
         case bye(ByeFrame)
+        /// A feature's request to its counterpart, on a stream.
+        case request(topic: String, [UInt8])
+        case response([UInt8])
         /// A kind from a later version, with the bytes after the kind. Receivers skip it.
         case unknown(kind: UInt8, [UInt8])
     }
@@ -32,7 +35,7 @@ package struct Frame: Hashable, Sendable {
 
     private enum Kind: UInt8 {
         case delta = 1
-        case digest, want, renew, renewAnswer, handover, hello, page, bye
+        case digest, want, renew, renewAnswer, handover, hello, page, bye, request, response
     }
 
     // MARK: Encoding
@@ -68,6 +71,10 @@ package struct Frame: Hashable, Sendable {
         case .bye(let bye):
             writer.byte(bye.reason.rawValue)
             writer.varint(Int(bye.retryMilliseconds))
+        case .request(let topic, let bytes):
+            writer.text(topic)
+            writer.string(bytes)
+        case .response(let bytes): writer.string(bytes)
         case .unknown(_, let bytes):
             writer.raw(bytes)
             return writer.bytes
@@ -91,6 +98,8 @@ package struct Frame: Hashable, Sendable {
         case .hello: kind = .hello
         case .page: kind = .page
         case .bye: kind = .bye
+        case .request: kind = .request
+        case .response: kind = .response
         case .unknown(let kind, _): return kind
         }
         return kind.rawValue
@@ -148,6 +157,8 @@ package struct Frame: Hashable, Sendable {
         case .bye:
             let reason = ByeFrame.Reason(rawValue: try reader.byte())
             return .bye(ByeFrame(reason: reason, retryMilliseconds: try reader.int(.bye)))
+        case .request: return .request(topic: try reader.text(), try reader.string())
+        case .response: return .response(try reader.string())
         }
     }
 }

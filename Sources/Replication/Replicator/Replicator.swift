@@ -223,7 +223,7 @@ package struct Replicator: Sendable {
         case .unknown:
             counters.unknownKinds += 1
             return
-        case .hello, .bye:
+        case .hello, .bye, .request, .response:
             counters.badFrames += 1
             return
         case .digest, .want, .renew, .renewAnswer, .handover: break

@@ -13,7 +13,7 @@ package final class ReplicationService: GossipApplication {
     package let registry: Registry
     let clock: RegistryClock
     let logger: Logger
-    let sync: SyncStreams
+    package let sync: SyncStreams
     let inbox = MessageInbox()
     /// The latest report that another address uses this node's name.
     let claim = Mutex<NameClaim?>(nil)

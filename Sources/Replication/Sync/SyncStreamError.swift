@@ -87,6 +87,8 @@ extension Frame {
         case .hello: "hello"
         case .page: "page"
         case .bye: "bye"
+        case .request: "request"
+        case .response: "response"
         case .unknown(let kind, _): "\(kind)"
         }
     }

@@ -24,8 +24,11 @@ extension SyncStreams {
         // Take a session slot only for a valid sync request (`WantFrame`), which someone replaying a hello cannot
         // produce.
         while let frame = try await link.receive() {
-            guard case .want(let want) = frame.body else { throw SyncStreamError.unexpected(frame.name) }
-            try await serveSession(want, isRepair: frame.extensions.contains(.repair), over: link)
+            switch frame.body {
+            case .want(let want): try await serveSession(want, isRepair: frame.extensions.contains(.repair), over: link)
+            case .request(let topic, let body): try await respond(to: topic, body, over: link)
+            default: throw SyncStreamError.unexpected(frame.name)
+            }
         }
     }
 

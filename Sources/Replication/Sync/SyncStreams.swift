@@ -22,6 +22,7 @@ package final class SyncStreams: Sendable {
         var streams = 0
         var served = 0
         var counters = SyncCounters()
+        var handlers: [String: RequestHandler] = [:]
     }
 
     /// - Parameter node: The node name to send in hellos.
@@ -43,6 +44,15 @@ package final class SyncStreams: Sendable {
 
     package var counters: SyncCounters { state.withLock { $0.counters } }
 
+    /// Responds to the peers' requests about a topic.
+    package func serve(_ topic: String, with handler: @escaping RequestHandler) {
+        state.withLock { $0.handlers[topic] = handler }
+    }
+
+    func handler(of topic: String) -> RequestHandler? { state.withLock { $0.handlers[topic] } }
+
+    var runningNode: GossipNode? { state.withLock { $0.isStopped ? nil : $0.node } }
+
     // MARK: Pulling
 
     /// Fetches and merges everything that the peer has and this node lacks.
@@ -55,7 +65,9 @@ package final class SyncStreams: Sendable {
         let node = try beginPull()
         let start = environment.clock.monotonicMilliseconds()
         do throws(SyncStreamError) {
-            var report = try await exchange(with: peer, over: node, isRepair: isRepair)
+            var report = try await withLink(to: peer, over: node, settings) { [self] link, hello in
+                try await runSession(over: link, from: hello, isRepair: isRepair)
+            }
             report.milliseconds = environment.clock.monotonicMilliseconds() &- start
             endPull(after: report.milliseconds) { side in
                 side.add(report.state)
@@ -77,7 +89,7 @@ package final class SyncStreams: Sendable {
     /// - Parameter timeout: The timeout in milliseconds. Defaults to `SyncSettings.stallMilliseconds`.
     package func greet(_ peer: GossipAddress, timeout: Milliseconds? = nil) async throws(SyncStreamError) -> HelloFrame
     {
-        guard let node = state.withLock({ $0.isStopped ? nil : $0.node }) else { throw .stopped }
+        guard let node = runningNode else { throw .stopped }
         do {
             let isSealed = try await !node.keys().isEmpty
             return try await node.withStream(
@@ -110,21 +122,23 @@ package final class SyncStreams: Sendable {
         }
     }
 
-    private func exchange(
-        with peer: GossipAddress, over node: GossipNode, isRepair: Bool
-    ) async throws(SyncStreamError) -> SyncReport {
+    /// Opens a stream, and runs `body` with the peer's hello under the timeouts of `limits`.
+    func withLink<Value: Sendable>(
+        to peer: GossipAddress, over node: GossipNode, _ limits: SyncSettings,
+        _ body: @escaping @Sendable (SyncLink, HelloFrame) async throws -> Value
+    ) async throws(SyncStreamError) -> Value {
         do {
             let isSealed = try await !node.keys().isEmpty
             let handshake = makeHandshake(isSealed: isSealed)
             return try await node.withStream(
-                to: peer, first: handshake.bytes, timeout: settings.stallMilliseconds
+                to: peer, first: handshake.bytes, timeout: limits.stallMilliseconds
             ) { [self] stream in
                 let hello = try SyncHandshake.read(stream.first)
                 let ciphers = try handshake.agree(with: stream.first, isDialler: true, label: node.label)
-                let watchdog = SyncWatchdog(settings, environment)
+                let watchdog = SyncWatchdog(limits, environment)
                 return try await watchdog.run { [self] in
                     let link = link(stream, ciphers, maxMessageBytes: settings.maxResponseBytes, watchdog)
-                    return try await runSession(over: link, from: hello, isRepair: isRepair)
+                    return try await body(link, hello)
                 }
             }
         } catch {

@@ -1,0 +1,19 @@
+/// Another node of the gossip cluster, to which features can send requests.
+package struct ClusterPeer: Sendable {
+    package enum Reply: Sendable {
+        case response([UInt8])
+        /// The reason is a clause for users, such as "it has failed or left".
+        case failure(String)
+    }
+
+    package typealias Send = @Sendable (_ topic: String, _ request: [UInt8]) async -> Reply
+
+    package let name: String
+    /// Sends a request to the handler that the peer has passed to `Cluster.serve`. It fails within seconds.
+    package let send: Send
+
+    package init(name: String, send: @escaping Send) {
+        self.name = name
+        self.send = send
+    }
+}
