@@ -26,6 +26,7 @@ let support: [Target] = [
         name: "CYAML", path: "Sources/Support/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
     .systemLibrary(name: "CZlib", path: "Sources/Support/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
     module("Support/Files", ["Basics"]),
+    module("Support/SQLite", ["Basics", "CSQLite", "Files"]),
 ]
 
 let protocols: [Target] = [
@@ -122,6 +123,13 @@ let extensions: [Target] = [
             "JSON", "Metrics", "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "TLS", "Logging",
             "NIOHTTP1", "ServiceLifecycle",
         ]),
+    module(
+        "Extensions/History",
+        [
+            "APISupport", "Basics", "CommandSupport", "DNSWire", "FeatureAPI", "Files", "HTTPClient", "HTTPServer",
+            "JSON", "Metrics", "RegistryStore", "SQLite", "ServerRuntime", "Settings", "ArgumentParser", "Logging",
+            "NIOHTTP1", "ServiceLifecycle",
+        ]),
     module("Extensions/SignedResponses", ["Cryptography", "DNSServer", "DNSWire", "RegistryStore"]),
     module(
         "Extensions/TSIG",
@@ -150,8 +158,8 @@ let features: [Target] = [
         "Features/BackupAPI",
         [
             "APISupport", "Basics", "CommandSupport", "Cryptography", "DNSWire", "FeatureAPI", "Files", "HTTPClient",
-            "HTTPServer", "HealthChecks", "JSON", "RegistryClient", "RegistryStore", "ServerRuntime", "Settings",
-            "ArgumentParser", "NIOCore", "NIOHTTP1",
+            "HTTPServer", "HealthChecks", "History", "JSON", "RegistryClient", "RegistryStore", "ServerRuntime",
+            "Settings", "ArgumentParser", "NIOCore", "NIOHTTP1",
         ]),
     module(
         "Features/ClientCommands",
@@ -220,8 +228,8 @@ let features: [Target] = [
     module(
         "Features/Dashboard",
         [
-            "APISupport", "Basics", "CEmbeddedFiles", "DNSServer", "DNSWire", "FeatureAPI", "HTTPServer", "JSON",
-            "RegistryStore", "ServerRuntime", "Settings", "ServiceLifecycle",
+            "APISupport", "Basics", "CEmbeddedFiles", "DNSServer", "DNSWire", "FeatureAPI", "HTTPServer", "History",
+            "JSON", "RegistryStore", "ServerRuntime", "Settings",
         ], exclude: ["Web"]),
     module(
         "Features/DockerSource",
@@ -270,7 +278,7 @@ let features: [Target] = [
     module(
         "Features/Persistence",
         [
-            "Basics", "CSQLite", "DNSWire", "FeatureAPI", "Files", "Metrics", "RegistryService", "RegistryStore",
+            "Basics", "DNSWire", "FeatureAPI", "Files", "Metrics", "RegistryService", "RegistryStore", "SQLite",
             "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
         ]),
     module(
@@ -379,7 +387,8 @@ let testTargets: [Target] = [
         "DashboardTests",
         [
             "APISupport", "Basics", "DNSServer", "DNSWire", "Dashboard", "EurekaAPI", "FeatureAPI", "HTTPAdmin",
-            "HTTPServer", "HealthChecks", "JSON", "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Logging",
+            "HTTPServer", "HealthChecks", "History", "JSON", "RegdnsTestKit", "RegistryStore", "ServerRuntime",
+            "Logging",
         ]),
     tests(
         "EtcdAPITests",
@@ -443,9 +452,13 @@ let testTargets: [Target] = [
         ["Cryptography", "DNSServer", "DNSUpdate", "DNSWire", "Persistence", "RegistryStore", "TSIG", "Logging"]),
     tests("TSIGTests", ["Basics", "Cryptography", "DNSServer", "DNSWire", "TSIG", "Logging"]),
     tests("KubernetesDNSTests", ["DNSServer", "DNSWire", "JSON", "Kubernetes", "RegistryStore"]),
+    tests(
+        "HistoryTests",
+        ["Basics", "DNSWire", "Files", "HTTPServer", "History", "JSON", "RegdnsTestKit", "RegistryStore", "Logging"]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "DNSWire", "Memberlist", "RegdnsTestKit", "Simulation"]),
-    tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
+    tests(
+        "PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "SQLite", "Logging"]),
     tests(
         "PublishingTests",
         ["Discovery", "HTTPClient", "RegistryStore", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix"]),
@@ -462,8 +475,9 @@ let testTargets: [Target] = [
             "APISupport", "AccessControl", "BackupAPI", "Basics", "ClientCommands", "ClusterNode", "CommandSupport",
             "ConsulAPI", "ConsulSource", "Cryptography", "DNSClient", "DNSForwarder", "DNSServer", "DNSWire",
             "DNSZones", "Dashboard", "Discovery", "DockerSource", "EtcdAPI", "EtcdStore", "EurekaAPI", "FeatureAPI",
-            "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Memberlist", "Metrics",
-            "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService", "RegistryStore", "Replication",
+            "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "History", "JSON", "Memberlist",
+            "Metrics", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryService", "RegistryStore",
+            "Replication",
             "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "regdns", "ArgumentParser", "Logging", "NIOCore",
             "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),
@@ -531,8 +545,8 @@ let fuzzing = testSupport(
     [
         "AccessControl", "BackupAPI", "Basics", "ConsulAPI", "Cryptography", "DNSHosts", "DNSServer", "DNSUpdate",
         "DNSWire", "DNSZones", "Discovery", "DockerSource", "EurekaAPI", "FileSource", "Files", "GRPC", "HTTPServer",
-        "HealthChecks", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
-        "Replication", "SSDPSource", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
+        "HealthChecks", "History", "JSON", "Kubernetes", "Memberlist", "Persistence", "RE2", "RESP", "RegistryStore",
+        "Replication", "SQLite", "SSDPSource", "TSIG", "XML", "YAML", "Logging", "NIOCore", "NIOEmbedded", "NIOHTTP1",
     ],
     exclude: ["README.md", "Regressions"])
 

@@ -44,6 +44,7 @@ from harness.service import service  # noqa: E402
 from harness.starter import Starter  # noqa: E402
 from harness.tcp import tcp  # noqa: E402
 from harness.transfer import transfer  # noqa: E402
+from harness.history import history  # noqa: E402
 from harness.writes import writes  # noqa: E402
 from harness.xdp import xdp  # noqa: E402
 from harness.zones import zones  # noqa: E402
@@ -51,7 +52,8 @@ from harness.zones import zones  # noqa: E402
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
     alternatives, names, service, policy, missing, tcp, forward, cachemiss, outage, encrypted, hosts, dnssec, transfer,
-    churn, heartbeats, etcd, writes, eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
+    churn, heartbeats, etcd, writes, history,
+    eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
     xdp, kubernetes)}
 WORKLOADS = {"discovery": DISCOVERY_WORKLOADS, "fleet": FLEET_WORKLOADS}
 # Without them a run takes about half an hour, and needs no root.

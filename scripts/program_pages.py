@@ -27,7 +27,7 @@ SHARED_OPTIONS = {"Server": "client options", "Health checks": "check options"}
 # The blocks of metrics.md, each with the prefixes of its metrics after `regdns_`. The longest prefix applies.
 METRIC_SECTIONS = {
     "server": "build ready process memory listener",
-    "registry": "registry",
+    "registry": "registry history",
     "health": "health check",
     "sources": "catalog ssdp",
     "dns": "dns",

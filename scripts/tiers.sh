@@ -4,8 +4,8 @@
 # The Swift test targets that `make test` compiles. `make test-more` runs every Swift test that `make test` does not.
 quick_targets=(
     AccessControl Backup Basics Cryptography Discovery DNSSEC DNSServer DNSTransfer DNSUpdate DNSWire Dashboard
-    EncryptedDNS Files HTTPAdmin HealthChecks JSON KubernetesDNS Persistence Publishing RegistryClient RegistryStore
-    Replication TSIG XML YAML
+    EncryptedDNS Files HTTPAdmin HealthChecks History JSON KubernetesDNS Persistence Publishing RegistryClient
+    RegistryStore Replication TSIG XML YAML
 )
 # Most suites of RegdnsTests start many servers, so `make test` runs only these.
 quick_regdns_suites=(Cluster DevelopmentBuild GettingStarted MemoryLimit Reload Serve ServiceManager)
@@ -18,7 +18,7 @@ authoritative=authoritative/test_dnssec_validation,test_dnssec_presigned,test_dn
 authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incomplete_node
 integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads
 backup=backup/test_restore,test_full_servers
-changes=changes/test_set,test_down,test_restore
+changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,test_undo
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')

@@ -16,6 +16,8 @@ package protocol BackupSection: Sendable {
     /// Prepares an instance from a backup, without writing it.
     func restoredInstance(_ saved: Registration, isLocalClient: Bool, in tenant: Namespace) throws(APIError)
         -> RestoredInstance
+    /// Returns the lease that follows from the checks of a `restoredInstance`.
+    func lease(of restored: Registration) -> LeaseRequest
     /// Returns the name of the only node that the API knows at this address, unless it is this node.
     func otherNode(at host: ServiceHost) -> String?
 

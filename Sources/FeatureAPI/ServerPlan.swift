@@ -39,6 +39,10 @@ package struct ServerPlan: Sendable {
     package var gossipAddress: String?
     /// Completes the log message "registrations are stored …".
     package var storageLocation: String
+    /// The value of `--data-dir`, even if the registry is in an external store.
+    package var dataDirectory: String?
+    /// Whether the history is on. It uses the data directory, and `MemoryPlan.changeHistoryBytes`.
+    package var hasHistory: Bool = false
     /// Reads the settings that the nodes of an external store share.
     package var storedSettings: StoredSettingsReader?
     package var isForwardingOff: Bool = true

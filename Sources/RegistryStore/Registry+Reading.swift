@@ -114,41 +114,6 @@ extension Registry {
     /// All namespaces of all tenants that have entries, in byte order.
     package func namespaces() -> [Namespace] { locked { Array($0.core.namespaces.keys) }.sorted() }
 
-    /// Returns the first `limit` values that `select` yields for the recent changes, newest first. Searches only the
-    /// last `reach` changes, joins moves (`ChangeBatch.changesJoiningMoves`), and calls `select` without the lock.
-    package func latestChanges<Value>(
-        limit: Int, reach: Int, _ select: (_ revision: Int64, Change) -> Value?
-    ) -> [Value] {
-        var found: [Value] = []
-        var batch: (revision: Int64, newestFirst: [Change]) = (0, [])
-        func finishBatch() {
-            let whole = ChangeBatch(revision: batch.revision, changes: batch.newestFirst.reversed())
-            for change in whole.changesJoiningMoves.reversed() where found.count < limit {
-                if let value = select(batch.revision, change) { found.append(value) }
-            }
-            batch.newestFirst = []
-        }
-        var end = Int.max
-        for _ in stride(from: 0, to: reach, by: StoreCore.shortRead) where found.count < limit {
-            let part = locked { state -> [(revision: Int64, change: Change)] in
-                end = min(end, state.core.feed.end)
-                let start = max(state.core.feed.dropped, end - StoreCore.shortRead)
-                guard start < end else { return [] }
-                state.core.steps.add(end - start)
-                defer { end = start }
-                return state.core.feed.changes(from: start, max: end - start)
-            }
-            guard !part.isEmpty else { break }
-            for (revision, change) in part.reversed() {
-                if revision != batch.revision { finishBatch() }
-                batch.revision = revision
-                batch.newestFirst.append(change)
-            }
-        }
-        finishBatch()
-        return found
-    }
-
     /// Returns an entry's value: the raw bytes as written, or else its registration encoded as SkyDNS JSON.
     package func value(of entry: Entry) -> [UInt8] { StoreCore.value(of: entry) }
 

@@ -7,6 +7,7 @@ import DNSZones
 import EtcdAPI
 import FeatureAPI
 import HTTPAdmin
+import History
 import Persistence
 
 #if AuthoritativeDNS
@@ -66,7 +67,7 @@ enum Features {
         #if ExternalStores
             list += [EtcdStoreFeature.self, RedisStoreFeature.self]
         #endif
-        list += [ClusterFeature.self]
+        list += [ClusterFeature.self, HistoryFeature.self]
         #if EncryptedDNS
             list += [EncryptedDNSFeature.self]
         #endif

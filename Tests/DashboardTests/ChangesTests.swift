@@ -11,10 +11,7 @@ struct ChangesTests {
 
     private let fixture: DashboardFixture
 
-    init() throws {
-        fixture = try DashboardFixture()
-        fixture.times.note(fixture.registry.revision)
-    }
+    init() throws { fixture = try DashboardFixture() }
 
     /// Makes a change a minute after the previous one, and expects it in the first row with that time.
     private func expect(
@@ -23,9 +20,8 @@ struct ChangesTests {
         fixture.clock.advance(milliseconds: 60_000)
         let now = CivilTime(unixMilliseconds: fixture.clock.registryClock.unixMilliseconds()).rfc3339
         try await change()
-        fixture.times.note(fixture.registry.revision)
         fixture.clock.advance(milliseconds: 60_000)
-        let row = await fixture.load("/ui/changes").rowTexts.first ?? ""
+        let row = await fixture.load("/ui/changes?service=web").rowTexts.first ?? ""
         #expect(row.contains("\(now.dropFirst(11).prefix(8)) UTC \(event) web i1 "), sourceLocation: sourceLocation)
     }
 
@@ -39,24 +35,24 @@ struct ChangesTests {
         try await expect("check failed: booting check ttl") { try await report("critical", "booting") }
         try await expect("check passed check ttl") { try await report("passing") }
         try await expect("check failed: stuck check ttl") { try await report("critical", "stuck") }
-        try await expect("drained: kernel upgrade with the host 10.0.0.1") {
+        try await expect("drained: kernel upgrade with the host 10.0.0.1 and 1 more change") {
             try await fixture.call(.put, "/api/v1/hosts/10.0.0.1/drain", #"{"reason":"kernel upgrade"}"#)
         }
-        try await expect("drain changed: new disk with the host 10.0.0.1") {
+        try await expect("drain changed: new disk with the host 10.0.0.1 and 1 more change") {
             try await fixture.call(.put, "/api/v1/hosts/10.0.0.1/drain", #"{"reason":"new disk"}"#)
         }
-        try await expect("undrained with the host 10.0.0.1") {
+        try await expect("undrained with the host 10.0.0.1 and 1 more change") {
             try await fixture.call(.delete, "/api/v1/hosts/10.0.0.1/drain")
         }
-        try await expect("drained: from a backup") {
-            try fixture.amend("i1") { $0.drain = Drain(reason: "from a backup", since: 1_000) }
+        try await expect("drained: deploy") {
+            try await fixture.call(.put, "/api/v1/instances/i1/drain", #"{"reason":"deploy"}"#)
         }
-        try await expect("undrained") { try fixture.amend("i1") { $0.drain = nil } }
+        try await expect("undrained") { try await fixture.call(.delete, "/api/v1/instances/i1/drain") }
         try await expect("checks moved: from n1 to n2, because n1 failed") {
             try fixture.amend("i1") { $0.move(to: "n2", because: "n1 failed") }
         }
         try await expect("checks returned: to their home n1") { try fixture.amend("i1") { $0.move(to: "n1") } }
-        try await expect("status changed: UP → STARTING updated: tags") {
+        try await expect("status changed: UP → STARTING updated: tags none → v2") {
             try await fixture.register("web", "10.0.0.1:80", Self.instance + #","status":"STARTING","tags":["v2"]"#)
         }
         try await expect("deregistered") { try await fixture.call(.delete, "/api/v1/instances/i1") }
@@ -65,8 +61,8 @@ struct ChangesTests {
     @Test("An instance that gets or loses its lease is updated")
     func lease() async throws {
         for (lease, event) in [
-            (#""never""#, "registered"), (#""1h""#, "updated: lease, was permanent"),
-            (#""never""#, "updated: lease, now permanent"),
+            (#""never""#, "registered"), (#""1m""#, "updated: lease never → 60s"),
+            (#""never""#, "updated: lease 60s → never"),
         ] {
             try await expect(event) {
                 try await fixture.register("web", "10.0.0.1:80", #","instance_id":"i1","lease":\#(lease)"#)

@@ -7,6 +7,7 @@ import FeatureAPI
 import HTTPAdmin
 import HTTPServer
 import HealthChecks
+import History
 import JSON
 import Logging
 import RegdnsTestKit
@@ -18,7 +19,6 @@ struct DashboardFixture {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
-    let times: RevisionTimes
 
     /// - Parameter hasTenants: Whether tokens are required. A tenant's token is its name, and the operator's is
     ///   `operator`.
@@ -27,10 +27,13 @@ struct DashboardFixture {
         hasTenants: Bool = false, providers: StatusProviders = .init(), maxIndexBytes: Int = .max,
         routing: [String: InstanceRouting] = [:]
     ) throws {
-        times = RevisionTimes(clock: clock.registryClock)
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             clock: clock.registryClock)
+        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+        let history = ChangeHistory(
+            of: registry, limits: HistoryLimits(directory: nil, maxBytes: 8 << 20, memoryBytes: 16 << 20),
+            clock: clock.registryClock, logger: logger)
         let counters = HTTPCounters()
         // The service does not run, so no probes are sent.
         let health = HealthService(registry: registry, writer: registry, clock: clock.registryClock)
@@ -50,13 +53,13 @@ struct DashboardFixture {
             dialect: DashboardDialect(requiresTokens: hasTenants),
             serviceNames: { name, _ in ["\(name).skydns.local"] },
             routing: { $0.map { routing[$0.identity?.id ?? ""] ?? ($0.isAnswered ? .returned : .omitted) } },
-            times: times, maxIndexBytes: maxIndexBytes
+            history: history, maxIndexBytes: maxIndexBytes
         ).addRoutes(to: &routes)
         router = Router(
             routes: routes, dialect: Amalgam8Dialect(clock: clock.registryClock),
             authenticator: hasTenants ? TrustingAuthenticator() : OpenAuthenticator(),
             rules: RequestRules(operators: hasTenants ? Operators { $0 == "operator" } : nil), counters: counters,
-            warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+            warnings: WarningLimiter(now: { 0 }), logger: logger)
     }
 
     struct Page {

@@ -75,24 +75,6 @@ struct PagesTests {
         #expect(await fixture.load("/ui/changes", token: "operator").text.contains("theirs599"))
     }
 
-    @Test("A revision gets the time at which it was first seen")
-    func times() {
-        let clock = VirtualClock()
-        let times = RevisionTimes(clock: clock.registryClock)
-        let start = clock.registryClock.unixMilliseconds()
-        for revision: Int64 in [5, 5, 9] {
-            times.note(revision)
-            clock.advance(milliseconds: 1_000)
-        }
-        let cases: [(revision: Int64, time: RevisionTimes.Time)] = [
-            (1, .before(start)), (5, .before(start)), (6, .at(start + 2_000)), (9, .at(start + 2_000)),
-            (10, .at(start + 3_000)),
-        ]
-        for (revision, time) in cases { #expect(times.time(of: revision) == time) }
-        times.note(3)
-        #expect(times.time(of: 2) == .before(start + 3_000))
-    }
-
     @Test("Server problems appear on every page")
     func problems() async throws {
         var providers = StatusProviders()

@@ -20,17 +20,20 @@ struct ServicePageTests {
         arguments: [
             (
                 "HTTP GET http://[::1]:80/up: 503 Service Unavailable Output: a: b\nc",
-                Cause(text: "503 Service Unavailable", context: "HTTP GET http://[::1]:80/up", output: "a: b\nc")
+                StatusCause(text: "503 Service Unavailable", context: "HTTP GET http://[::1]:80/up", output: "a: b\nc")
             ),
             (
                 "TCP connect 10.0.0.1:80: connection refused",
-                Cause(text: "connection refused", context: "TCP connect 10.0.0.1:80")
+                StatusCause(text: "connection refused", context: "TCP connect 10.0.0.1:80")
             ),
-            ("disk: 99 % full\n\n/var", Cause(text: "disk: 99 % full", context: "check tcp", output: "/var")),
-            ("HTTP is down\nsince: today", Cause(text: "HTTP is down", context: "check tcp", output: "since: today")),
-            ("", Cause(text: "no output", context: "check tcp")),
+            ("disk: 99 % full\n\n/var", StatusCause(text: "disk: 99 % full", context: "check tcp", output: "/var")),
+            (
+                "HTTP is down\nsince: today",
+                StatusCause(text: "HTTP is down", context: "check tcp", output: "since: today")
+            ),
+            ("", StatusCause(text: "no output", context: "check tcp")),
         ])
-    func causes(output: String, cause: Cause) { #expect(Cause(Self.result(.critical, output)) == cause) }
+    func causes(output: String, cause: StatusCause) { #expect(StatusCause(Self.result(.critical, output)) == cause) }
 
     @Test("Each instance has one status with its whole cause, and those that need attention come first")
     func statuses() async throws {

@@ -1,5 +1,6 @@
 import Files
 import RegdnsTestKit
+import SQLite
 import Synchronization
 import Testing
 

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import RegdnsTestKit
+import SQLite
 import Testing
 
 @testable import Persistence

@@ -1,5 +1,6 @@
 import Foundation
 import RegdnsTestKit
+import SQLite
 import Testing
 
 @testable import Persistence

@@ -8,6 +8,7 @@ import FeatureAPI
 import HTTPAdmin
 import HTTPServer
 import HealthChecks
+import History
 import JSON
 import Logging
 import RegistryStore
@@ -50,10 +51,15 @@ enum AllRoutes {
             agent: ConsulAgent(node: "n", address: "10.2.2.2", version: "1"),
             dialect: Amalgam8Dialect(clock: clock), requiresTokens: true)
         consul.addRoutes(to: &table)
-        BackupAPI(
+        let backups = BackupAPI(
             registry: registry, writer: writer, health: health, leases: LeasePolicy(), clock: clock, isOpen: false,
-            sections: [.consul: consul]
-        ).addRoutes(to: &table)
+            sections: [.consul: consul])
+        backups.addRoutes(to: &table)
+        let history = ChangeHistory(
+            of: registry, limits: HistoryLimits(directory: nil, maxBytes: 1 << 20, memoryBytes: 16 << 20), clock: clock,
+            logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        history.addRoutes(to: &table)
+        UndoAPI(api: backups, history: history).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: writer)
             .addRoutes(to: &table)
         RevocationAPI(
@@ -62,7 +68,7 @@ enum AllRoutes {
         ).addRoutes(to: &table)
         DashboardAPI(
             registry: registry, api: InternalDispatcher(table), statusEditors: [],
-            dialect: DashboardDialect(requiresTokens: true)
+            dialect: DashboardDialect(requiresTokens: true), history: history
         )
         .addRoutes(to: &table)
         EtcdTenants(EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock)))
@@ -76,5 +82,6 @@ enum AllRoutes {
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         "RecordsAPI.swift", "InstanceLists.swift", "PrometheusAPI.swift", "RevocationAPI.swift", "ServicesAPI.swift",
+        "ChangeHistory+Routes.swift", "UndoAPI.swift",
     ]
 }

@@ -1,4 +1,5 @@
 import Logging
+import RegdnsTestKit
 import Testing
 
 @testable import HealthChecks

@@ -215,6 +215,7 @@ struct DataTests {
     func warnings() async throws {
         let etcd = try await RegdnsProcess.run([
             "check-config", "--data-dir", "/nowhere", "--store", "etcd", "--store-address", "http://127.0.0.1:1",
+            "--history-size", "off",
         ])
         #expect(
             etcd.status == 0 && etcd.errors.contains("--data-dir has no effect: the store is etcd"), "\(etcd.errors)")

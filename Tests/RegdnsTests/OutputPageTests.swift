@@ -90,6 +90,9 @@ struct OutputPageTests {
         let further = [
             "--tag", "a", "--priority", "1", "--weight", "2", "--text", "t", "--ttl", "9", "--metadata", "{}",
         ]
+        _ = try await server.run("policy", "undone", "--failover")
+        let history = try await RegdnsProcess.run(["history", "--server", server.http]).output
+        let first = try #require(JSONValue.parse(Array(history.utf8)).elements("entries").first)
         var seen: Set<String> = []
         for (command, arguments, status) in [
             ("add", ["add", "web", "10.0.0.1:80", "--id", "one"] + further, 0),
@@ -115,6 +118,7 @@ struct OutputPageTests {
             ("delete", ["delete", "nobody"], 1), ("undefine", ["undefine", "web"], 0),
             ("kv put", ["kv", "put", "a", "1"], 0), ("kv get", ["kv", "get", "a"], 0),
             ("kv delete", ["kv", "delete", "a"], 0), ("namespaces", ["namespaces"], 0),
+            ("history", ["history"], 0), ("undo", ["undo", first.text("id"), "--dry-run"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {
             let target = command == "lookup" ? ["--dns", server.dns] : ["--server", server.http]

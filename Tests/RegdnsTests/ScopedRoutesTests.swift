@@ -88,7 +88,7 @@ struct ScopedRoutesTests {
             Register Update Deregister Renew RenewMany GetInstance ListInstances ListServices ListServiceInstances
             Events ListSkipped Lookup ListRecords ReportCheck DrainInstance UndrainInstance ListDrains ListDefinitions
             GetDefinition Define Undefine ListPolicies GetPolicy SetPolicy DeletePolicy Export Import Backup Restore
-            Dashboard ListPrometheusTargets Patch DeleteService ListDownServices
+            Dashboard ListPrometheusTargets Patch DeleteService ListDownServices ListHistory Undo
             """
         let consul = """
             AgentServices AgentChecks AgentService AgentRegister AgentDeregister AgentMaintenance AgentRegisterCheck

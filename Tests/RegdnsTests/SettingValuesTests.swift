@@ -39,6 +39,7 @@ struct SettingValuesTests {
     func table() {
         let promised = """
             dns dns-threads dns-xdp dns-tls http etcd gossip advertise node join join-dns join-dir gossip-key
+            history-size
             gossip-key-file passphrase-file domain zones data-dir store store-address store-ca store-cert store-key
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             dns-https dns-https-plain dns-tls-cert dns-tls-key http-dns-query dns-client-connections

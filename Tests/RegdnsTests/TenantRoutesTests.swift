@@ -57,6 +57,8 @@ struct TenantRoutesTests {
         "GET /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
         "DELETE /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
         "GET /api/v1/down-services": [RouteRequest(path: "/api/v1/down-services")],
+        "GET /api/v1/history": ["", "?service_name=web"].map { RouteRequest(path: "/api/v1/history" + $0) },
+        "POST /api/v1/history/{id}/undo": [RouteRequest(path: "/api/v1/history/ENTRY/undo")],
         "GET /api/v1/events": [RouteRequest(path: "/api/v1/events")],
         "GET /api/v1/prometheus/targets": [
             RouteRequest(path: "/api/v1/prometheus/targets"),
@@ -110,6 +112,8 @@ struct TenantRoutesTests {
             "GET /ui/keys": [RouteRequest(path: "/ui/keys?ns=theirs&prefix=/skydns/local/skydns/web/")],
             "GET /ui/key": [RouteRequest(path: "/ui/key?ns=theirs&key=/skydns/local/skydns/web/ID")],
             "GET /ui/changes": [RouteRequest(path: "/ui/changes")],
+            "GET /ui/undo": [RouteRequest(path: "/ui/undo?id=ENTRY&ns=theirs")],
+            "POST /ui/undo": [form("/ui/undo?ns=theirs", "id=ENTRY")],
             "GET /ui/cluster": [RouteRequest(path: "/ui/cluster")],
             "GET /ui/sources": [RouteRequest(path: "/ui/sources")],
             "GET /ui/resolve": [RouteRequest(path: "/ui/resolve?name=web.skydns.local&ns=theirs")],
@@ -217,8 +221,10 @@ struct TenantRoutesTests {
         let id: String
         /// The revision before the other tenant's first write.
         let start: Int64
+        let others: String
 
         init(others: String, clock: VirtualClock) async throws {
+            self.others = others
             let registry = Registry(
                 layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n", origin: 1,
                 limits: RegistryLimits(), clock: clock.registryClock)
@@ -271,8 +277,11 @@ struct TenantRoutesTests {
 
         /// Returns a response's status and body. A stream is read until it delivers a new registration of `mine`.
         func answer(to request: RouteRequest, _ method: RequestMethod) async throws -> String {
-            let path = request.path.replacing("ID", with: id)
+            let history = await Self.sendRequest(router, .get, "/api/v1/history", nil, token: others)
+            let entry = try #require(JSONValue.parse(history.bytes).elements("entries").last).text("id")
+            let path = request.path.replacing("ID", with: id).replacing("ENTRY", with: entry)
             let body = request.body?.replacing("id=ID", with: "id=\(id)").replacing("\"ID\"", with: "\"\(id)\"")
+                .replacing("ENTRY", with: entry)
             let answer = await Self.sendRequest(
                 router, method, path, body, token: "mine", type: request.type, after: start)
             guard case .stream(let send) = answer.body else {

@@ -97,12 +97,14 @@ struct TenantShareRoutesTests {
         return rows
     }()
 
-    /// Besides GET and DELETE, these routes only renew, remove or read. A restore applies the entries of an import.
+    /// Besides GET and DELETE, these routes only renew, remove or read. A restore applies the entries of an import,
+    /// and an undo repeats an earlier write (changes/test_undo.py).
     private static let notGrowing: Set<String> = [
         "PUT /api/v1/instances/{id}/heartbeat", "POST /api/v1/heartbeats", "PUT /apps/{app}/{id}",
         "PUT /v1/agent/service/deregister/{id...}", "PUT /v1/agent/check/deregister/{id...}",
         "PUT /v1/catalog/deregister", "PUT /v1/session/renew/{id...}", "PUT /v1/session/destroy/{id...}",
         "PUT /v1/coordinate/update", "* /v2", "* /version", "* /health", "POST /api/v1/restore", "POST /ui/undrain",
+        "POST /api/v1/history/{id}/undo", "POST /ui/undo",
     ]
 
     private struct Fixture: Sendable {

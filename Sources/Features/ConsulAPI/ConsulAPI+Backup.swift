@@ -170,6 +170,10 @@ extension ConsulAPI: BackupSection {
         return .write(registration, intents: intents, warning: warning)
     }
 
+    package func lease(of restored: Registration) -> LeaseRequest {
+        ConsulChanges.lease(from: nil, to: restored.instance.flatMap(ServiceRecord.init(importing:))?.checks ?? [])
+    }
+
     /// Moves a service that uses its node's address, if a catalog node has moved and was not restored with it.
     private func followingNode(_ saved: Registration, _ record: inout ServiceRecord, in namespace: Namespace)
         -> Registration

@@ -5,6 +5,7 @@ import RegistryStore
 /// Consul's HTTP conventions: errors are one line of text, the token is in `X-Consul-Token`, `Authorization` or
 /// `?token=`, and the content type is ignored.
 struct ConsulDialect: APIDialect {
+    var apiName: String { "consul" }
     let base: any APIDialect
     /// If false, tokens are ignored, as in a Consul without ACLs.
     let requiresTokens: Bool

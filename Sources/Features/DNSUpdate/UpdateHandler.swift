@@ -55,7 +55,10 @@ final class UpdateHandler: MessageHandler {
             unsignedLog.warning(
                 "DNS update rejected",
                 metadata: Self.metadata(request, key: nil, UpdateRejection(rcode, "the update has no TSIG signature")))
-        case .signed(let session): (rcode, extendedError, text) = await process(request, session)
+        case .signed(let session):
+            let author = WriteAuthor(
+                api: "dns-update", client: "\(request.client)", subject: session.keyName.textWithoutFinalDot)
+            (rcode, extendedError, text) = await author.finishing { await process(request, session) }
         }
         counts.withLock { [rcode] in $0.responses[rcode, default: 0] += 1 }
         try await responses.send(

@@ -99,7 +99,7 @@ extension DashboardAPI {
     /// A second drain would silently replace the reason that someone else gave.
     private func requireNoDrain(of target: DrainRecord.Target, _ pageRequest: PageRequest) throws(APIError) {
         guard let drain = drain(of: target, in: pageRequest.namespace) else { return }
-        throw APIError(.conflict, "Already drained", detail: "\(target.name) is drained: \(Cause(drain).text)")
+        throw APIError(.conflict, "Already drained", detail: "\(target.name) is drained: \(StatusCause(drain).text)")
     }
 
     private func confirmation(

@@ -14,7 +14,8 @@ extension DashboardAPI {
         let content = ServicePage(
             pageRequest: pageRequest, service: name, names: names, policy: policy.flatMap { RoutingPolicy($0) },
             routing: routing, loss: registry.downService(name, in: namespace),
-            table: try await table(of: entries, at: address, pageRequest, service: (routing, names)))
+            table: try await table(of: entries, at: address, pageRequest, service: (routing, names)),
+            changes: try await changeList([("service_name", name), ("limit", "10")], in: namespace, pageRequest))
         return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
     }
 

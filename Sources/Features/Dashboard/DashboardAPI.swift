@@ -2,6 +2,7 @@ package import APISupport
 package import DNSServer
 package import FeatureAPI
 package import HTTPServer
+package import History
 import JSON
 package import RegistryStore
 
@@ -18,7 +19,7 @@ package struct DashboardAPI: Sendable {
     /// The pages that are open to scoped tokens (see `Operation.ScopedTokens`).
     private static let scopedPages: Set<Link.Destination> = [
         .services, .service, .instance, .instances, .hosts, .host, .drains, .keys, .key, .records, .changes, .resolve,
-        .cluster, .sources, .events, .register, .change,
+        .cluster, .sources, .events, .register, .change, .undo,
     ]
 
     let registry: Registry
@@ -30,7 +31,7 @@ package struct DashboardAPI: Sendable {
     let shares: @Sendable (Entry) -> [[UInt8]: Double]
     /// Pages show instances as this node's DNS sees them, with the failures that it cannot store.
     let withheld: @Sendable () -> WithheldInstances
-    private let times: RevisionTimes
+    let history: ChangeHistory?
     private let serviceIndex: LazyIndex<ServiceIndex>
     /// Exports the metrics of `serviceIndex`.
     let indexMemory: IndexMemory
@@ -43,7 +44,6 @@ package struct DashboardAPI: Sendable {
     ///   - serviceNames: Returns the DNS names that resolve to all instances of a service.
     ///   - routing: Returns which of a service's instances DNS returns, or nil if their namespace has no domain.
     ///   - shares: Returns the `PolicyEffects.shares` of an instance's service.
-    ///   - times: Maps revisions to times.
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
     ///   - maxIndexBytes: The limit on the memory for the summaries of services.
@@ -54,7 +54,7 @@ package struct DashboardAPI: Sendable {
         routing: @escaping @Sendable ([Entry]) -> [InstanceRouting]? = { _ in nil },
         shares: @escaping @Sendable (Entry) -> [[UInt8]: Double] = { _ in [:] },
         withheld: @escaping @Sendable () -> WithheldInstances = WithheldInstances.init,
-        times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [QueryRate.Traffic] = { [] },
+        history: ChangeHistory? = nil, traffic: @escaping @Sendable () -> [QueryRate.Traffic] = { [] },
         externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil },
         maxIndexBytes: Int = .max
     ) {
@@ -66,7 +66,7 @@ package struct DashboardAPI: Sendable {
         routingSource = routing
         self.shares = shares
         self.withheld = withheld
-        self.times = times
+        self.history = history
         indexMemory = IndexMemory(limit: maxIndexBytes, metricPrefix: "regdns_dashboard_", of: "dashboard")
         serviceIndex = LazyIndex(ServiceIndex(registry), of: registry, in: indexMemory)
         self.traffic = traffic
@@ -139,7 +139,9 @@ package struct DashboardAPI: Sendable {
         add(.get, .keys) { pageRequest in await keys(pageRequest) }
         add(.get, .key) { pageRequest throws(APIError) in try await key(pageRequest) }
         add(.get, .records) { pageRequest in await records(pageRequest) }
-        add(.get, .changes) { pageRequest in await changes(pageRequest) }
+        add(.get, .changes) { pageRequest throws(APIError) in try await changes(pageRequest) }
+        add(.get, .undo) { pageRequest throws(APIError) in try await undoConfirmation(pageRequest) }
+        add(.post, .undo) { pageRequest throws(APIError) in try await undo(pageRequest) }
         add(.get, .resolve) { pageRequest throws(APIError) in await resolve(pageRequest) }
         add(.get, .cluster) { pageRequest throws(APIError) in try await cluster(pageRequest) }
         add(.get, .sources) { pageRequest throws(APIError) in try await sources(pageRequest) }
@@ -187,14 +189,16 @@ package struct DashboardAPI: Sendable {
     private func services(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let filter = ListFilter(pageRequest)
         let list = try await ServiceList(registry, serviceIndex, namespaces(pageRequest), filter, withheld())
-        let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
+        // This page refreshes often, and must not wait for a peer that is failing.
+        let changes: ChangeList = try await changeList(
+            [("limit", "\(Self.recentChangeRows)")], in: pageRequest.listedNamespace, pageRequest, asksPeers: false)
         let page: Page = await page(pageRequest, "Services", .services)
         let store: String? = page.server.status?.member("facts")?.member("store")?.stringValue
         let content = ServicesPage(
             pageRequest: pageRequest, filter: filter,
             order: ListOrder(pageRequest, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
             namespaces: namespaceSuggestions(pageRequest),
-            changes: ChangeViewModel.latest(registry, times, all ? nil : pageRequest.namespace, Self.recentChangeRows),
+            changes: changes,
             traffic: pageRequest.canSeeServerData ? traffic() : [],
             members: pageRequest.canSeeServerData
                 ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
@@ -202,17 +206,6 @@ package struct DashboardAPI: Sendable {
                 ? try? await api.document("/api/v1/sources").elements("sources") : nil,
             hasExternalStore: store != nil && store != "memory")
         return page.render { content.write(into: &$0) }
-    }
-
-    private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {
-        let all = pageRequest.visibility == .all && pageRequest.untrimmed("ns").isEmpty
-        let (filter, service): (ListFilter, String) = (ListFilter(pageRequest), pageRequest.untrimmed("service"))
-        let changes: [ChangeViewModel] = ChangeViewModel.latest(
-            registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows
-        ) { (service.isEmpty || $0.identity.service.isExactly(service)) && filter.matches($0.entry, $0.identity) }
-        let content = ChangesPage(
-            pageRequest: pageRequest, service: service, changes: changes, namespaces: namespaceSuggestions(pageRequest))
-        return await page(pageRequest, "Changes", .changes).render { content.write(into: &$0) }
     }
 
     /// Serves the API's event stream, authenticated by the dashboard's cookie.

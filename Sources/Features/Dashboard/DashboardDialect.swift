@@ -3,6 +3,7 @@ package import HTTPServer
 
 /// The dashboard's HTTP conventions: errors are HTML pages, and the token is in a cookie.
 package struct DashboardDialect: APIDialect {
+    package var apiName: String { "dashboard" }
     /// Whether authentication is enabled.
     let requiresTokens: Bool
 

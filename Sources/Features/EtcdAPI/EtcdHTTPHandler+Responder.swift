@@ -10,17 +10,17 @@ extension EtcdHTTPHandler: HTTPResponder {
             return .respond(
                 Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.httpResponse)
         }
-        guard let authorizer else { return .read { call in respondForDefaultTenant(to: call) } }
+        guard let authorizer else { return .read { call in respond(to: call, of: .default, by: nil) } }
         let generation = authorizer.authenticator.openRequests?.generation
         switch authorizer.decision(on: head) {
         case .now(.refused(let denial)): return .respond(logged(denial, of: head))
-        case .now(.admitted(let namespace, let scope)):
+        case .now(.admitted(let namespace, let identity)):
             return .read { call in
                 // The secrets may have been reloaded while the body arrived.
                 guard generation == authorizer.authenticator.openRequests?.generation else {
                     return plan(call).response(to: call)
                 }
-                return authorizer.revocable(respond(to: call, of: namespace, scope), call) {
+                return authorizer.revocable(respond(to: call, of: namespace, by: identity), call) {
                     authorizer.validity(of: call)
                 }
             }
@@ -31,9 +31,9 @@ extension EtcdHTTPHandler: HTTPResponder {
                 return .longPoll {
                     switch await wait() {
                     case .refused(let denial): return logged(denial, of: call)
-                    case .admitted(let namespace, let scope):
+                    case .admitted(let namespace, let identity):
                         switch authorizer.revocable(
-                            respond(to: call, of: namespace, scope), call, validity: { validity })
+                            respond(to: call, of: namespace, by: identity), call, validity: { validity })
                         {
                         case .now(let response): return response
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
@@ -53,6 +53,13 @@ extension EtcdHTTPHandler: HTTPResponder {
     private func logged(_ denial: EtcdResponse, of call: HTTPCall) -> HTTPResponse {
         keyspace.logRejection(denial, of: call)
         return denial.reply.httpResponse
+    }
+
+    private func respond(to call: HTTPCall, of namespace: Namespace, by identity: Identity?) -> Deferred<HTTPResponse> {
+        guard call.method != .get else { return respond(to: call, of: namespace, identity?.scope) }
+        let author = WriteAuthor(api: "etcd", client: call.origin.peer, subject: identity?.subject)
+        return WriteAuthor.$current.withValue(author) { respond(to: call, of: namespace, identity?.scope) }
+            .attributed(to: author)
     }
 
     private func respond(to call: HTTPCall, of namespace: Namespace, _ scope: TokenScope?) -> Deferred<HTTPResponse> {

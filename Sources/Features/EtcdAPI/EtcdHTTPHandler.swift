@@ -77,7 +77,8 @@ package struct EtcdHTTPHandler: Sendable {
                 )
                 .guarding(unguardedRoutes)
             } ?? unguardedRoutes
-        routes = CompletenessGate(keyspace.registry.completeness, isProxy: proxy != nil).gating(authorizedRoutes)
+        routes =
+            CompletenessGate(keyspace.registry.completeness, isProxy: proxy != nil).gating(authorizedRoutes).withAuthors
         authorizer = authenticator.map { HTTPAuthorizer(authenticator: $0) }
         self.tenantHandlers = authenticator == nil ? nil : tenantHandlers
         gateway = V3Gateway(routes)

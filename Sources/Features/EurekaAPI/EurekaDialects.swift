@@ -4,6 +4,7 @@ import HTTPServer
 /// The HTTP conventions of Amalgam8's Eureka routes. They match its other routes, except that the token may be in the
 /// path.
 struct TokenPathDialect: APIDialect {
+    var apiName: String { "eureka" }
     let base: any APIDialect
     /// Whether the first parameter of the path is the token.
     let hasToken: Bool
@@ -21,6 +22,7 @@ struct TokenPathDialect: APIDialect {
 
 /// The HTTP conventions of Netflix's routes.
 struct NetflixDialect: APIDialect {
+    var apiName: String { "eureka" }
     let base: any APIDialect
 
     /// Eureka clients use Basic authentication, with the credentials in the server's URL.

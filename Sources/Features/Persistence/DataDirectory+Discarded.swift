@@ -1,5 +1,6 @@
 import Files
 package import RegistryStore
+import SQLite
 
 /// Copies of entries that replication discards.
 extension DataDirectory {

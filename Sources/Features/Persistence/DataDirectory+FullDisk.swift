@@ -1,4 +1,5 @@
 import RegistryStore
+import SQLite
 
 extension DataDirectory {
     /// Like `open`, but on a full disk it only reads the file, and returns the error instead of a writable file.

@@ -2,6 +2,7 @@ import Basics
 import Files
 import FoundationEssentials
 import RegistryStore
+import SQLite
 import Synchronization
 
 /// An error that makes a data directory unusable.

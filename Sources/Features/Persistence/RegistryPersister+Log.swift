@@ -1,5 +1,6 @@
 import Files
 import Logging
+import SQLite
 import Synchronization
 
 /// Syncing and checkpointing of SQLite's write-ahead log (WAL). A group is a `CommitGroup`.

@@ -4,6 +4,7 @@ import Files
 import Glibc
 package import Logging
 package import RegistryStore
+import SQLite
 import Synchronization
 
 /// Persists a registry to disk with group commits, and notifies writers when their changes are durable.

@@ -22,6 +22,7 @@ tags:
   - {name: lookup, description: 'Resolve a name and explain the result'}
   - {name: definitions, description: 'Per-service documents that exist independently of instances'}
   - {name: transfer, description: 'Export and import everything in a namespace'}
+  - {name: history, description: 'Who changed what, and undoing a change'}
   - {name: revocations, description: 'Revoked client tokens'}
   - {name: operations, description: 'Liveness, readiness, status and metrics'}
   - {name: sources, description: 'Sources that regdns discovers services from'}
@@ -175,6 +176,7 @@ paths:
         <<: *tenant
         '200':
           description: 'Success. The body is empty, or with holder an object whose holders field lists the remaining ones'
+          headers: &history-id {X-Regdns-History-Id: {description: 'The history entry of the delete, for an undo', schema: {type: string}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
   /api/v1/instances/{id}/heartbeat:
@@ -286,6 +288,7 @@ paths:
         <<: *tenant
         '200':
           description: What was deleted
+          headers: *history-id
           content:
             application/json:
               schema:
@@ -741,6 +744,42 @@ paths:
                       properties:
                         status: {type: string, enum: [ok, skipped, failed]}
                         reason: {type: string, description: 'Why the operation was skipped or failed, or a warning'}
+  /api/v1/history:
+    get:
+      operationId: ListHistory
+      tags: [history]
+      summary: List the changes to the namespace, newest first
+      description: A page may have fewer entries than the limit, or none. Continue as long as it has the field next.
+      parameters:
+        - {name: service_name, in: query, description: 'Only the changes of this service, drained host or dynamic record name, in any case', schema: {type: string}}
+        - {name: q, in: query, description: 'Only the changes with this text in a name, an endpoint, a tag or the author', schema: {type: string}}
+        - {name: since, in: query, description: 'A duration such as 24h or 7d, or an RFC 3339 time', schema: {type: string}, example: 24h}
+        - {name: before, in: query, description: 'Only entries that are older than this ID; use next from the previous page', schema: {type: string}, example: 1a2d60942ab48e42}
+        - {name: limit, in: query, description: 'The most entries; the default is 100', schema: {type: integer, minimum: 1, maximum: 1000}}
+      responses:
+        <<: *tenant
+        '200':
+          description: One page
+          content: {application/json: {schema: {$ref: '#/components/schemas/HistoryPage'}}}
+        '501': {$ref: '#/components/responses/NoHistory'}
+  /api/v1/history/{id}/undo:
+    post:
+      operationId: Undo
+      tags: [history]
+      summary: Revert an entry of the history
+      description: Needs the rights of all its writes. They are not atomic, so check each status. Repeating an undo is safe.
+      parameters:
+        - {name: id, in: path, required: true, description: 'Entry ID', schema: {type: string, minLength: 1}, example: 1a2d60942ab48e42}
+        - {name: dry_run, in: query, description: 'Whether to only report what would happen, including conflicts', schema: {type: string, enum: ['true', 'false']}}
+        - {name: skip_changed, in: query, description: 'Whether to undo the rest if something has changed since', schema: {type: string, enum: ['true', 'false']}}
+      responses:
+        <<: *tenant
+        '200':
+          description: The result of each write
+          content: {application/json: {schema: {$ref: '#/components/schemas/UndoResult'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/NotUndone'}
+        '501': {$ref: '#/components/responses/NoHistory'}
   /api/v1/revocations:
     get:
       operationId: Revocations
@@ -1278,6 +1317,8 @@ components:
     NotFound: {<<: *error, description: 'The resource does not exist'}
     Conflict: {<<: *error, description: 'The entry is managed by another API or by a source, or was modified concurrently'}
     Taken: {<<: *error, description: 'The request has replace set to false, and another service or endpoint has the ID; detail names it'}
+    NoHistory: {<<: *error, description: 'The server runs with --history-size off'}
+    NotUndone: {<<: *error, description: 'Something has changed since, or the entry cannot be undone'}
     NoCluster: {<<: *error, description: 'The node is not in a cluster, or the cluster rejected the request'}
     Gone: {<<: *error, description: 'The instance has expired, was deregistered, or never existed'}
     TooMany:
@@ -1325,6 +1366,56 @@ components:
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
         checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
+    HistoryPage:
+      type: object
+      additionalProperties: false
+      required: [entries, gaps, unavailable, authors]
+      properties:
+        entries: {type: array, items: {$ref: '#/components/schemas/HistoryEntry'}, description: 'Newest first'}
+        next: {type: string, description: 'The value of before for the next page; absent on the last'}
+        gaps: {type: array, items: {type: object}, description: 'The times in which a node may lack changes (node, since, until, reason)'}
+        unavailable: {type: array, items: {type: object}, description: 'The nodes whose history is not included (node, reason)'}
+        authors: {type: string, enum: [cluster, node], description: 'Whose clients the page can name; with an external store, only those of this node'}
+    HistoryEntry:
+      type: object
+      additionalProperties: false
+      required: [id, time, namespace, node, cause, undoable, change_count, changes]
+      properties:
+        id: {type: string, description: 'Entry ID'}
+        time: {type: string, format: date-time, description: 'When the node applied the first change'}
+        namespace: {type: string, description: 'The namespace'}
+        node: {type: string, description: 'The node that recorded the entry'}
+        cause: {type: string, enum: [request, expiry, check, source, server, remote], description: 'server is regdns itself; remote is another node or a direct client of the store'}
+        api: {type: string, enum: [http, dashboard, consul, eureka, etcd, dns-update], description: 'The API of a request'}
+        subject: {type: string, description: 'The subject of its token, its user or its TSIG key'}
+        client: {type: string, description: 'The IP address that it came from'}
+        source: {type: string, description: 'The source, if that is the cause'}
+        note: {type: string, description: 'The exit status of a crash, or the entry that an undo reverted'}
+        undoable: {type: boolean, description: 'False for check results and discovered instances'}
+        change_count: {type: integer, description: 'The number of all its changes, which an undo reverts together'}
+        changes: {type: array, items: {$ref: '#/components/schemas/HistoryChange'}, description: 'Up to 100 that match the query'}
+    HistoryChange:
+      type: object
+      additionalProperties: false
+      required: [kind, action, events]
+      properties:
+        kind: {type: string, enum: [instance, drain, policy, record], description: 'What changed'}
+        action: {type: string, enum: [created, updated, deleted], description: 'How it changed'}
+        name: {type: string, description: 'A name for people, such as web/web-1'}
+        service_name: {type: string, description: 'Service name'}
+        instance_id: {type: string, description: 'Instance ID'}
+        events: {type: array, items: {type: object}, description: 'Descriptions for people (type, detail, context)'}
+        before: {type: object, description: 'The main fields before the change. Metadata is JSON text, checks are only named, and values above 2 KiB are omitted or shortened'}
+        after: {type: object, description: 'The same after the change'}
+    UndoResult:
+      type: object
+      additionalProperties: false
+      required: [dry_run, changes, warnings]
+      properties:
+        dry_run: {type: boolean, description: 'Whether this is only a preview'}
+        changes: {type: array, items: {type: object}, description: 'Each has a kind, a name, an action (restore, revert, delete), a status (ok, unchanged, conflict, failed) and possibly a reason'}
+        warnings: {type: array, items: {type: string}, description: 'Set if the history may lack a part of the entry'}
+        history_id: {type: string, description: 'The entry of the undo itself, if it changed anything'}
     DownService:
       type: object
       description: A service without a healthy instance

@@ -137,6 +137,7 @@ package struct InstancesAPI: Sendable {
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to deregister instance"
         let exitStatus: UInt8 = try Self.exitStatus(of: invocation, failing: failure)
+        if exitStatus != 0 { WriteAuthor.current?.note = "exit status \(exitStatus)" }
         if let holder = try Self.holder(of: invocation, failing: failure) {
             let others: [String]
             do throws(RegistryError) {
@@ -159,7 +160,7 @@ package struct InstancesAPI: Sendable {
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await writer.apply([intent], failing: failure)
         await reportExit(of: entry, status: exitStatus)
-        return HTTPResponse(status: .ok)
+        return HTTPResponse(status: .ok).withHistoryID
     }
 
     private func reportExit(of entry: Entry, status: UInt8) async {

@@ -52,11 +52,11 @@ struct ServicesAPI: Sendable {
         } catch {
             throw APIError(error, failing: failure)
         }
-        return .json(.ok) { json in
+        return HTTPResponse.json(.ok) { json in
             json.member("deleted", entries.compactMap(\.indexedID))
             json.member("remaining", Int64(all.count - entries.count))
             json.member("was_down", json: .bool(wasDown))
-        }
+        }.withHistoryID
     }
 
     /// Applies the deletes in one batch, or in several if the store's transactions are too small for that.

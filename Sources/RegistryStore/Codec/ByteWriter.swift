@@ -31,6 +31,15 @@ package struct ByteWriter: Sendable {
         for shift in stride(from: UInt64(0), to: 64, by: 8) { bytes.append(UInt8(value >> shift & 0xff)) }
     }
 
+    /// Writes the length of what `body` writes before it, as four little-endian bytes.
+    package mutating func withLength(_ body: (inout ByteWriter) -> Void) {
+        let start: Int = bytes.count
+        bytes.append(contentsOf: repeatElement(0, count: 4))
+        body(&self)
+        let length: Int = bytes.count - start - 4
+        for index in 0..<4 { bytes[start + index] = UInt8(truncatingIfNeeded: length >> (8 * index)) }
+    }
+
     package mutating func raw(_ value: [UInt8]) { bytes.append(contentsOf: value) }
 
     package mutating func string(_ value: [UInt8]) {

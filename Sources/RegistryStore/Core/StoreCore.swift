@@ -212,6 +212,8 @@ struct StoreCore: ~Copyable {
         var restamps: [Change] = []
         /// Whether there are new tombstones that no change accounts for.
         var hasUnseenDeletes = false
+        /// The leases that the batch changed in place, as they were before.
+        var formerLeases: [LeaseRecord] = []
     }
 
     func beginBatch() -> Batch { Batch(revision: nextRevision, clockBefore: clock) }
@@ -263,7 +265,8 @@ struct StoreCore: ~Copyable {
         if let garbage = append(result) { batch.garbage.append(garbage) }
         return Outcome(
             receipt: Receipt(revision: revision, changes: Self.requestedChanges(batch.changes)), batch: result,
-            skipped: notices, garbage: batch.garbage, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes)
+            skipped: notices, garbage: batch.garbage, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes,
+            formerLeases: batch.changed)
     }
 
     /// Records the batch's skipped values, and clears those that it replaced.

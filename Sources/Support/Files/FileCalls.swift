@@ -85,6 +85,13 @@ package enum FileOperations {
         return (status.f_blocks > 0 && status.f_bavail == 0) || (status.f_files > 0 && status.f_favail == 0)
     }
 
+    /// The bytes that this user can still write to the file system that holds a path, or nil if that is unknown.
+    package static func availableBytes(_ path: String) -> Int? {
+        var status = statvfs()
+        guard unsafe statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
+        return Int(exactly: Double(status.f_bavail) * Double(status.f_frsize))
+    }
+
     package static func remove(_ path: String) { _ = unsafe unlink(path) }
 }
 

@@ -123,6 +123,7 @@ struct Composition: Sendable {
     private func makeServer() -> Server {
         var limits = RegistryLimits(context.memory)
         limits.namespaceCapacity = plan.registry.namespaceCapacity
+        if plan.hasHistory, context.memory.limit != nil { limits.feedBytes -= context.memory.changeHistoryBytes }
         limits.hasTenants = !plan.isOpen
         limits.apis = plan.apiProfiles
         let registry = Registry(

@@ -51,6 +51,25 @@ def expire(node, service):
     wait_for(lambda: service in down(node), f"{service} is down")
 
 
+def history(node, query="", headers=None):
+    return node.call("GET", f"/api/v1/history?{query}", None, headers)["entries"]
+
+
+def events(entries):
+    """Returns a line such as `web/w1 registered` for each event, oldest first."""
+    return [
+        f"{change['name']} {event['type']}" + (f": {event['detail']}" if "detail" in event else "")
+        for entry in reversed(entries)
+        for change in entry["changes"]
+        for event in change["events"]
+    ]
+
+
+def etcdctl(node, *arguments):
+    words = ["etcdctl", "--endpoints", f"http://{node.etcd}", *arguments]
+    return subprocess.check_output(words, env={**os.environ, "ETCDCTL_API": "3"}, text=True, timeout=60)
+
+
 def page(node, path):
     """Returns the text of a dashboard page."""
     return " ".join(re.sub("<[^>]*>", " ", node.call("GET", path)).split())
@@ -69,6 +88,13 @@ class ChangeTest(ServerTest):
             return self.cluster(2, *flags)
         flags = (*start_store(self, store), *flags)
         return [self.server(*flags, node=name) for name in ("n1", "n2")]
+
+    def tenants(self, *flags):
+        """Returns a server with JWTs, and a function that takes the arguments of `token` and returns headers."""
+        secret = self.directory() / "secret"
+        secret.write_text("a secret of more than thirty-two bytes")
+        node = self.server("--auth", "jwt", "--jwt-secret-file", secret, *flags)
+        return node, lambda *arguments: {"Authorization": "Bearer " + token(secret, *arguments)}
 
     def released(self):
         """Returns a context in which servers start with the binary of 0.3.0."""

@@ -1,7 +1,7 @@
 """A cluster, a data directory and the CLI together with a node of 0.3.0."""
 
 from servers import wait_for
-from support import ChangeTest, down, expire, output, run, srv
+from support import ChangeTest, down, events, expire, history, output, run, srv
 
 FLAGS = ("--gossip", "127.0.0.1:0", "--gossip-profile", "local", "--lease-min", "1s")
 
@@ -18,10 +18,12 @@ class Mixed(ChangeTest):
         wait_for(lambda: 81 not in srv(new, "shop"), "the drain has replicated")
         output(old, "undrain", "shop/a")
         wait_for(lambda: srv(new, "shop").get(81) == (0, 0), "the old node has preserved the marker")
-        for arguments in (("set", "shop/a", "--weight", 1), ("list", "--down")):
+        for arguments in (("set", "shop/a", "--weight", 1), ("list", "--down"), ("history",), ("undo", "1a")):
             self.assertIn("earlier release", run(old, *arguments).stderr)
 
         self.assertEqual(output(old, "delete", "shop"), {"deleted": ["a", "b"]})
+        wait_for(lambda: "shop/b deregistered" in events(history(new)), "the new node records the old one's delete")
+        self.assertIn("old is not included: it runs an earlier release", run(new, "history").stderr)
         old.register("ledger", "10.0.0.3:80", ttl=2)
         self.assertEqual(wait_for(lambda: down(new), "the new node records the expiry"), {"ledger": "expired"})
 
@@ -35,3 +37,4 @@ class Mixed(ChangeTest):
             output(node, "backup", self.directory() / "backup")
         node.stop()
         self.assertEqual((srv(node.start(), "shop"), down(node)), ({81: (10, 0)}, {"ledger": "expired"}))
+        self.assertEqual([entry["cause"] for entry in history(node)], ["expiry", "request", "request"])

@@ -10,13 +10,12 @@ EVENTS = ["undrained", "drained", "check passed", "registered"]
 
 
 def rows(server):
-    """Returns the events, the time and whether the time is exact, for each row."""
+    """Returns the events and the time of each row."""
     found = re.findall(r"<tr data-key=.*?</tr>", server.call("GET", "/ui/changes"))
     return [
         (
             ", ".join(re.findall(r'class="status \w+">([^<]*)', row)),
             datetime.datetime.fromisoformat(re.search(r'datetime="([^"]*)', row)[1]).timestamp(),
-            "before <time" not in row,
         )
         for row in found
     ]

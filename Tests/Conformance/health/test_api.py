@@ -167,5 +167,5 @@ class DashboardChanges(HealthTest):
         server.stop()
         server.start()
         rows = dashboard_changes.rows(server)
-        self.assertEqual([events for events, _, _ in rows], dashboard_changes.EVENTS)
-        self.assertTrue(all(moment >= start for _, moment, _ in rows[:-1]), rows)
+        self.assertEqual([events for events, _ in rows], dashboard_changes.EVENTS)
+        self.assertTrue(all(moment >= start for _, moment in rows[:-1]), rows)

@@ -67,14 +67,14 @@ class StoreCases(HolderCases):
         self.expect(first.host, second.host)
         self.assert_served_by_others("a", True)
 
-    def test_the_dashboard_lists_health_as_such_and_claims_no_time_for_loaded_instances(self):
+    def test_the_dashboard_lists_health_as_such_and_no_change_for_loaded_instances(self):
         node = self.nodes[0]
         dashboard_changes.make_history(node)
-        self.assertEqual([events for events, _, _ in dashboard_changes.rows(node)], dashboard_changes.EVENTS)
+        self.assertEqual([events for events, _ in dashboard_changes.rows(node)], dashboard_changes.EVENTS)
         node.stop()
         node.start()
         wait_for(lambda: node.request("GET", "/readyz")[0] == 200, "the node is ready")
-        wait_for(lambda: not any(is_exact for _, _, is_exact in dashboard_changes.rows(node)), "no time is exact")
+        self.assertEqual(dashboard_changes.rows(node), [])
 
     def test_a_transition_is_one_update_in_the_event_feed(self):
         self.nodes[0].register("web", "10.77.0.2:80", instance_id="a", tags=["blue"], ttl=60)

@@ -10,12 +10,15 @@ let binaryTargets: [any FuzzTarget] = [
         name: "cluster", parsers: [.gossip, .syncFrames],
         parts: [GossipPacketPart(), GossipStreamPart(), FramePart(), SyncStreamPart()]),
     TargetGroup(name: "data-file", parsers: [.dataFile], parts: [DataRowsPart(), DamagedFilePart()]),
+    TargetGroup(name: "history", parsers: [.history], parts: [HistoryPart()]),
     TargetGroup(
         name: "backup", parsers: [.backups], parts: [BackupEntryPart(), BackupFilePart(), RestoreMessagePart()]),
 ]
 
 extension Parser {
     fileprivate static let dnsWire = Parser("DNSWire", paths: ["Sources/DNSWire"], minimumCoveragePercent: 95)
+
+    fileprivate static let history = Parser("history", paths: files(in: "Extensions/History", "Storage/RecordBytes"))
 
     fileprivate static let zoneFiles = Parser("zone-files", paths: ["Sources/Features/DNSZones/Parser"])
 

@@ -1,5 +1,6 @@
 import Foundation
 import RegistryStore
+import SQLite
 import Synchronization
 
 @testable import Persistence

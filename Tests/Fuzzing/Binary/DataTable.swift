@@ -1,3 +1,5 @@
+import SQLite
+
 @testable import Persistence
 
 /// A table of the data file. A fuzz input holds its rows without their checksums, which mutations could not preserve.

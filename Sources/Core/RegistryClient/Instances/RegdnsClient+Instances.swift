@@ -260,11 +260,13 @@ extension RegdnsClient {
 
     /// Deregisters an instance. Returns false if it did not exist.
     @discardableResult
-    public func deregister(_ id: String) async throws(RegdnsError) -> Bool {
+    public func deregister(_ id: String) async throws(RegdnsError) -> Bool { try await delete(id).existed }
+
+    /// Like `deregister`, and also returns the ID of the history entry if the server made one.
+    package func delete(_ id: String) async throws(RegdnsError) -> (existed: Bool, historyID: String?) {
         let (reply, link) = try await servers.send(.DELETE, path(id))
-        if Self.isGone(reply) { return false }
-        _ = try link.accepted(reply)
-        return true
+        if Self.isGone(reply) { return (false, nil) }
+        return (true, try link.accepted(reply).headers.first(name: Self.historyHeader))
     }
 
     /// Removes a holder from an instance, which the server deregisters with its last one.

@@ -8,7 +8,10 @@ extension RegdnsClient {
         /// The number of instances that stay because a source manages them.
         package let remaining: Int64
         package let wasDown: Bool
+        package let historyID: String?
     }
+
+    static let historyHeader: String = "X-Regdns-History-Id"
 
     /// Deletes all instances of a service, and ends its down state.
     ///
@@ -19,7 +22,8 @@ extension RegdnsClient {
         let json: JSONValue = try link.document(reply)
         return ServiceDeletion(
             deleted: json.strings("deleted"), remaining: json.member("remaining")?.int64Value ?? 0,
-            wasDown: json.member("was_down")?.boolValue ?? false)
+            wasDown: json.member("was_down")?.boolValue ?? false,
+            historyID: reply.headers.first(name: Self.historyHeader))
     }
 
     /// Returns the server's JSON for each service that has no healthy instance.

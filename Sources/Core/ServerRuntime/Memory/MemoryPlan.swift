@@ -70,6 +70,9 @@ package struct MemoryPlan: Equatable, Sendable {
         return (divisibleBytes - shares.reduce(0, +)) / copies.reduce(100) { $0 + $1.percent } * 100
     }
 
+    /// The part of `MemoryShare.history` for `regdns history`, in bytes. Watches get the rest.
+    package var changeHistoryBytes: Int { bytes(for: .history) / 4 }
+
     /// The most memory that the parsed form of one request may take, in bytes. It comes out of the reserve, because
     /// only one such request runs at a time.
     package var parsedRequestBytes: Int { limit.map { $0 / Self.temporaryDivisor } ?? .max }

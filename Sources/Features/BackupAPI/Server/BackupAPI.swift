@@ -175,7 +175,7 @@ struct BackupAPI: Sendable {
         return namespace
     }
 
-    private static func query(
+    static func query(
         of invocation: Invocation, allowing names: [String], failing message: String
     ) throws(APIError) -> [String: String] {
         guard let query = invocation.call.query, !query.isEmpty else { return [:] }

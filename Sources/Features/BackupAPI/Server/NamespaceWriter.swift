@@ -26,7 +26,7 @@ struct NamespaceWriter: Sendable {
 
     /// Explains `RestoredInstance.requiresNode`.
     ///
-    /// - Parameter command: `restore` or `import`.
+    /// - Parameter command: `restore`, `import` or `undo`.
     static func reason(requiring node: String?, command: String) -> String {
         let name = node.map { "node \($0.prefix(256))" } ?? "the instance's node"
         return "only \(name) may run its check of a local address; run the \(command) on that node through its "
@@ -59,7 +59,12 @@ struct NamespaceWriter: Sendable {
     /// A file cannot authorize a probe of loopback. Such a check needs a local client of the node that the entry names,
     /// unless the instance already has the same checks at the same address.
     func admit(_ entry: SavedEntry, as registration: Registration) throws(APIError) -> RestoredInstance {
-        let checks = entry.checks
+        try admit(entry.checks, runBy: entry.checkNode, as: registration)
+    }
+
+    func admit(_ checks: [HealthCheck], runBy checkNode: String?, as registration: Registration) throws(APIError)
+        -> RestoredInstance
+    {
         guard !checks.isEmpty, let instance = registration.instance else { return .write(registration) }
         if let owner = StoredAPI.owner(ofOrigin: instance.origin), owner.recordKind != nil {
             throw Self.failure.with(
@@ -68,7 +73,7 @@ struct NamespaceWriter: Sendable {
         let probesLoopback = registration.hasLoopbackTarget(among: checks)
         // An older file names no node, but the instance's address may identify one.
         let node =
-            entry.checkNode
+            checkNode
             ?? (probesLoopback ? api.sections.values.compactMap { $0.otherNode(at: registration.host) }.first : nil)
         let isHere = node.map(isThisNode) ?? true
         let stored: InstanceHealth? = registry.entry(namespace: tenant, id: instance.id).flatMap { current in
@@ -80,7 +85,7 @@ struct NamespaceWriter: Sendable {
         if let stored, stored.localRegistrant != nil || probesLoopback {
             // A local client can bring the checks back to their node. Without a name, it can replace a failed node.
             let hasFailed = stored.results.contains { $0.type == CheckResult.nodeType }
-            let moves = hasFailed || entry.checkNode != nil && stored.node != health.membership.localNode
+            let moves = hasFailed || checkNode != nil && stored.node != health.membership.localNode
             if !(moves && isLocalClient && isHere) { return .write(registration.withHealth(stored)) }
         }
         guard isHere else { return .requiresNode(node) }

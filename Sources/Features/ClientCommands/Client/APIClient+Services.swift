@@ -15,11 +15,6 @@ extension APIClient {
         }
     }
 
-    /// Deregisters an instance. Returns false if it was not registered.
-    func deregister(_ id: String) async throws(UserError) -> Bool {
-        try await call { client throws(RegdnsError) in try await client.deregister(id) }
-    }
-
     /// Returns the server's status document.
     func status() async throws(UserError) -> JSONValue { try document(await http.send(.GET, "/api/v1/status")) }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Basics
 import CommandSupport
 import RegistryClient
 import ServerRuntime
@@ -28,8 +29,12 @@ struct DeleteCommand: AsyncParsableCommand {
         if target.id == nil, try await delete(service: service, with: api) { return }
         let instances = try await target.candidates(with: api)
         var deleted: [String] = []
-        for instance in target.matches(among: instances) where try await api.deregister(instance.id) {
-            deleted.append(instance.id)
+        var historyIDs: [String?] = []
+        defer { historyIDs.forEach(printUndo) }
+        for instance in target.matches(among: instances) {
+            let result = try await api.call { client throws(RegdnsError) in try await client.delete(instance.id) }
+            if result.existed { deleted.append(instance.id) }
+            historyIDs.append(result.historyID)
         }
         if deleted.isEmpty, target.id != nil, try await isEmptyService(target.text, api),
             try await delete(service: target.text, with: api)
@@ -52,7 +57,14 @@ struct DeleteCommand: AsyncParsableCommand {
             let notice = UserError(what: service, why: "still has instances from a source", remedy: "remove them there")
             StandardStreams.printError(notice.description)
         }
+        printUndo(result.historyID)
         return true
+    }
+
+    private func printUndo(_ historyID: String?) {
+        guard let historyID else { return }
+        let command: String = (["regdns", "undo", historyID] + client.repeatedArguments).joined(separator: " ")
+        StandardStreams.printError(PlainText.oneLine("To undo: \(command)"))
     }
 
     /// Whether an argument with a slash can only be the name of a service that is down.

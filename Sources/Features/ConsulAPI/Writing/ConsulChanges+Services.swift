@@ -182,7 +182,7 @@ extension ConsulChanges {
     }
 
     /// Returns the lease that implements `DeregisterCriticalServiceAfter`.
-    private static func lease(from old: [Check]?, to new: [Check]) -> LeaseRequest {
+    static func lease(from old: [Check]?, to new: [Check]) -> LeaseRequest {
         let after = new.deregisterAfter
         if let old, old.deregisterAfter == after { return .keep }
         return after.map { .own(milliseconds: $0) } ?? .permanent

@@ -20,6 +20,7 @@ struct Link: Sendable {
         case key = "/ui/key"
         case records = "/ui/records"
         case changes = "/ui/changes"
+        case undo = "/ui/undo"
         case cluster = "/ui/cluster"
         case sources = "/ui/sources"
         case events = "/ui/events"

@@ -1,12 +1,12 @@
-/// The recent instance changes, newest first.
+/// The history, newest first.
 struct ChangesPage {
-    /// The maximum number of rows.
-    static let rows = 200
+    /// The maximum number of entries on a page.
+    static let entries: Int = 100
 
     let pageRequest: PageRequest
     /// The only service whose changes are listed, or empty.
     let service: String
-    let changes: [ChangeViewModel]
+    let changes: ChangeList
     /// The namespaces suggested to an operator.
     let namespaces: [String]
 
@@ -16,19 +16,25 @@ struct ChangesPage {
             guard !service.isEmpty else { return }
             html.add(.a, .href(Link(.changes, ["ns": pageRequest.selectedNamespace])), text: "All services")
         }
-        html.searchForm(
-            ListAddress(.changes, [("service", service)]), pageRequest, placeholder: "Service, ID, endpoint or tag",
-            namespaces: namespaces)
-        if changes.isEmpty {
-            html.add(.p, .class("empty"), text: "No recent change was found.")
-        } else {
-            html.table("Changes", ChangeViewModel.columns) { html in
-                for change in changes { change.row(pageRequest, &html) }
-            }
+        if pageRequest["done"] == "undone" {
+            html.add(.p, .class("done"), .init(.role, "status"), text: "Change undone.")
         }
-        html.add(
-            .p, .class("hint"),
-            text: "Shows up to \(Self.rows) changes among this node's last \(grouped(ChangeViewModel.reach)) writes, "
-                + "which include keys. Run 'regdns watch' to follow them in a terminal.")
+        html.searchForm(
+            ListAddress(.changes, [("service", service)]), pageRequest,
+            placeholder: "Service, ID, endpoint, tag or author",
+            namespaces: namespaces)
+        changes.writeTable(into: &html)
+        html.add(.div, .class("actions")) { html in
+            if !pageRequest["before"].isEmpty {
+                html.add(.a, .class("button"), .href(link(before: nil)), text: "Newest")
+            }
+            if let next = changes.next { html.add(.a, .class("button"), .href(link(before: "\(next)")), text: "Older") }
+        }
+    }
+
+    private func link(before: String?) -> Link {
+        Link(
+            .changes,
+            ["service": service, "q": pageRequest["q"], "ns": pageRequest.selectedNamespace, "before": before])
     }
 }

@@ -37,7 +37,7 @@ struct DrainPage {
         if let drain {
             html.add(.dl, .class("facts")) { html in
                 html.property("Drained") { $0.time(drain.since) }
-                html.property("Reason") { $0.text(Cause(drain).text) }
+                html.property("Reason") { $0.text(StatusCause(drain).text) }
             }
         }
         let outages: [Effect] = drain == nil ? effects.filter { $0.othersHealthy == 0 } : []

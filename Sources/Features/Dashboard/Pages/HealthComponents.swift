@@ -56,7 +56,7 @@ extension HTMLWriter {
         if let move = status.move { add(.div, .class("cause moved"), text: "Checks \(move)") }
     }
 
-    private mutating func cause(_ cause: Cause) {
+    private mutating func cause(_ cause: StatusCause) {
         add(.span, text: cause.text)
         if cause.output.utf8.count > Self.maxInlineOutputBytes {
             add(.details) { html in

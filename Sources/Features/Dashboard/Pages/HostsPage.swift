@@ -53,7 +53,7 @@ struct HostsPage {
             html.cell(Self.health) { html in
                 if let drain = drain(host) {
                     html.status("Drained", .maintenance)
-                    html.add(.span, .class("kind"), text: Cause(drain).text)
+                    html.add(.span, .class("kind"), text: StatusCause(drain).text)
                 } else {
                     html.health(host.health, withCause: true)
                 }

@@ -10,6 +10,7 @@ struct ServicePage {
     let routing: ServiceRouting
     let loss: DownService?
     let table: InstanceTable
+    let changes: ChangeList
 
     func write(into html: inout HTMLWriter) {
         html.add(.div, .class("title")) { html in
@@ -32,6 +33,10 @@ struct ServicePage {
         if let loss { write(loss, into: &html) }
         if let policy { html.policy(policy) }
         table.write(into: &html, ifEmpty: "This service has no registered instances.")
+        html.add(.aside, .class("history"), .init(.ariaLabel, "Recent changes")) { html in
+            html.add(.h2, text: "Recent changes")
+            changes.writeFeed(showsAuthors: true, into: &html)
+        }
     }
 
     private func write(_ loss: DownService, into html: inout HTMLWriter) {

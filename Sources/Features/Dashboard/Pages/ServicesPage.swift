@@ -12,7 +12,7 @@ struct ServicesPage {
     let list: ServiceList
     /// The namespaces suggested to an operator.
     let namespaces: [String]
-    let changes: [ChangeViewModel]
+    let changes: ChangeList
     let traffic: [QueryRate.Traffic]
     /// The cluster members from the API; nil if the user may not see them. The same applies to `sources`.
     let members: [JSONValue]?
@@ -51,10 +51,7 @@ struct ServicesPage {
             }
             html.add(.aside, .init(.ariaLabel, "Recent changes")) { html in
                 html.add(.h2) { $0.add(.a, .href(Link(.changes)), text: "Recent changes") }
-                if changes.isEmpty { html.add(.p, .class("hint"), text: "No recent changes.") }
-                html.add(.ul, .class("feed")) { html in
-                    for change in changes { change.item(pageRequest, &html) }
-                }
+                changes.writeFeed(showsAuthors: false, into: &html)
             }
         }
     }

@@ -27,7 +27,7 @@ struct ServiceHealth: Sendable {
     }
 
     /// Why the instance that needs attention most is not passing; nil if all are passing.
-    var cause: Cause? { mostUrgent?.causes.first }
+    var cause: StatusCause? { mostUrgent?.causes.first }
 
     mutating func add(_ entry: Entry) {
         total += 1

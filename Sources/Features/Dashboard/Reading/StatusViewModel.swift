@@ -30,7 +30,7 @@ struct StatusViewModel: Sendable {
     let label: String
     let tone: Tone
     /// The decisive cause comes first. The others would still apply without it.
-    let causes: [Cause]
+    let causes: [StatusCause]
     /// See `InstanceHealth.moveDescription`.
     let move: String?
 
@@ -39,16 +39,16 @@ struct StatusViewModel: Sendable {
         // The API has looked the instance's names up, which the routing of a whole service omits.
         let routing: InstanceRouting? = routing == .returned && !unresolvedReason.isEmpty ? .omitted : routing
         let (kind, ownerStatus): (Kind, String) = (Kind(entry, routing), entry.ownerStatus)
-        var causes: [Cause] = entry.health?.causes ?? []
+        var causes: [StatusCause] = entry.health?.causes ?? []
         if case .standby(let priority, let active) = routing {
-            let cause = Cause(text: "failover prefers priority \(active) to its priority \(priority)")
+            let cause = StatusCause(text: "failover prefers priority \(active) to its priority \(priority)")
             causes.insert(cause, at: kind == .standby ? 0 : causes.count)
         } else if kind == .unresolvable {
-            causes.insert(Cause(text: unresolvedReason), at: 0)
+            causes.insert(StatusCause(text: unresolvedReason), at: 0)
         } else if kind == .notUp {
-            causes.insert(Cause(text: "only instances with the status UP resolve"), at: 0)
+            causes.insert(StatusCause(text: "only instances with the status UP resolve"), at: 0)
         } else if kind == .drained, !entry.isUpByOwner {
-            causes.append(Cause(text: "its own status is \(ownerStatus)"))
+            causes.append(StatusCause(text: "its own status is \(ownerStatus)"))
         }
         (label, tone) =
             switch kind {
@@ -67,9 +67,4 @@ struct StatusViewModel: Sendable {
         self.causes = causes
         move = entry.health?.moveDescription
     }
-}
-
-extension CheckResult {
-    /// Whether the check has neither passed nor failed yet.
-    var isAwaitingResult: Bool { isPending && output.isEmpty }
 }

@@ -2,6 +2,7 @@ import APISupport
 import DNSServer
 package import FeatureAPI
 import HTTPServer
+import History
 import ServerRuntime
 package import Settings
 
@@ -11,18 +12,16 @@ package struct DashboardFeature: Feature {
 
     package func start(_ server: Server, _ services: SharedServices) {
         let served = ServedNames(services.dns.view)
-        let revisions = RevisionSampler(registry: server.registry, writer: services.writer)
         let dashboard = DashboardAPI(
             registry: server.registry, api: InternalDispatcher(server.http.routes),
             statusEditors: server.http.statusEditors, dialect: DashboardDialect(requiresTokens: !server.plan.isOpen),
             serviceNames: { served.of(service: $0, in: $1) }, routing: { served.routing(of: $0) },
             shares: { [registry = server.registry] in served.policyEffects(inServiceOf: $0, registry).shares },
-            withheld: { served.withheld }, times: revisions.times,
+            withheld: { served.withheld }, history: server[ChangeHistory.self],
             traffic: { [rate = services.queryRate] in rate.history },
             externalKeys: { [keys = server.externalKeys] () async throws(APIError) in try await keys()?.registry },
             maxIndexBytes: server.context.memory.bytes(for: .consulResponses) / 2)
         dashboard.addRoutes(to: &server.http.routes)
-        server.add(revisions)
         server.add(dashboard.indexMemory)
     }
 }

@@ -117,7 +117,7 @@ struct AuthorizedRoutes: Sendable {
     /// Starts a unary call.
     ///
     /// - Parameter tenant: The tenant's handler, retained until the response is ready.
-    private static func begin(
+    static func begin(
         _ method: GRPCMethod, _ request: ByteBuffer, _ call: GRPCCall, _ tenant: EtcdTenants.HandlerReference?
     ) throws(GRPCStatus) -> GRPCResponse {
         let pendingResponse: GRPCResponse
@@ -191,6 +191,7 @@ struct AuthorizedRoutes: Sendable {
     }
 
     private func caller(_ identity: Identity, _ requiredLevel: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
+        WriteAuthor.current?.subject = identity.subject ?? ""
         // The operator reaches the default tenant's keys.
         guard let namespace = identity.namespace else { return Caller() }
         guard case .tenant = requiredLevel else { throw .permissionDenied }
@@ -256,7 +257,7 @@ struct AuthorizedRoutes: Sendable {
 
 extension GRPCCall {
     /// The client's address without the port.
-    fileprivate var peerAddress: String { peer.lastIndex(of: ":").map { String(peer[..<$0]) } ?? peer }
+    var peerAddress: String { peer.lastIndex(of: ":").map { String(peer[..<$0]) } ?? peer }
 
     fileprivate var withoutCredentials: GRPCCall {
         var fields = metadata.filter { $0.name != "token" && $0.name != "authorization" }

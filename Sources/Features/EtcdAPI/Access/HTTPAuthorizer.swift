@@ -8,7 +8,7 @@ struct HTTPAuthorizer: Sendable {
 
     enum Decision: Sendable {
         /// The request may proceed, and sees this tenant's keys.
-        case admitted(Namespace, TokenScope? = nil)
+        case admitted(Namespace, Identity? = nil)
         case refused(EtcdResponse)
     }
 
@@ -41,7 +41,7 @@ struct HTTPAuthorizer: Sendable {
     private func decision(_ admission: EtcdAdmission, _ requiredLevel: EtcdAccessLevel, _ path: [UInt8]) -> Decision {
         switch admission {
         case .admitted(let identity):
-            guard let namespace = identity.namespace else { return .admitted(.default) }
+            guard let namespace = identity.namespace else { return .admitted(.default, identity) }
             guard case .tenant = requiredLevel else { return .refused(Self.unauthorized) }
             let keys = Array("/v2/keys".utf8)
             // The prefix `/a/` also covers the directory `/a` itself.
@@ -50,7 +50,7 @@ struct HTTPAuthorizer: Sendable {
             {
                 return .refused(Self.unauthorized)
             }
-            return .admitted(namespace, identity.scope)
+            return .admitted(namespace, identity)
         case .refused: return .refused(Self.unauthorized)
         case .busy:
             var response = Self.errorResponse(429, "Too many requests")

@@ -22,6 +22,7 @@ extension EtcdTenants {
 
 /// Parses credentials, and formats the errors that the router generates, in the way etcd clients expect.
 private struct EtcdDialect: APIDialect {
+    var apiName: String { "etcd" }
     /// Whether credentials are checked. Like etcd with authentication disabled, an open server ignores them.
     let requiresTokens: Bool
 

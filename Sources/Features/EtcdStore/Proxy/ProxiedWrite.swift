@@ -11,26 +11,54 @@ struct ProxiedWrite {
 
     /// Inspects a request before it is sent, and returns a function that extracts the revision to wait for from the
     /// response. Returns nil if the request does not write mirrored keys, or is malformed, which the cluster then
-    /// rejects.
+    /// rejects. Also announces the writes to the history.
     func begin(_ path: String, _ request: ByteBuffer) -> ((_ answer: ByteBuffer) -> Int64?)? {
         do throws(GRPCStatus) {
             switch path {
             case "/etcdserverpb.KV/Put":
                 let put: EtcdPutRequest = try ClusterConnection.message(in: request)
+                expect(put)
                 return keys.range.contains(Array(put.key)) ? { Self.revision(in: $0) } : nil
             case "/etcdserverpb.KV/DeleteRange":
                 let delete: EtcdDeleteRangeRequest = try ClusterConnection.message(in: request)
+                expect(delete)
                 return takes(delete) ? { Self.revision(in: $0) } : nil
             case "/etcdserverpb.KV/Txn":
                 let txn: EtcdTxnRequest = try ClusterConnection.message(in: request)
+                expect(txn)
                 return writes(txn) ? { effect(of: txn, $0) } : nil
             case "/etcdserverpb.Lease/LeaseRevoke":
                 let revoke: EtcdLeaseRevokeRequest = try ClusterConnection.message(in: request)
+                registry.expect(registry.keys(of: LeaseID(revoke.id)).map { .delete($0) })
                 return registry.hasLease(LeaseID(revoke.id)) ? { Self.revision(in: $0) } : nil
             default: return nil
             }
         } catch {
             return nil
+        }
+    }
+
+    private func expect(_ put: EtcdPutRequest) {
+        guard keys.range.contains(Array(put.key)) else { return }
+        let (namespace, key) = keys.local(Array(put.key))
+        registry.expect([.rawPut(EntryKey(namespace, key), value: Array(put.value))])
+    }
+
+    private func expect(_ delete: EtcdDeleteRangeRequest) {
+        guard let range = KeyRange(key: Array(delete.key), end: Array(delete.rangeEnd)).common(with: keys.range)
+        else { return }
+        let found = registry.range(namespace: .default, lower: range.lower, upper: range.upper, limit: .max)
+        registry.expect(found.entries.map { .delete($0) })
+    }
+
+    private func expect(_ txn: EtcdTxnRequest) {
+        for operation in txn.success + txn.failure {
+            switch operation.request {
+            case .requestPut(let put): expect(put)
+            case .requestDeleteRange(let delete): expect(delete)
+            case .requestTxn(let txn): expect(txn)
+            case .requestRange, nil: break
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 import RegistryStore
+import SQLite
 
 /// The table `amendments`: the write that each amended entry derives from.
 ///

@@ -1,4 +1,5 @@
 import RegistryStore
+import SQLite
 
 /// The `history` table, which holds the changes that the store still retains, with one row per group commit.
 ///

@@ -1,4 +1,5 @@
 import RegistryStore
+import SQLite
 
 extension SQLiteDatabase {
     /// Reads the `history` table, the log of recent changes from which etcd watches resume after a restart. Also

@@ -1,5 +1,6 @@
 import Basics
 import RegistryStore
+import SQLite
 
 /// The contents read from a database file.
 struct FileContents: Sendable {

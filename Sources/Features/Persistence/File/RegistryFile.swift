@@ -1,4 +1,5 @@
 package import RegistryStore
+import SQLite
 
 /// The metadata that the database stores in its `facts` table.
 package struct DatabaseMetadata: Hashable, Sendable {

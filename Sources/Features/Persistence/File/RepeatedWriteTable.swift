@@ -1,4 +1,5 @@
 import RegistryStore
+import SQLite
 
 /// The table `repeated_writes`: when each periodically rewritten entry was last written. Older versions ignore it.
 struct RepeatedWriteTable: Sendable {

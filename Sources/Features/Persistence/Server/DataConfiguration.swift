@@ -29,7 +29,7 @@ package struct DataConfiguration: Sendable {
 
     /// Returns warnings about persistence settings that have no effect.
     ///
-    /// - Parameter externalStore: The name of the external store, if there is one.
+    /// - Parameter externalStore: The name of the external store, if there is one and nothing else uses the directory.
     package static func warnings(_ values: SettingValues, externalStore: String?) -> [String] {
         let directory = PersistenceSettings.dataDirectory.spec.name
         let sync = PersistenceSettings.sync.spec.name

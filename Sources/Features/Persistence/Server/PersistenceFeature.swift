@@ -12,6 +12,7 @@ package struct PersistenceFeature: Feature {
     private let configuration: DataConfiguration?
 
     package init(_ values: SettingValues, plan: inout ServerPlan) throws(UserError) {
+        plan.dataDirectory = values.value(PersistenceSettings.dataDirectory)
         configuration = plan.store.isExternal ? nil : try DataConfiguration(values)
         guard let configuration else { return }
         plan.storageLocation = "in \(configuration.directory), sync \(configuration.sync.rawValue)"
@@ -19,7 +20,7 @@ package struct PersistenceFeature: Feature {
     }
 
     package func warnings(_ values: SettingValues, plan: ServerPlan) -> [String] {
-        DataConfiguration.warnings(values, externalStore: plan.store.externalName)
+        DataConfiguration.warnings(values, externalStore: plan.hasHistory ? nil : plan.store.externalName)
     }
 
     package func prepare(_ server: Server) throws(UserError) {

@@ -4,7 +4,7 @@ package import Settings
 package enum PersistenceSettings {
     package static let dataDirectory = Setting(
         "data-dir", "DIR", .path, note: "memory only",
-        createsPath: true, help: "Directory in which to persist the registry across restarts.")
+        createsPath: true, help: "Directory in which to persist the registry and its history across restarts.")
     package static let sync = Setting(
         "sync", "always|interval", .oneOf("always", "interval"), default: "interval",
         help: "When to fsync: before each response (always), or once a second (interval).")

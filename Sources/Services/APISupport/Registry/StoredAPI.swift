@@ -14,8 +14,12 @@ package struct StoredAPI: Hashable, Sendable {
 
     package static let consul: StoredAPI = StoredAPI(
         name: "Consul", origin: "consul", keyPrefix: Array("/consul/kv/".utf8), recordKind: .consul,
-        weightField: WeightField(path: ["Weights", "Passing"], default: 1), derivesTTL: true)
-    package static let eureka: StoredAPI = StoredAPI(name: "Eureka", origin: "eureka", hasUppercaseNames: true)
+        weightField: WeightField(path: ["Weights", "Passing"], default: 1), derivesTTL: true,
+        stateFields: [
+            "Status", "Output", "Registrant", "IsNodeCritical", "Adopted", "Agent", "AgentDefinition", "File",
+        ])
+    package static let eureka: StoredAPI = StoredAPI(
+        name: "Eureka", origin: "eureka", hasUppercaseNames: true, stateFields: ["lastDirtyTimestamp"])
     package static let all: [StoredAPI] = [consul, eureka]
 
     /// The name of the feature, and of its package trait.
@@ -31,6 +35,8 @@ package struct StoredAPI: Hashable, Sendable {
     package var weightField: WeightField?
     /// Whether it computes the DNS TTL of an instance again with each request.
     package var derivesTTL: Bool = false
+    /// The fields of `extra`, and of the objects in its lists, that change without a client changing the instance.
+    package var stateFields: Set<String> = []
 
     package static func owner(ofOrigin origin: String?) -> StoredAPI? { all.first { $0.origin == origin } }
 

@@ -3,6 +3,9 @@ package import HTTPServer
 /// The conventions of one API: where its clients put credentials, which content types it accepts, and how it encodes
 /// errors. Compatible APIs match the server that they emulate.
 package protocol APIDialect: Sendable {
+    /// The API's name in the history.
+    var apiName: String { get }
+
     /// Extracts the credentials from a request's headers, path or query.
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials
 
@@ -21,5 +24,6 @@ package protocol APIDialect: Sendable {
 }
 
 extension APIDialect {
+    package var apiName: String { "http" }
     package var usesOnlyBearerTokens: Bool { false }
 }

@@ -194,11 +194,9 @@ package final class Router: HTTPResponder {
             return .now(finish(.failure(APIError(gap)), invocation.call, operation, start))
         }
         let namespace = invocation.namespace
-        return
-            switch revocable(
-                start.withTrace({ begin(operation, invocation, start.identity?.scope) }), operation, invocation,
-                validity)
-        {
+        let begun: Deferred<Operation.Outcome> = attributed(
+            start.withTrace { begin(operation, invocation, start.identity?.scope) }, operation, invocation, start)
+        return switch revocable(begun, operation, invocation, validity) {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
         case .later(let wait):
             .later { [self] in
@@ -213,6 +211,19 @@ package final class Router: HTTPResponder {
                 finish(await start.withTrace(wait), invocation.call, operation, start, namespace)
             }
         }
+    }
+
+    /// Names the request as the author of its writes. Those wait for the store, so only deferred work makes any.
+    private func attributed(
+        _ result: Deferred<Operation.Outcome>, _ operation: Operation, _ invocation: Invocation, _ start: RequestStart
+    ) -> Deferred<Operation.Outcome> {
+        if case .now = result { return result }
+        guard invocation.call.method != .get else { return result }
+        let identity: Identity? = invocation.visibility == .all ? .operator : start.identity
+        let author = WriteAuthor(
+            api: (operation.dialect ?? dialect).apiName, client: invocation.call.origin.peer, subject: identity?.subject
+        )
+        return result.attributed(to: author)
     }
 
     /// Calls the handler, within the token's scope if it has one.

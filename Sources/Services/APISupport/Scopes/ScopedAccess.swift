@@ -60,8 +60,7 @@ package final class ScopedAccess: Sendable {
 
     /// Runs work that a request triggers but that the server does on its own behalf.
     package static func lifted(_ work: @Sendable () async -> Void) async {
-        guard current != nil else { return await work() }
-        await $current.withValue(nil) { await work() }
+        await WriteAuthor.$current.withValue(nil) { await $current.withValue(nil) { await work() } }
     }
 
     /// Whether the current request must not see the check definitions of an instance, which may hold credentials.

@@ -57,6 +57,20 @@ package struct ClientOptions: ParsableArguments {
 
     package var format: OutputFormat { output ?? .automatic }
 
+    /// The flags, quoted for a shell, that a suggested command needs to reach the same registry. `--token` is omitted.
+    package var repeatedArguments: [String] {
+        let flags: [(name: String, value: String?)] =
+            servers.map { ("--server", $0) } + [
+                ("--token-file", tokenFile), ("--namespace", namespace), ("--cacert", cacert), ("--cert", cert),
+                ("--key", key),
+            ]
+        return flags.flatMap { name, value -> [String] in
+            guard let value else { return [] }
+            let isPlain: Bool = value.utf8.allSatisfy { PercentText.isUnreserved($0) || "/:,".utf8.contains($0) }
+            return [name, isPlain ? value : "'" + value.replacing("'", with: #"'\''"#) + "'"]
+        }
+    }
+
     /// The servers selected by the flags or the environment.
     package func serverURLs() throws(UserError) -> [ServerURL] {
         let environment = ProcessEnvironment.environment

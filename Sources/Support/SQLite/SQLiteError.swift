@@ -1,10 +1,15 @@
 /// An error returned by SQLite.
-struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The extended result code (sqlite.org/rescode.html).
-    let code: Int32
-    let message: String
+    package let code: Int32
+    package let message: String
 
-    enum Kind: Sendable {
+    package init(code: Int32, message: String) {
+        self.code = code
+        self.message = message
+    }
+
+    package enum Kind: Sendable {
         /// The file is corrupt or is not a database. A missing table or column (SQLITE_ERROR) also counts, because all
         /// statements are written for the known schema.
         case damaged
@@ -20,7 +25,7 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
     /// SQLITE_IOERR_SHMSIZE: there is no space for the WAL index, which SQLite creates even to read.
     private static let indexCannotGrow: Int32 = 4874
 
-    var kind: Kind {
+    package var kind: Kind {
         if code == Self.indexCannotGrow { return .full }
         // The low byte is the primary result code. In order: ERROR, CORRUPT, NOTADB; FULL; BUSY, LOCKED; PERM,
         // READONLY, CANTOPEN, AUTH.
@@ -34,14 +39,14 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether a sync failed (SQLITE_IOERR_FSYNC or SQLITE_IOERR_DIR_FSYNC).
-    var isUnsynced: Bool { code == 1034 || code == 1290 }
+    package var isUnsynced: Bool { code == 1034 || code == 1290 }
 
-    static let diskFull = SQLiteError(code: 13, message: "database or disk is full")
+    package static let diskFull = SQLiteError(code: 13, message: "database or disk is full")
 
     /// Returns an SQLITE_CORRUPT error for damage that regdns detected itself.
-    static func damaged(_ message: String) -> SQLiteError { SQLiteError(code: 11, message: message) }
+    package static func damaged(_ message: String) -> SQLiteError { SQLiteError(code: 11, message: message) }
 
-    var description: String {
+    package var description: String {
         "\(code == Self.indexCannotGrow ? Self.diskFull.message : message) (SQLite \(code))"
     }
 }

@@ -1,22 +1,27 @@
-import RegistryStore
-
 /// Why an instance has its status, split so that a page can show the decisive part first.
-struct Cause: Equatable, Sendable {
+package struct StatusCause: Equatable, Sendable {
     /// What went wrong, on one line and never shortened: `503 Service Unavailable`.
-    var text: String
+    package var text: String
     /// Where it was observed: `HTTP GET http://10.0.0.7:80/healthz`.
-    var context: String = ""
+    package var context: String
     /// The response body, or the further lines of a check's output.
-    var output: String = ""
+    package var output: String
     /// In Unix milliseconds, or 0 if unknown.
-    var since: Int64 = 0
+    package var since: Int64
+
+    package init(text: String, context: String = "", output: String = "", since: Int64 = 0) {
+        self.text = text
+        self.context = context
+        self.output = output
+        self.since = since
+    }
 }
 
-extension Cause {
+extension StatusCause {
     /// How the output of a probe starts. The probe's target follows, and then the outcome.
     private static let probePrefixes: [String] = ["HTTP ", "TCP connect ", "gRPC check "]
 
-    init(_ result: CheckResult) {
+    package init(_ result: CheckResult) {
         var (outcome, context): (Substring, String) = (result.output[...], "check \(result.id)")
         if Self.probePrefixes.contains(where: outcome.hasPrefix),
             let separator = outcome.prefix(while: { !$0.isNewline }).firstRange(of: ": ")
@@ -32,22 +37,27 @@ extension Cause {
             output: String(outcome[end.upperBound...].drop(while: \.isNewline)), since: result.since)
     }
 
-    init(_ drain: Drain) {
+    package init(_ drain: Drain) {
         self.init(
             text: drain.reason.isEmpty ? "no reason given" : drain.reason,
             context: drain.host.map { "with the host \($0)" } ?? "", since: drain.since)
     }
 }
 
+extension CheckResult {
+    /// Whether the check has neither run nor been reported yet.
+    package var isAwaitingResult: Bool { isPending && output.isEmpty }
+}
+
 extension InstanceHealth {
     /// The drain, and then the checks that are not passing, worst first.
-    var causes: [Cause] {
+    package var causes: [StatusCause] {
         let results: [CheckResult] = results.filter { $0.state != .passing }.sorted { $0.state > $1.state }
-        return (drain.map { [Cause($0)] } ?? []) + results.map(Cause.init)
+        return (drain.map { [StatusCause($0)] } ?? []) + results.map(StatusCause.init)
     }
 
     /// Describes where the checks run and why, or nil if they are on their home.
-    var moveDescription: String? {
+    package var moveDescription: String? {
         home.map { "moved from their home \($0) to \(node)" + (moveReason.map { ", because \($0)" } ?? "") }
     }
 }

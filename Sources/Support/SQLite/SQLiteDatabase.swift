@@ -15,15 +15,15 @@ import Files
 //   sqlite3_column_blob requires.
 
 /// A connection to an SQLite file.
-@safe final class SQLiteDatabase: @unchecked Sendable {
+@safe package final class SQLiteDatabase: @unchecked Sendable {
     fileprivate let handle: OpaquePointer
-    let path: String
+    package let path: String
     /// Whether other connections must not open the file while this one is open.
-    let isExclusive: Bool
+    package let isExclusive: Bool
 
     /// Opens a database. If `creating` is true, a missing file is created. If `isShared` is false, SQLite does not lock
     /// the connection, so only one thread may use it.
-    convenience init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
+    package convenience init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
         // SQLite would create the file with mode 0644. It gives the WAL and the journal the mode of the database.
         if creating, path != ":memory:", FileStatus(path) == nil { _ = OpenFile(path, creating: true) }
         let mode = SQLITE_OPEN_READWRITE | (isShared ? SQLITE_OPEN_FULLMUTEX : SQLITE_OPEN_NOMUTEX)
@@ -31,7 +31,7 @@ import Files
     }
 
     /// Opens a file for reading without creating or growing any file. The caller must be the file's only user.
-    static func readingInPlace(_ path: String) throws(SQLiteError) -> SQLiteDatabase {
+    package static func readingInPlace(_ path: String) throws(SQLiteError) -> SQLiteDatabase {
         guard FileStatus(path + "-wal") != nil else {
             // An immutable database needs neither a WAL nor its index.
             let escaped = String(
@@ -64,13 +64,13 @@ import Files
     deinit { unsafe sqlite3_close_v2(handle) }
 
     /// Executes SQL that returns no rows.
-    func execute(_ sql: String) throws(SQLiteError) {
+    package func execute(_ sql: String) throws(SQLiteError) {
         let code = unsafe sqlite3_exec(handle, sql, nil, nil, nil)
         guard code == SQLITE_OK else { throw unsafe Self.error(code, handle) }
     }
 
     /// The number in the first column of the first row; nil without a row.
-    func integer(_ sql: String) throws(SQLiteError) -> Int64? {
+    package func integer(_ sql: String) throws(SQLiteError) -> Int64? {
         let statement = try SQLiteStatement(self, sql)
         return try statement.step() ? statement.integer(0) : nil
     }
@@ -79,7 +79,7 @@ import Files
     ///
     /// - Throws: A `busy` error if another process is checkpointing or, with `truncating`, if a reader prevents the WAL
     ///   from being reset.
-    func checkpoint(truncating: Bool) throws(SQLiteError) -> Int {
+    package func checkpoint(truncating: Bool) throws(SQLiteError) -> Int {
         let mode = truncating ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_PASSIVE
         var pages: Int32 = 0
         let code = unsafe sqlite3_wal_checkpoint_v2(handle, nil, mode, &pages, nil)
@@ -91,14 +91,14 @@ import Files
     }
 
     /// Returns the number of pages that this connection has written to the WAL since the last call.
-    func takeWrittenPageCount() -> Int {
+    package func takeWrittenPageCount() -> Int {
         var (pages, highWater): (Int32, Int32) = (0, 0)
         unsafe sqlite3_db_status(handle, SQLITE_DBSTATUS_CACHE_WRITE, &pages, &highWater, 1)
         return max(0, Int(pages))
     }
 
     /// Whether a transaction is open.
-    var isInTransaction: Bool { unsafe sqlite3_get_autocommit(handle) == 0 }
+    package var isInTransaction: Bool { unsafe sqlite3_get_autocommit(handle) == 0 }
 
     fileprivate static func error(_ code: Int32, _ handle: OpaquePointer?) -> SQLiteError {
         let text = unsafe handle.map { unsafe String(cString: sqlite3_errmsg($0)) }
@@ -107,11 +107,11 @@ import Files
 }
 
 /// A prepared statement. Parameters count from 1, columns from 0.
-@safe final class SQLiteStatement: @unchecked Sendable {
+@safe package final class SQLiteStatement: @unchecked Sendable {
     private let handle: OpaquePointer
     private let database: SQLiteDatabase
 
-    init(_ database: SQLiteDatabase, _ sql: String) throws(SQLiteError) {
+    package init(_ database: SQLiteDatabase, _ sql: String) throws(SQLiteError) {
         var prepared: OpaquePointer?
         let code = unsafe sqlite3_prepare_v3(
             database.handle, sql, -1, UInt32(SQLITE_PREPARE_PERSISTENT), &prepared, nil)
@@ -124,16 +124,16 @@ import Files
 
     deinit { unsafe sqlite3_finalize(handle) }
 
-    func bind(_ index: Int32, _ number: Int64) throws(SQLiteError) {
+    package func bind(_ index: Int32, _ number: Int64) throws(SQLiteError) {
         try check(unsafe sqlite3_bind_int64(handle, index, number))
     }
 
-    func bind(_ index: Int32, _ text: String?) throws(SQLiteError) {
+    package func bind(_ index: Int32, _ text: String?) throws(SQLiteError) {
         guard let text else { return try bindNull(index) }
         try check(unsafe sqlite3_bind_text(handle, index, text, Int32(clamping: text.utf8.count), Self.transient))
     }
 
-    func bind(_ index: Int32, _ bytes: [UInt8]?) throws(SQLiteError) {
+    package func bind(_ index: Int32, _ bytes: [UInt8]?) throws(SQLiteError) {
         guard let bytes else { return try bindNull(index) }
         guard !bytes.isEmpty else { return try check(unsafe sqlite3_bind_zeroblob(handle, index, 0)) }
         let code = unsafe bytes.withUnsafeBytes {
@@ -142,10 +142,10 @@ import Files
         try check(code)
     }
 
-    func bindNull(_ index: Int32) throws(SQLiteError) { try check(unsafe sqlite3_bind_null(handle, index)) }
+    package func bindNull(_ index: Int32) throws(SQLiteError) { try check(unsafe sqlite3_bind_null(handle, index)) }
 
     /// Advances to the next row. Returns false if there is none.
-    func step() throws(SQLiteError) -> Bool {
+    package func step() throws(SQLiteError) -> Bool {
         let code = unsafe sqlite3_step(handle)
         if code == SQLITE_ROW { return true }
         guard code == SQLITE_DONE else { throw unsafe SQLiteDatabase.error(code, database.handle) }
@@ -153,28 +153,28 @@ import Files
     }
 
     /// Executes a statement that returns no rows, and resets it.
-    func run() throws(SQLiteError) {
+    package func run() throws(SQLiteError) {
         defer { reset() }
         _ = try step()
     }
 
     /// Makes the statement ready to be run again.
-    func reset() {
+    package func reset() {
         // The result only repeats the error of the last step, which was already thrown.
         _ = unsafe sqlite3_reset(handle)
     }
 
-    func integer(_ column: Int32) -> Int64 { unsafe sqlite3_column_int64(handle, column) }
+    package func integer(_ column: Int32) -> Int64 { unsafe sqlite3_column_int64(handle, column) }
 
-    func isNull(_ column: Int32) -> Bool { unsafe sqlite3_column_type(handle, column) == SQLITE_NULL }
+    package func isNull(_ column: Int32) -> Bool { unsafe sqlite3_column_type(handle, column) == SQLITE_NULL }
 
-    func bytes(_ column: Int32) -> [UInt8] {
+    package func bytes(_ column: Int32) -> [UInt8] {
         guard let start = unsafe sqlite3_column_blob(handle, column) else { return [] }
         let count = Int(unsafe sqlite3_column_bytes(handle, column))
         return unsafe Array(UnsafeRawBufferPointer(start: start, count: count))
     }
 
-    func text(_ column: Int32) -> String {
+    package func text(_ column: Int32) -> String {
         guard let start = unsafe sqlite3_column_blob(handle, column) else { return "" }
         let count = Int(unsafe sqlite3_column_bytes(handle, column))
         return unsafe String(decoding: UnsafeRawBufferPointer(start: start, count: count), as: UTF8.self)

@@ -1,0 +1,144 @@
+import ArgumentParser
+import Basics
+package import CommandSupport
+import HTTPClient
+import JSON
+import NIOHTTP1
+import ServerRuntime
+package import Settings
+
+/// `regdns history`: lists the changes to the registry.
+struct HistoryCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "history", abstract: "Show who changed what, newest first.",
+        discussion: CommandHelp.discussion(
+            """
+            Lists the changes to instances, drains, policies and dynamic records. With etcd or Redis, each server \
+            knows only the authors of its own requests, so name all of them with --server.
+            """,
+            examples: "regdns history", "regdns history web --since 24h"))
+
+    /// The most rows of one entry in the table.
+    private static let maxRows: Int = 10
+
+    @Argument(help: ArgumentHelp("A service, a drained host or the name of a dynamic record.", valueName: "SERVICE"))
+    var service: String?
+
+    @Option(help: ArgumentHelp("Omit older entries: \(HistoryQuery.timeForms).", valueName: "TIME"))
+    var since: String?
+
+    @Option(help: ArgumentHelp("Match a part of a name, an endpoint, a tag or an author.", valueName: "TEXT"))
+    var search: String?
+
+    @Option(help: ArgumentHelp("Show the entries that are older than this one.", valueName: "ID"))
+    var before: String?
+
+    @Option(help: ArgumentHelp("The most entries to show.", valueName: "N"))
+    var limit: Int = 100
+
+    @OptionGroup(title: "Server") var client: ClientOptions
+
+    func run() async throws {
+        try checkOptions()
+        let api: APIClient = try client.api()
+        var (page, hasAllAuthors): (EntryPage, Bool) = try await read(api, limit: limit)
+        if !hasAllAuthors, api.http.clients.count > 1 { page = await readAll(api) }
+        client.format.print(table: table(of: page), json: .object(page.fields))
+        for warning in page.warnings { StandardStreams.printError("regdns: " + PlainText.oneLine(warning)) }
+        guard client.format == .table else { return }
+        if !hasAllAuthors, api.http.clients.count == 1,
+            page.entries.contains(where: { $0.json.text("cause") == "remote" })
+        {
+            StandardStreams.printError("For the authors of requests to other servers, name them all with --server.")
+        }
+        if let next = page.next { StandardStreams.printError("For older entries, add --before \(next)") }
+    }
+
+    private func checkOptions() throws(UserError) {
+        func invalid(_ flag: String, _ value: String, _ expected: String) -> UserError {
+            UserError(what: flag, why: "\(PlainText.quoted(value)) is not valid", remedy: "use \(expected)")
+        }
+        if let since, HistoryQuery.time(since, now: 0) == nil {
+            throw invalid("--since", since, HistoryQuery.timeForms)
+        }
+        if let before, HistoryID(before) == nil { throw invalid("--before", before, "the ID of an entry") }
+        guard 1...100_000 ~= limit else { throw invalid("--limit", "\(limit)", "1 to 100000") }
+    }
+
+    /// Reads pages until it has `limit` entries.
+    private func read(_ api: APIClient, limit: Int) async throws(UserError) -> (EntryPage, hasAllAuthors: Bool) {
+        var all = EntryPage()
+        all.next = before.flatMap { HistoryID($0) }
+        while true {
+            let items: KeyValuePairs<String, String?> = [
+                "service_name": service, "since": since, "q": search, "before": all.next?.description,
+                "limit": "\(min(limit - all.entries.count, HistoryQuery.maxLimit))",
+            ]
+            let query: [String] = items.compactMap { name, value in
+                value.map {
+                    "\(name)="
+                        + String(decoding: PercentText.encode($0.utf8, where: PercentText.isUnreserved), as: UTF8.self)
+                }
+            }
+            let reply: HTTPReply = try await api.http.send(.GET, "/api/v1/history?" + query.joined(separator: "&"))
+            guard reply.status != 404 else { throw .noHistory(on: api) }
+            let json: JSONValue = try api.document(reply)
+            let page = EntryPage(json)
+            let hasAdvanced: Bool = page.next ?? .max < all.next ?? .max
+            all.entries += page.entries
+            all.gaps += page.gaps.filter { gap in !all.gaps.contains { $0.until == gap.until && $0.node == gap.node } }
+            all.unavailable += page.unavailable.filter { peer in !all.unavailable.contains { $0.node == peer.node } }
+            all.next = page.next
+            guard hasAdvanced, all.entries.count < limit else { return (all, json.text("authors") != "node") }
+        }
+    }
+
+    private func readAll(_ api: APIClient) async -> EntryPage {
+        var pages: [EntryPage] = []
+        for server in api.http.clients {
+            var page = EntryPage()
+            do {
+                // Read further, because the original of a copy at the end of the page may be slightly older.
+                page = try await read(APIClient(http: ServerPool(server)), limit: limit + 100).0
+            } catch {
+                page.unavailable = [("\(server.server)", error.why)]
+            }
+            pages.append(page)
+        }
+        return EntryPage(ofSharedStore: pages, limit: limit)
+    }
+
+    private func table(of page: EntryPage) -> TextTable {
+        var rows: [[String]] = []
+        for entry in page.entries {
+            let time: String = CivilTime(unixMilliseconds: entry.id.unixMilliseconds / 1_000 * 1_000).rfc3339
+            let author: String = entry.author + (entry.hasAuthor ? " (\(entry.json.text("api")))" : "")
+            let note: String = entry.json.member("note")?.stringValue.map { " (\($0))" } ?? ""
+            let shown: ArraySlice<JSONValue> = entry.changes.prefix(Self.maxRows)
+            for (index, change) in shown.enumerated() {
+                let events: String = change.elements("events").map { ChangeEvent(json: $0).text }.joined(
+                    separator: ", ")
+                rows.append(
+                    index == 0
+                        ? ["\(entry.id)", time, change.text("name"), events + note, author]
+                        : ["", "", change.text("name"), events, ""])
+            }
+            if entry.changeCount > shown.count {
+                rows.append(["", "", "", "and \(entry.changeCount - shown.count) more", ""])
+            }
+        }
+        return TextTable(
+            columns: [
+                .init(title: "ID"), .init(title: "TIME"), .init(title: "NAME", cut: .middle),
+                .init(title: "CHANGE", cut: .end), .init(title: "BY"),
+            ], rows: rows.map { $0.map { TextTable.Cell($0) } })
+    }
+}
+
+extension UserError {
+    package static func noHistory(on api: APIClient) -> UserError {
+        UserError(
+            .refused, what: "\(api.http.server)", why: "has no history, because it runs an earlier release",
+            remedy: "upgrade it, or use another server")
+    }
+}

@@ -1,0 +1,111 @@
+import Basics
+import RegistryStore
+import Synchronization
+
+/// Gives the registry's changes an ID and an author, and passes them to the store and the audit log.
+final class HistoryRecorder: ChangeRecorder {
+    private struct State {
+        var lastID: HistoryID = .min
+        var random: SplitMix64
+        var expected: ExpectedWrites
+        var unattributed: Int = 0
+    }
+
+    private struct Writer {
+        var dot: Dot = Dot(origin: 0, sequence: 0)
+        var author: WriteAuthor?
+        let isOwn: Bool
+        var leaseMilliseconds: Int64 = 0
+    }
+
+    /// Nil if the history is off.
+    private let store: HistoryStore?
+    private let log: AuditLog
+    private let origin: UInt64
+    private let isMirror: Bool
+    private let completeness: Completeness
+    private let clock: RegistryClock
+    private let state: Mutex<State>
+
+    init(of registry: Registry, store: HistoryStore?, log: AuditLog, maxExpected: Int, clock: RegistryClock) {
+        self.store = store
+        self.log = log
+        self.clock = clock
+        origin = registry.origin
+        isMirror = registry.isMirror
+        completeness = registry.completeness
+        state = Mutex(State(random: SplitMix64(seed: origin), expected: ExpectedWrites(maxCount: maxExpected)))
+    }
+
+    /// The writes to an external store that lost their author, because too many were on their way.
+    var unattributedCount: Int { state.withLock { $0.unattributed } }
+
+    func expect(_ write: ExpectedWrite) {
+        state.withLock { state in
+            if !state.expected.add(write, by: .current, now: clock.monotonicMilliseconds()) { state.unattributed += 1 }
+        }
+    }
+
+    func record(_ batch: ChangeBatch, leases: (Change) -> (previous: LeaseTerms?, current: LeaseTerms?)) {
+        // What a node loads from its peers or its store has not changed now.
+        let isLoading: Bool = batch.restarts || completeness.has(.loading) || completeness.has(.neverSynced)
+        var last: PendingChange?
+        var requested: Writer?
+        for change in isMirror ? batch.changesJoiningMoves : batch.changes {
+            guard change.contentChanged, !change.isRenewal,
+                let kind = change.current.flatMap(RecordedState.Kind.init)
+                    ?? change.previous.flatMap(RecordedState.Kind.init)
+            else { continue }
+            // A side effect has the version of an earlier write, and belongs to the change that caused it.
+            if !change.isSideEffect { requested = writer(of: change) }
+            guard let writer = requested, writer.isOwn || !isLoading else { continue }
+            let id: HistoryID = id(of: change, by: writer.author, origin: writer.dot.origin, after: last)
+            var terms: (previous: LeaseTerms?, current: LeaseTerms?) = leases(change)
+            // A mirror learns the duration of a new lease only after the change.
+            if isMirror { terms.current?.milliseconds = writer.leaseMilliseconds }
+            let pending = PendingChange(
+                id: id, change: change, dot: writer.dot, leases: terms, author: writer.author, isOwn: writer.isOwn)
+            let isAudited: Bool = writer.author != nil && (change.current == nil || kind == .drain || kind == .policy)
+            if isAudited { log.add(pending) }
+            store?.add(pending, isUrgent: isAudited, continuesEntry: last?.id == id)
+            last = pending
+        }
+    }
+
+    private func writer(of change: Change) -> Writer {
+        guard !isMirror else {
+            let expected = state.withLock { $0.expected.take(change, now: clock.monotonicMilliseconds()) }
+            return Writer(
+                author: expected?.author, isOwn: expected != nil, leaseMilliseconds: expected?.leaseMilliseconds ?? 0)
+        }
+        guard change.version.origin == origin else { return Writer(dot: change.version.dot, isOwn: false) }
+        let author: WriteAuthor? = change.kind == .expiry ? nil : .current
+        return Writer(dot: change.version.dot, author: author?.isFinished == false ? author : nil, isOwn: true)
+    }
+
+    /// A request is one entry. Without one, so are the neighboring changes of a batch that do the same to one service.
+    private func id(of change: Change, by author: WriteAuthor?, origin: UInt64, after last: PendingChange?) -> HistoryID
+    {
+        if let number = author?.entryNumber, number != 0 { return HistoryID(number: number) }
+        if author == nil, let last, last.author == nil, last.dot.origin == origin, change.continues(last.change) {
+            return last.id
+        }
+        guard store != nil else { return .min }
+        let id: HistoryID = state.withLock { state in
+            state.lastID = state.lastID.next(at: clock.unixMilliseconds(), using: &state.random)
+            return state.lastID
+        }
+        author?.entryNumber = id.number
+        return id
+    }
+}
+
+extension Change {
+    /// Updates are never joined, because their causes can differ.
+    fileprivate func continues(_ other: Change) -> Bool {
+        guard kind == other.kind, current == nil || previous == nil && other.previous == nil,
+            let service = (current ?? previous)?.indexedService
+        else { return false }
+        return namespace == other.namespace && service == (other.current ?? other.previous)?.indexedService
+    }
+}

@@ -1,0 +1,75 @@
+import Basics
+package import FeatureAPI
+package import Logging
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
+import ServiceLifecycle
+
+/// Records the registry's changes, and reads the history of this node and its peers.
+package final class ChangeHistory: Service, ServerPart {
+    /// The most writes to an external store whose authors are remembered until their changes arrive.
+    static let maxExpectedWrites: Int = 16_384
+
+    let registry: Registry
+    /// Nil if the history is off.
+    let store: HistoryStore?
+    let peers: @Sendable () async -> [ClusterPeer]
+    /// Limits the requests to each peer, which share its streams with replication.
+    let peerQueries = AsyncSemaphore(4)
+    let clock: RegistryClock
+    private let recorder: HistoryRecorder
+    let log: AuditLog
+
+    /// Starts recording.
+    ///
+    /// - Parameter limits: Nil if changes are only logged.
+    package init(
+        of registry: Registry, limits: HistoryLimits?, clock: RegistryClock, logger: Logger,
+        peers: @escaping @Sendable () async -> [ClusterPeer] = { [] }
+    ) {
+        self.registry = registry
+        self.clock = clock
+        self.peers = peers
+        store = limits.map { HistoryStore($0, origin: registry.origin, clock: clock, logger: logger) }
+        log = AuditLog(logger: logger)
+        recorder = HistoryRecorder(
+            of: registry, store: store, log: log, maxExpected: Self.maxExpectedWrites, clock: clock)
+        registry.setRecorder(recorder)
+    }
+
+    package func run() async throws {
+        await cancelWhenGracefulShutdown { [log, store] in
+            await withDiscardingTaskGroup { group in
+                group.addTask {
+                    repeat { store?.maintain() } while (try? await Task.sleep(for: .seconds(60))) != nil
+                }
+                for await _ in log.arrivals {
+                    // Let the first request finish, so that its changes share a line.
+                    try? await Task.sleep(for: .milliseconds(50))
+                    log.flush()
+                    try? await Task.sleep(for: .milliseconds(950))
+                }
+            }
+        }
+        log.flush()
+        await Task { [store] in await store?.close() }.value
+    }
+
+    package var degradations: [Degradation] {
+        store?.failure.map { [Degradation(what: "history", why: "this node loses changes, because \($0)")] } ?? []
+    }
+
+    package func metrics() -> [MetricFamily] {
+        (store?.counters.families() ?? []) + [
+            .counter(
+                "regdns_history_unlogged_changes_total",
+                "Deletes, drains and policy changes beyond the log's rate limit.",
+                log.suppressedCount),
+            .counter(
+                "regdns_history_unattributed_writes_total",
+                "Writes to an external store that have no author, because too many were in progress.",
+                recorder.unattributedCount),
+        ]
+    }
+}

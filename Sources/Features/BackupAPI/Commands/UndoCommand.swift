@@ -1,0 +1,89 @@
+import ArgumentParser
+import Basics
+import CommandSupport
+import HTTPClient
+import History
+import JSON
+import NIOHTTP1
+import ServerRuntime
+import Settings
+
+/// `regdns undo`: reverts one entry of the history.
+struct UndoCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "undo", abstract: "Revert one entry of the history.",
+        discussion: CommandHelp.discussion(
+            """
+            Restores what the entry deleted or changed, and deletes what it created. Nothing is written if a client \
+            has changed any of it since. An undo has its own entry in the history, and is safe to repeat.
+            """,
+            examples: "regdns undo 1a2d1c0f3b84c21e --dry-run", "regdns undo 1a2d1c0f3b84c21e"))
+
+    @Argument(help: ArgumentHelp("The entry's ID, from 'regdns history' or 'regdns delete'.", valueName: "ID"))
+    var id: String
+
+    @Flag(help: "Show what would be undone, without changing anything.")
+    var dryRun: Bool = false
+
+    @Flag(help: "Leave what has changed since as it is, and undo the rest.")
+    var skipChanged: Bool = false
+
+    @OptionGroup(title: "Server") var client: ClientOptions
+
+    func run() async throws {
+        guard let entry = HistoryID(id) else {
+            throw UserError(
+                what: "ID", why: "\(PlainText.quoted(id)) is not a valid history ID",
+                remedy: "use one that 'regdns history' shows")
+        }
+        let json: JSONValue = try await send(
+            "/api/v1/history/\(entry)/undo?dry_run=\(dryRun)&skip_changed=\(skipChanged)")
+        let changes: [JSONValue] = json.elements("changes")
+        client.format.print(changes.map(line), json: json)
+        for warning in json.strings("warnings") { StandardStreams.printError("regdns: " + PlainText.oneLine(warning)) }
+        let statuses = Set(changes.map { $0.text("status") })
+        if statuses.contains("failed") {
+            throw UserError(.refused, what: id, why: "some writes failed", remedy: "fix the cause and repeat the undo")
+        }
+        if statuses.contains("conflict"), !skipChanged {
+            throw UserError(.refused, what: id, why: "has parts that have changed since", remedy: Self.skipRemedy)
+        }
+    }
+
+    private static let skipRemedy: String = "undo the later entries first, or add --skip-changed to undo the rest"
+
+    /// With an external store, only the server that recorded the entry knows it.
+    private func send(_ path: String) async throws(UserError) -> JSONValue {
+        var api: APIClient = try client.api()
+        var reply: HTTPReply = try await api.http.send(.POST, path)
+        let first: ServerURL = api.http.server
+        for server in api.http.clients where [404, 501].contains(reply.status) && server.server != first {
+            let other = APIClient(http: ServerPool(server))
+            guard let theirs = try? await other.http.send(.POST, path), ![404, 501].contains(theirs.status) else {
+                continue
+            }
+            (api, reply) = (other, theirs)
+        }
+        let detail: String = reply.headers.first(name: "Error-Detail") ?? ""
+        if reply.status == 404 {
+            guard reply.body.contains(text: "History entry") else { throw .noHistory(on: api) }
+            throw UserError(.refused, what: id, why: detail, remedy: "look for the change in 'regdns history'")
+        }
+        if reply.status == 409 {
+            let remedy: String = detail.hasSuffix("undone") ? Self.skipRemedy : "choose another entry"
+            throw UserError(.refused, what: id, why: detail, remedy: remedy)
+        }
+        return try api.document(reply)
+    }
+
+    private func line(_ change: JSONValue) -> String {
+        let (kind, action): (String, String) = (change.text("kind"), change.text("action"))
+        let name: String = (kind == "instance" ? "" : "the \(kind) of ") + change.text("name")
+        let reason: String = change.member("reason")?.stringValue.map { ": \($0)" } ?? ""
+        return switch change.text("status") {
+        case "ok": (dryRun ? "would \(action)" : action + (action.hasSuffix("e") ? "d" : "ed")) + " \(name)\(reason)"
+        case "unchanged": "\(name) is already as it was before"
+        default: "cannot \(action) \(name)\(reason)"
+        }
+    }
+}

@@ -1,0 +1,202 @@
+import APISupport
+import DNSWire
+import FeatureAPI
+import HTTPServer
+import HealthChecks
+import History
+import JSON
+import RegistryStore
+
+/// Reverts the steps of a history entry, with the validation of a restore. Each write is conditional on what it read.
+struct UndoWriter: Sendable {
+    static let failure: APIError = APIError(.conflict, "Failed to undo", detail: "")
+    /// Concurrent writes share a disk sync or a round trip to the external store.
+    private static let concurrency: Int = 32
+    private static let maxAttempts: Int = 8
+
+    private let writer: NamespaceWriter
+    private let id: HistoryID
+    /// The keys of the entry's dynamic records.
+    private let recordKeys: Set<[UInt8]>
+
+    private var registry: Registry { writer.registry }
+    private var tenant: Namespace { writer.tenant }
+
+    init(_ writer: NamespaceWriter, undoing id: HistoryID, steps: [UndoStep]) {
+        self.writer = writer
+        self.id = id
+        recordKeys = Set(steps.filter { $0.state.kind == .record }.map(\.state.key))
+    }
+
+    /// Returns the step with the result that reverting it would have. Throws if the client lacks the right to do so.
+    func check(_ step: UndoStep) throws(APIError) -> UndoStep { try plan(step).step }
+
+    /// Reverts the steps whose status is `ok`.
+    func revert(_ steps: [UndoStep]) async -> [UndoStep] {
+        var results: [UndoStep] = steps
+        let due: [Int] = steps.indices.filter { steps[$0].status == .ok }
+        for start in stride(from: 0, to: due.count, by: Self.concurrency) {
+            await withTaskGroup(of: (Int, UndoStep).self) { group in
+                for index in due[start...].prefix(Self.concurrency) {
+                    group.addTask {
+                        do throws(APIError) {
+                            return (index, try await revert(steps[index]))
+                        } catch {
+                            return (index, steps[index].with(.failed, error.detail))
+                        }
+                    }
+                }
+                for await (index, result) in group { results[index] = result }
+            }
+        }
+        return results
+    }
+
+    private func revert(_ step: UndoStep) async throws(APIError) -> UndoStep {
+        var reusesLease: Bool = true
+        for _ in 0..<Self.maxAttempts {
+            let (result, intents): (UndoStep, [Intent]) = try plan(step, reusesLease: reusesLease)
+            guard result.status == .ok else { return result }
+            if let drain = step.before?.drain {
+                try await writer.write(drain)
+                return result
+            }
+            do throws(RegistryError) {
+                if let drain = step.after?.drain {
+                    try await writer.api.health.undrain(drain.target, in: tenant)
+                } else {
+                    try await writer.api.writer.apply(intents)
+                }
+                return result
+            } catch .unknownLease {
+                reusesLease = false
+            } catch .preconditionFailed, .notFound {
+                continue
+            } catch {
+                throw APIError(error, failing: Self.failure.message)
+            }
+        }
+        return step.with(.conflict, "another client keeps changing it")
+    }
+
+    // MARK: Planning
+
+    private func plan(_ step: UndoStep, reusesLease: Bool = true) throws(APIError) -> (step: UndoStep, [Intent]) {
+        let namespace: Namespace = tenant.with(step.state.kind.namespaceKind)
+        let atKey: Entry? = registry.entry(namespace: namespace, key: step.state.key)
+        let holder: Entry? = step.state.instance.flatMap { registry.entry(namespace: tenant, id: $0.id) }
+        let entry: Entry? = step.state.registeredID == nil ? atKey ?? holder : holder ?? atKey
+        let current: RecordedState? = entry.flatMap { RecordedState($0, lease: terms(of: $0)) }
+        if Self.isSame(current, step.before) { return (step.with(.unchanged), []) }
+        guard Self.isSame(current, step.after), entry == nil || current != nil else {
+            let reason: String = entry == nil ? "it has been deleted or has expired since" : "it has changed since"
+            return (step.with(.conflict, reason), [])
+        }
+        var (intents, warning): ([Intent], String?) = (entry.map { [Self.delete($0)] } ?? [], nil)
+        if let before = step.before, let value = before.value {
+            if let policy = before.policy { _ = try writer.put(policy, of: RoutingPolicy.service(ofKey: before.key)) }
+            if let record = before.record {
+                guard !hasNewerRecord(at: record.owner) else {
+                    return (step.with(.conflict, "its name has newer records"), [])
+                }
+                _ = try writer.put(record)
+            }
+            // The lease of an etcd client may have outlived its key, and is still renewed.
+            let shared: LeaseRequest? = reusesLease ? before.lease?.sharedID.map { .shared($0) } : nil
+            intents = put(.bytes(value), at: before.key, in: namespace, lease: shared ?? lease(of: before), over: entry)
+        } else if let before = step.before {
+            (intents, warning) = try putInstance(before, over: entry)
+        }
+        try ScopedAccess.require { access throws(RegistryError) in try access.check(intents) }
+        return (step.with(.ok, warning), intents)
+    }
+
+    private static func isSame(_ a: RecordedState?, _ b: RecordedState?) -> Bool {
+        if let a, let b, a.differsInLeaseLength(from: b) { return false }
+        return RecordedState.haveSameDefinition(a, b)
+    }
+
+    /// A newer address or alias has taken the place of the deleted record, although its key differs.
+    private func hasNewerRecord(at name: OwnerName) -> Bool {
+        registry.dynamicRecords(at: name, in: tenant).contains {
+            $0.updatedAt > id.unixMilliseconds && !recordKeys.contains($0.key)
+        }
+    }
+
+    private func putInstance(_ before: RecordedState, over entry: Entry?) throws(APIError) -> (
+        [Intent], warning: String?
+    ) {
+        guard var saved = before.registration?.withHealth(nil), let instance = saved.instance else {
+            throw Self.failure
+        }
+        let restored: RestoredInstance
+        let section: (any BackupSection)? = try writer.section(of: instance)
+        if let section {
+            restored = try section.restoredInstance(saved, isLocalClient: writer.isLocalClient, in: tenant)
+        } else {
+            if let current = entry?.instance { saved.instance = instance.keeping(before.stateFields, of: current) }
+            let health: InstanceHealth = before.instance?.health ?? InstanceHealth()
+            let isPinned: Bool = health.localRegistrant != nil || saved.hasLoopbackTarget(among: health.checks)
+            restored = try writer.admit(health.checks, runBy: isPinned ? health.node : nil, as: saved)
+        }
+        switch restored {
+        case .requiresNode(let node):
+            let reason: String = NamespaceWriter.reason(requiring: node, command: "undo")
+            throw APIError(.forbidden, Self.failure.message, detail: "\(before.displayName): \(reason)")
+        case .write(let registration, let others, let warning):
+            // The etcd store moves an instance to its hidden key while it must not resolve.
+            let hidden: [UInt8] = registry.layout.hiddenKey(service: instance.service, id: instance.id)
+            let key: [UInt8] =
+                entry?.key == hidden ? hidden : registry.layout.primaryKey(service: instance.service, id: instance.id)
+            let lease: LeaseRequest = section?.lease(of: registration) ?? lease(of: before)
+            return (put(.registration(registration), at: key, in: tenant, lease: lease, over: entry) + others, warning)
+        }
+    }
+
+    private func put(
+        _ value: PutValue, at key: [UInt8], in namespace: Namespace, lease: LeaseRequest, over entry: Entry?
+    )
+        -> [Intent]
+    {
+        if let entry, entry.key != key {
+            // Redis has one key for an instance in any service, and allows one condition.
+            return [Self.delete(entry), .put(namespace: namespace, key: key, value: value, lease: lease)]
+        }
+        let condition: Precondition = entry.map { .modRevision($0.modRevision) } ?? .absent
+        return [.put(namespace: namespace, key: key, value: value, lease: lease, preconditions: [condition])]
+    }
+
+    private static func delete(_ entry: Entry) -> Intent {
+        .delete(namespace: entry.namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
+    }
+
+    private func terms(of entry: Entry) -> LeaseTerms? {
+        entry.lease.map {
+            LeaseTerms(milliseconds: registry.lease($0)?.lengthMilliseconds ?? 0, isSuspended: false, sharedID: nil)
+        }
+    }
+
+    /// A restored instance gets its whole lease, so that its client has time for a heartbeat.
+    private func lease(of state: RecordedState) -> LeaseRequest {
+        guard let terms = state.lease else { return .permanent }
+        let length: Int64 =
+            terms.milliseconds > 0
+            ? terms.milliseconds
+            : writer.api.leases.milliseconds(requestedSeconds: 0, checks: state.instance?.health?.checks ?? [])
+        return terms.isSuspended ? .suspended(milliseconds: length) : .own(milliseconds: length)
+    }
+}
+
+extension InstanceAttributes {
+    /// Returns a copy that has these fields of another's `extra`, such as the current holders.
+    fileprivate func keeping(_ names: Set<String>, of current: InstanceAttributes) -> InstanceAttributes {
+        func fields(of extra: [UInt8]?) -> [(String, JSONValue)] {
+            extra.flatMap { try? JSONValue.parse($0) }?.objectValue ?? []
+        }
+        guard current.origin == origin, current.endpoint == endpoint, current.extra != extra else { return self }
+        let merged: [(String, JSONValue)] =
+            fields(of: extra).filter { !names.contains($0.0) }
+            + fields(of: current.extra).filter { names.contains($0.0) }
+        return replacing(extra: merged.isEmpty ? nil : JSONValue.object(merged).serialized())
+    }
+}

@@ -1,0 +1,53 @@
+import Synchronization
+
+/// The request on whose behalf writes are made. All its changes form one entry of the history.
+package final class WriteAuthor: Sendable {
+    /// Each listener binds this for the requests that may write.
+    @TaskLocal package static var current: WriteAuthor?
+
+    /// The API's name, such as `http` or `consul`.
+    package let api: String
+    /// The client's IP address, or empty if it is unknown.
+    package let client: String
+    private let texts: Mutex<(subject: String, note: String)>
+    private let entry = Atomic<Int64>(0)
+    private let finished = Atomic<Bool>(false)
+
+    package init(api: String, client: String?, subject: String? = nil) {
+        self.api = api
+        self.client = client ?? ""
+        texts = Mutex((subject ?? "", ""))
+    }
+
+    /// Who holds the request's credentials, or empty if they name nobody.
+    package var subject: String {
+        get { texts.withLock { $0.subject } }
+        set { texts.withLock { $0.subject = newValue } }
+    }
+
+    /// Why the request was made, such as `exit status 3`. Set it before the first write.
+    package var note: String {
+        get { texts.withLock { $0.note } }
+        set { texts.withLock { $0.note = newValue } }
+    }
+
+    /// The number of the history entry, or 0 until the first change has been recorded.
+    package var entryNumber: Int64 {
+        get { entry.load(ordering: .relaxed) }
+        set { entry.store(newValue, ordering: .relaxed) }
+    }
+
+    /// The entry's ID as clients see it, or nil if the request has none.
+    package var entryID: String? { entryNumber == 0 ? nil : String(entryNumber, radix: 16) }
+
+    /// Whether the request has ended. Later changes are not attributed to it.
+    package var isFinished: Bool { finished.load(ordering: .relaxed) }
+
+    package func finish() { finished.store(true, ordering: .relaxed) }
+
+    /// Binds `current` for the last part of the request.
+    package func finishing<Value: Sendable>(_ work: @Sendable () async -> Value) async -> Value {
+        defer { finish() }
+        return await Self.$current.withValue(self) { await work() }
+    }
+}

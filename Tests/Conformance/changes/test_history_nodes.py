@@ -1,0 +1,83 @@
+"""The history of several nodes, with gossip, etcd and Redis."""
+
+import signal
+
+from memory.ballast import start_store
+from servers import wait_for
+from support import ChangeTest, etcdctl, events, history, output, run
+
+
+class Gossip(ChangeTest):
+    def test_pages_have_each_change_once_with_its_author(self):
+        nodes = self.cluster(3)
+        for number in range(30):
+            nodes[number % 3].register("web", f"10.0.0.{number}:80", instance_id=f"w{number}", lease="never")
+        for node in nodes:
+            entries, cursor = [], ""
+            while cursor is not None:
+                part = node.call("GET", f"/api/v1/history?limit=4&before={cursor}")
+                entries, cursor = entries + part["entries"], part.get("next")
+            found = [(entry["changes"][0]["instance_id"], entry["node"], entry["client"]) for entry in entries]
+            self.assertCountEqual(found, [(f"w{number}", f"n{number % 3 + 1}", "127.0.0.1") for number in range(30)])
+
+    def test_a_lost_node_is_named_and_its_delete_can_be_undone(self):
+        first, second = self.cluster(2)
+        first.register("web", "10.0.0.1:80", instance_id="w1", lease="never")
+        wait_for(lambda: second.instance("w1"), "the instance has arrived")
+        output(first, "delete", "web")
+        wait_for(lambda: not second.instance("w1"), "the delete has arrived")
+        first.process.send_signal(signal.SIGSTOP)
+        result = output(second, "history")
+        self.assertEqual([peer["node"] for peer in result["unavailable"]], ["n1"])
+        self.assertEqual(events(result["entries"]), ["web/w1 registered", "web/w1 deregistered"])
+        first.kill()
+        output(second, "undo", result["entries"][0]["id"])
+        self.assertEqual(second.addresses("web"), ["10.0.0.1"])
+
+    def test_a_joining_node_records_nothing(self):
+        (first,) = self.cluster(1, "--history-size", "off")
+        first.register("web", "10.0.0.1:80", lease="never")
+        second = self.server("--gossip", "127.0.0.1:0", "--join", first.gossip, node="n2")
+        result = output(second, "history")
+        self.assertEqual(result["entries"], [])
+        self.assertEqual(result["unavailable"], [{"node": "n1", "reason": "its history is off"}])
+
+
+class ExternalStores(ChangeTest):
+    def check_merged(self, store):
+        first, second = self.pair(store)
+        for number in range(150):
+            first.register("web", f"10.0.0.{number}:80", instance_id=f"w{number}", ttl=600)
+        wait_for(lambda: len(second.call("GET", "/api/v1/instances")["instances"] or []) == 150, "all have arrived")
+        output(second, "delete", "web")
+        wait_for(lambda: not first.addresses("web"), "the delete has arrived")
+        self.assertEqual(history(first)[0]["cause"], "remote")
+        both = ("--server", f"http://{second.http}")
+        entries = output(first, "history", *both, "--limit", 1000)["entries"]
+        found = [(entry["node"], entry["cause"], entry["change_count"]) for entry in entries]
+        self.assertEqual(found, [("n2", "request", 150)] + [("n1", "request", 1)] * 150)
+        self.assertEqual(len(output(first, "undo", entries[0]["id"], *both)["changes"]), 150)
+        self.assertEqual(len(second.call("GET", "/api/v1/instances")["instances"]), 150)
+        second.stop()
+        self.assertIn(second.http, run(first, "history", *both).stderr)
+
+    def test_etcd(self):
+        self.check_merged("etcd")
+
+    def test_redis(self):
+        self.check_merged("redis")
+
+    def test_proxied_etcd_calls_have_an_author(self):
+        node = self.server(*start_store(self, "etcd"), "--etcd", "127.0.0.1:0")
+        etcdctl(node, "put", "/skydns/local/skydns/web/a", '{"host":"10.0.0.1"}')
+        etcdctl(node, "del", "--prefix", "/skydns/local/")
+        self.assertEqual([(entry["api"], entry["client"]) for entry in history(node)], [("etcd", "127.0.0.1")] * 2)
+
+    def test_restart_with_a_data_directory(self):
+        for store in ("etcd", "redis"):
+            flags = (*start_store(self, store), "--data-dir", self.directory() / "data")
+            node = self.server(*flags, node="n1")
+            node.register("web", "10.0.0.1:80", instance_id="w1", lease="never")
+            node.stop()
+            self.assertEqual(events(history(node.start())), ["web/w1 registered"])
+            self.assertIn("kept in memory", self.server(*flags, node="n2").log())
