@@ -16,6 +16,8 @@ package protocol BackupSection: Sendable {
     /// Prepares an instance from a backup, without writing it.
     func restoredInstance(_ saved: Registration, isLocalClient: Bool, in tenant: Namespace) throws(APIError)
         -> RestoredInstance
+    /// Returns why an undo must not write an earlier state of an instance, although that has not changed since.
+    func conflict(revertingTo saved: Registration, in tenant: Namespace) -> String?
     /// Returns the lease that follows from the checks of a `restoredInstance`.
     func lease(of restored: Registration) -> LeaseRequest
     /// Returns the name of the only node that the API knows at this address, unless it is this node.

@@ -21,7 +21,7 @@ struct RestorePlanTests {
 
         plan.record([RestoreResult(.skipped), RestoreResult(.failed)], for: [0, 1])
         #expect(plan.count(.skipped) == 1)
-        #expect(plan.batches(.write, onlyFailed: true) == [[1]])
+        #expect(plan.batches(.write, where: { $0.outcome == .failed }) == [[1]])
         plan.record([RestoreResult(.ok)], for: [1])
         #expect(plan.count(.updated) == 1)
     }

@@ -170,6 +170,17 @@ extension ConsulAPI: BackupSection {
         return .write(registration, intents: intents, warning: warning)
     }
 
+    package func conflict(revertingTo saved: Registration, in namespace: Namespace) -> String? {
+        guard var record = saved.instance.flatMap(ServiceRecord.init(importing:)) else { return nil }
+        if changes.record(ofService: record.storeID, in: namespace) != nil,
+            followingNode(saved, &record, in: namespace).host != saved.host
+        {
+            return "it has the address of its Consul node, which has moved"
+        }
+        return inventory.holders(ofChecks: record.checks.map(\.id), onNode: record.node, in: namespace)
+            .first { $0.holder != .service(record.storeID) }.map { "the ID of its check \"\($0.id)\" is in use" }
+    }
+
     package func lease(of restored: Registration) -> LeaseRequest {
         ConsulChanges.lease(from: nil, to: restored.instance.flatMap(ServiceRecord.init(importing:))?.checks ?? [])
     }
@@ -182,9 +193,11 @@ extension ConsulAPI: BackupSection {
             node.name != agent.node, !node.address.isEmpty, node.address != record.nodeAddress
         else { return saved }
         record.nodeAddress = node.address
+        record.port = saved.port
         var moved: Registration = saved
         moved.host = record.baseRegistration.host
         moved.instance = record.baseRegistration.instance?.replacing(extra: saved.instance?.extra)
+            .replacing(tags: saved.instance?.tags, metadata: saved.instance?.metadata)
         return moved
     }
 

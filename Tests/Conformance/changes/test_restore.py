@@ -59,7 +59,7 @@ class OneService(ChangeTest):
             self.node.call("PUT", "/v1/catalog/register", {"Node": name, "Address": f"10.0.0.{number}", **fields})
 
         for number, name in enumerate(("gone", "moved"), 1):
-            register(name, number, Service={"Service": "billing", "Port": 80})
+            register(name, number, Service={"Service": "billing", "Port": 80, "Tags": ["v1"], "Meta": {"a": "b"}})
         output(self.node, "backup", self.backup)
         output(self.node, "delete", "billing")
         self.node.call("PUT", "/v1/catalog/deregister", {"Node": "gone"})
@@ -68,6 +68,9 @@ class OneService(ChangeTest):
         addresses = {row["Node"]: row["Address"] for row in self.node.call("GET", "/v1/catalog/service/billing")}
         self.assertEqual(addresses, {"gone": "10.0.0.1", "moved": "10.0.0.9"})
         self.assertEqual(sorted(self.node.addresses("billing")), ["10.0.0.1", "10.0.0.9"])
+        moved = self.node.instance("moved:billing")
+        fields = (moved["endpoint"]["value"], moved.get("tags"), moved.get("metadata"))
+        self.assertEqual(fields, ("10.0.0.9:80", ["v1"], {"a": "b"}))
 
     def test_a_service_that_is_not_in_the_backup(self):
         self.add("billing", 1, "b1")
@@ -84,9 +87,11 @@ class OneService(ChangeTest):
         for namespace, service in (("a", "billing"), ("a", "db"), ("b", "billing")):
             options = ("--token-file", operator, "--namespace", namespace)
             output(node, "add", service, "10.0.0.1:80", "--lease", "never", *options)
+            output(node, "drain", service, *options)
         output(node, "backup", self.backup, "--token-file", operator)
         result = run(node, "restore", self.backup, "--service", "billing", "--token-file", operator)
         self.assertIn("add --namespace", result.stderr)
         scoped = ("--token", token(secret, "a", "--service", "billing"))
+        output(node, "undrain", "billing", *scoped)
         output(node, "delete", "billing", *scoped)
-        self.assertEqual(self.restore("--namespace", "a", *scoped)["created"], 1)
+        self.assertEqual(self.restore("--namespace", "a", *scoped)["created"], 2)

@@ -99,14 +99,14 @@ struct RestorePlan: Sendable {
 
     /// The indexes of a phase's steps, split into requests.
     ///
-    /// - Parameter onlyFailed: whether to omit the steps that did not fail.
-    func batches(_ phase: Phase, onlyFailed: Bool = false) -> [[Int]] {
+    /// - Parameter isIncluded: selects the steps to send.
+    func batches(_ phase: Phase, where isIncluded: (Step) -> Bool = { _ in true }) -> [[Int]] {
         let writeCount = indexOfWrite.count
         // Deletions run in reverse file order, which removes keys before directories and services before nodes.
         let indexes = phase == .write ? Array(0..<writeCount) : Array((writeCount..<steps.count).reversed())
         var batches: [[Int]] = []
         var bytes = 0
-        for index in indexes where steps[index].isSent && (!onlyFailed || steps[index].outcome == .failed) {
+        for index in indexes where steps[index].isSent && isIncluded(steps[index]) {
             let size = steps[index].operation.lineBytes
             if batches.isEmpty || batches.last?.count == RestoreOperation.batchLimit || bytes + size > Self.batchBytes {
                 batches.append([])

@@ -41,16 +41,20 @@ struct RestoreRun {
         defer { progress.clear() }
         try await send(RestorePlan.Phase.allCases, isDryRun: false)
         // The deletions may have freed the quota that a write needed.
-        if count(.failed) > 0, count(.deleted) > 0 { try await send([.write], onlyFailed: true, isDryRun: false) }
+        if count(.failed) > 0, count(.deleted) > 0 {
+            try await send([.write], isDryRun: false) { $0.outcome == .failed }
+        }
+        // A scoped token can drain an instance only once that is restored.
+        try await send([.write], isDryRun: false) { $0.outcome == .skipped && $0.id.kind == .drain }
     }
 
     private mutating func send(
-        _ phases: [RestorePlan.Phase], onlyFailed: Bool = false, isDryRun: Bool
+        _ phases: [RestorePlan.Phase], isDryRun: Bool, where isIncluded: (RestorePlan.Step) -> Bool = { _ in true }
     ) async throws(UserError) {
         var requests: [(plan: Int, batch: [Int])] = []
         for phase in phases {
             for index in plans.indices {
-                requests += plans[index].batches(phase, onlyFailed: onlyFailed).map { (plan: index, batch: $0) }
+                requests += plans[index].batches(phase, where: isIncluded).map { (plan: index, batch: $0) }
             }
         }
         let total = requests.reduce(0) { $0 + $1.batch.count }
