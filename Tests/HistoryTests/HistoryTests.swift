@@ -99,12 +99,29 @@ struct HistoryTests {
         let entry = try #require(try await fixture.page().entries.first)
         #expect(entry.changeCount == 300 && entry.changes.count == HistoryEntry.maxChanges)
         #expect(try await fixture.history.entry(small, in: .default).records().count == 300)
-        let large = try fixture.request((0..<300).map { fixture.put("db", "d\($0)", text: Self.filler) })
+        let large = try fixture.request((0..<300).map { fixture.put("db", "d\($0)", text: Self.filler + Self.filler) })
         let error = await #expect(throws: APIError.self) { try await fixture.history.entry(large, in: .default) }
         #expect(error?.detail.contains("too large") == true)
     }
 
-    @Test("A busy tenant does not use up the log lines of others")
+    @Test("A host's drain has its author even if the health monitor applies it first")
+    func hostDrain() async throws {
+        let fixture = try HistoryFixture()
+        let entry = try #require(fixture.registry.apply([fixture.put("web", "w")]).changes.first?.current)
+        let record = DrainRecord(.host(.ipv4(0x0a00_0001)), reason: "disk", since: 1)
+        let id = try fixture.request([
+            .put(
+                namespace: Namespace("default", .health), key: record.target.key, value: .bytes(record.value),
+                lease: .permanent)
+        ])
+        let drained = try #require(entry.registration).withHealth(InstanceHealth(drain: record.drain))
+        try fixture.registry.apply([
+            .amend(namespace: .default, key: entry.key, value: .registration(drained), modRevision: entry.modRevision)
+        ])
+        #expect(try await fixture.page([("service_name", "web")]).entries.first?.id == id)
+    }
+
+    @Test("A busy tenant does not use up the log lines of other tenants")
     func logLimit() throws {
         let fixture = try HistoryFixture()
         for (tenant, suppressed) in [("a", 5), ("b", 10)] {

@@ -1390,7 +1390,7 @@ components:
         subject: {type: string, description: 'The subject of its token, its user or its TSIG key'}
         client: {type: string, description: 'The IP address that it came from'}
         source: {type: string, description: 'The source, if that is the cause'}
-        note: {type: string, description: 'The exit status of a crash, or the entry that an undo reverted'}
+        note: {type: string, description: 'The exit status of a crash, the entry that an undo reverted, restore or import'}
         undoable: {type: boolean, description: 'False for check results and discovered instances'}
         change_count: {type: integer, description: 'The number of all its changes, which an undo reverts together'}
         changes: {type: array, items: {$ref: '#/components/schemas/HistoryChange'}, description: 'Up to 100 that match the query'}

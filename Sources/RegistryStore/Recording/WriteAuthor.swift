@@ -19,7 +19,7 @@ package final class WriteAuthor: Sendable {
         texts = Mutex((subject ?? "", ""))
     }
 
-    /// Who holds the request's credentials, or empty if they name nobody.
+    /// The holder of the request's credentials, or empty if they have no name.
     package var subject: String {
         get { texts.withLock { $0.subject } }
         set { texts.withLock { $0.subject = newValue } }

@@ -34,7 +34,10 @@ class Recording(ChangeTest):
         self.assertEqual(events(entries), expected)
         self.assertEqual(entries[0]["changes"][0]["before"]["weight"], 0)
         self.assertEqual(events(history(node, "service_name=10.0.0.2")), ["10.0.0.2 host drained: disk"])
-        for message in ("instance drained", "host drained", "policy added", "instance deregistered"):
+        self.assertEqual(len(output(node, "history", "web/w1")["entries"]), 7)
+        node.call("PUT", "/v1/agent/service/register", {"Name": "db"})
+        node.call("PUT", "/v1/agent/service/maintenance/db?enable=true")
+        for message in ("maintenance", "instance drained", "host drained", "policy added", "instance deregistered"):
             wait_for(lambda message=message: message in node.log(), f"the log has {message}")
 
     def test_every_api_names_its_author(self):
@@ -138,9 +141,12 @@ class Storage(ChangeTest):
         node.stop()
         path.unlink()
         path.mkdir()
-        output(node.start(), "delete", "web")
+        node.start().register("db", "10.0.0.2:80")
+        output(node, "delete", "web")
         self.assertIn("cannot be written", run(node, "history").stderr)
         self.assertIn("loses changes", str(node.call("GET", "/api/v1/status")))
         path.rmdir()
         wait_for(lambda: "loses changes" not in str(node.call("GET", "/api/v1/status")), "the history works again")
         self.assertIn("cannot be written", output(node, "history")["gaps"][0]["reason"])
+        output(node, "undo", history(node, "service_name=web")[0]["id"])
+        self.assertEqual(node.addresses("web"), ["10.0.0.1"])

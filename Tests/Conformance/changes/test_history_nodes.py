@@ -34,6 +34,16 @@ class Gossip(ChangeTest):
         output(second, "undo", result["entries"][0]["id"])
         self.assertEqual(second.addresses("web"), ["10.0.0.1"])
 
+    def test_the_recovery_of_a_paused_agent_is_listed(self):
+        first, second, _ = self.cluster(3)
+        second.call("PUT", "/v1/agent/service/register", {"Name": "db", "Address": "10.0.0.2"})
+        wait_for(lambda: first.addresses("db"), "the service has arrived")
+        second.process.send_signal(signal.SIGSTOP)
+        wait_for(lambda: not first.addresses("db"), "its agent has failed", 60)
+        second.process.send_signal(signal.SIGCONT)
+        wait_for(lambda: not output(first, "history")["unavailable"], "it is back")
+        wait_for(lambda: events(history(first))[-1] == "db/n2:db check passed", "the recovery is listed", 40)
+
     def test_a_joining_node_records_nothing(self):
         (first,) = self.cluster(1, "--history-size", "off")
         first.register("web", "10.0.0.1:80", lease="never")
@@ -58,6 +68,7 @@ class ExternalStores(ChangeTest):
         self.assertEqual(found, [("n2", "request", 150)] + [("n1", "request", 1)] * 150)
         self.assertEqual(len(output(first, "undo", entries[0]["id"], *both)["changes"]), 150)
         self.assertEqual(len(second.call("GET", "/api/v1/instances")["instances"]), 150)
+        self.assertEqual([entry["node"] for entry in output(first, "history", *both, "--limit", 1)["entries"]], ["n2"])
         second.stop()
         self.assertIn(second.http, run(first, "history", *both).stderr)
 
@@ -80,4 +91,5 @@ class ExternalStores(ChangeTest):
             node.register("web", "10.0.0.1:80", instance_id="w1", lease="never")
             node.stop()
             self.assertEqual(events(history(node.start())), ["web/w1 registered"])
+            self.assertIn("was not running", run(node, "history").stderr)
             self.assertIn("kept in memory", self.server(*flags, node="n2").log())

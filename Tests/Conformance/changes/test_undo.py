@@ -6,6 +6,7 @@ import re
 import shlex
 import subprocess
 
+from memory.ballast import start_store
 from servers import wait_for
 from support import ChangeTest, etcdctl, eureka_instance, history, output, run, srv
 
@@ -127,6 +128,35 @@ class Undo(ChangeTest):
         output(node, "delete", "db")
         output(node, "undo", entry)
         self.assertEqual(len(node.addresses("web")), 10)
+
+    def test_a_large_delete_on_the_smallest_server(self):
+        node = self.server("--memory-limit", "64MiB", persistent=True)
+        for number in range(2500):
+            node.register("web", f"10.0.0.1:{number + 1}", lease="never")
+        output(node, "delete", "web")
+        self.assertEqual(len(output(node, "undo", latest(node))["changes"]), 2500)
+
+    def test_an_invalid_value_over_a_skydns_key(self):
+        for flags in ((), start_store(self, "etcd")):
+            node, key = self.server(*flags, "--etcd", "127.0.0.1:0"), "/skydns/local/skydns/web/a"
+            etcdctl(node, "put", key, '{"host":"10.0.0.1"}')
+            etcdctl(node, "put", key, "typo")
+            output(node, "undo", latest(node))
+            self.assertEqual(node.addresses("web"), ["10.0.0.1"])
+            etcdctl(node, "put", key, "typo")
+            etcdctl(node, "put", key, "later")
+            self.assertEqual(run(node, "undo", latest(node)).returncode, 1)
+
+    def test_a_moved_consul_node_and_a_taken_check_id_are_conflicts(self):
+        node = self.server()
+        node.call("PUT", "/v1/catalog/register", {"Node": "x", "Address": "10.0.0.1", "Service": {"Service": "db"}})
+        node.call("PUT", "/v1/catalog/register", {"Node": "x", "Address": "10.0.0.2"})
+        self.assertIn("has moved", run(node, "undo", latest(node)).stderr)
+        node.call("PUT", "/v1/agent/service/register", {"Name": "a", "Check": {"CheckID": "t", "TTL": "1h"}})
+        node.call("PUT", "/v1/agent/service/deregister/a")
+        entry = latest(node)
+        node.call("PUT", "/v1/agent/service/register", {"Name": "b", "Check": {"CheckID": "t", "TTL": "1h"}})
+        self.assertIn("is in use", run(node, "undo", entry).stderr)
 
     def test_dynamic_records(self):
         key = self.directory() / "key"

@@ -49,9 +49,19 @@ extension EntryPage {
         }
     }
 
-    /// What all nodes agree on. They may differ in what they know about a lease, and thus about an expiry.
+    /// Returns whether reading further in `pages` could not change this merged page. Copies can fill a server's page,
+    /// and their originals can be beyond the end of another's.
+    func isSettled(among pages: [EntryPage], limit: Int) -> Bool {
+        guard let end = pages.compactMap(\.next).max()?.unixMilliseconds else { return true }
+        return entries.count == limit
+            && !entries.contains { $0.rank == 2 && $0.id.unixMilliseconds - end <= Self.maxDelayMilliseconds }
+    }
+
+    /// What all nodes agree on. They may differ in what they know about a lease, and thus about an expiry. A node of
+    /// Redis may first see an instance after its next change.
     private static func signature(of change: JSONValue) -> [String] {
-        let state: [(String, JSONValue)] = change.member("after")?.objectValue?.filter { $0.0 != "lease" } ?? []
+        let state: [(String, JSONValue)] =
+            change.member("before") == nil ? [] : change.member("after")?.objectValue?.filter { $0.0 != "lease" } ?? []
         return ["action", "service_name", "kind", "name"].map(change.text)
             + [String(decoding: JSONValue.object(state).serialized(), as: UTF8.self)]
     }

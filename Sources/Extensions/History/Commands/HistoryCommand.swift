@@ -41,8 +41,14 @@ struct HistoryCommand: AsyncParsableCommand {
     func run() async throws {
         try checkOptions()
         let api: APIClient = try client.api()
-        var (page, hasAllAuthors): (EntryPage, Bool) = try await read(api, limit: limit)
-        if !hasAllAuthors, api.http.clients.count > 1 { page = await readAll(api) }
+        var (page, hasAllAuthors): (EntryPage, Bool) = try await readCluster(api)
+        // The name of a service may contain a slash too.
+        if page.entries.isEmpty, search == nil, let service, let slash = service.firstIndex(of: "/") {
+            var instance: HistoryCommand = self
+            instance.service = String(service[..<slash])
+            instance.search = service
+            (page, hasAllAuthors) = try await instance.readCluster(api)
+        }
         client.format.print(table: table(of: page), json: .object(page.fields))
         for warning in page.warnings { StandardStreams.printError("regdns: " + PlainText.oneLine(warning)) }
         guard client.format == .table else { return }
@@ -63,6 +69,18 @@ struct HistoryCommand: AsyncParsableCommand {
         }
         if let before, HistoryID(before) == nil { throw invalid("--before", before, "the ID of an entry") }
         guard 1...100_000 ~= limit else { throw invalid("--limit", "\(limit)", "1 to 100000") }
+    }
+
+    private func readCluster(_ api: APIClient) async throws(UserError) -> (EntryPage, hasAllAuthors: Bool) {
+        guard api.http.clients.count > 1 else { return try await read(api, limit: limit) }
+        if let first = try? await read(api, limit: limit), first.hasAllAuthors { return first }
+        var depth: Int = limit + 100
+        while true {
+            let pages: [EntryPage] = try await readEach(api, limit: depth)
+            let merged = EntryPage(ofSharedStore: pages, limit: limit)
+            if depth > limit + 20_000 || merged.isSettled(among: pages, limit: limit) { return (merged, false) }
+            depth *= 4
+        }
     }
 
     /// Reads pages until it has `limit` entries.
@@ -93,19 +111,24 @@ struct HistoryCommand: AsyncParsableCommand {
         }
     }
 
-    private func readAll(_ api: APIClient) async -> EntryPage {
+    /// Returns a page for each server. Throws if none has one.
+    private func readEach(_ api: APIClient, limit: Int) async throws(UserError) -> [EntryPage] {
         var pages: [EntryPage] = []
+        var failures: Int = 0
         for server in api.http.clients {
             var page = EntryPage()
             do {
-                // Read further, because the original of a copy at the end of the page may be slightly older.
-                page = try await read(APIClient(http: ServerPool(server)), limit: limit + 100).0
+                let result = try await read(APIClient(http: ServerPool(server)), limit: limit)
+                if result.hasAllAuthors { return [result.0] }
+                page = result.0
             } catch {
+                failures += 1
+                if failures == api.http.clients.count { throw error }
                 page.unavailable = [("\(server.server)", error.why)]
             }
             pages.append(page)
         }
-        return EntryPage(ofSharedStore: pages, limit: limit)
+        return pages
     }
 
     private func table(of page: EntryPage) -> TextTable {

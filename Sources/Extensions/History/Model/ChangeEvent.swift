@@ -56,8 +56,8 @@ package struct ChangeEvent: Hashable, Sendable {
             }
             return options.isEmpty ? "no options" : options.joined(separator: ", ")
         }
-        let verb: String = record.before == nil ? "added" : record.after == nil ? "deleted" : "changed"
-        return [ChangeEvent("\(record.state.kind) \(verb)", texts.joined(separator: " → "))]
+        let action: String = record.before == nil ? "added" : record.after == nil ? "deleted" : "changed"
+        return [ChangeEvent("\(record.state.kind) \(action)", texts.joined(separator: " → "))]
     }
 
     /// Describes what keeps a new instance out of DNS, apart from checks that have yet to run.
@@ -90,7 +90,9 @@ package struct ChangeEvent: Hashable, Sendable {
         // The failure of a node and Consul's maintenance mode end when their result is removed.
         for result in old.results where !result.state.isHealthy && !new.results.contains(where: { isSame($0, result) })
         {
-            let label: String = result.state == .maintenance ? "maintenance ended" : "check removed"
+            let label: String =
+                result.state == .maintenance
+                ? "maintenance ended" : result.type == CheckResult.nodeType ? "check passed" : "check removed"
             events.append(ChangeEvent(label, context: "check \(result.id)"))
         }
         return events

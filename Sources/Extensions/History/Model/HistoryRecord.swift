@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// One change. The records with the same ID form an entry of the history.
 package struct HistoryRecord: Sendable {
@@ -19,7 +19,8 @@ package struct HistoryRecord: Sendable {
     }
 
     let id: HistoryID
-    /// The operation, whose origin is the process that made it.
+    /// The operation, whose origin is the process that made it. In a mirror, the origin is 0 and the sequence number
+    /// is the revision.
     let dot: Dot
     var cause: Cause
     var api: String = ""
@@ -48,6 +49,11 @@ package struct HistoryRecord: Sendable {
     }
 
     package var isUndoable: Bool { before?.source == nil && after?.source == nil && changesDefinition }
+
+    /// Returns whether this change wrote an entry. That identifies an invalid value which has replaced an instance.
+    package func wrote(_ entry: Entry) -> Bool {
+        dot.origin == 0 ? entry.modRevision == dot.sequence : entry.version.dot == dot
+    }
 
     var lane: Lane {
         guard cause != .check || after == nil, changesDefinition else { return .health }

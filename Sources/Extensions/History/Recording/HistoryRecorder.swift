@@ -9,14 +9,18 @@ final class HistoryRecorder: ChangeRecorder {
         var random: SplitMix64
         var expected: ExpectedWrites
         var unattributed: Int = 0
+        /// The latest requests that changed the drain of a host.
+        var hostDrains: [(key: EntryKey, author: WriteAuthor)] = []
     }
 
     private struct Writer {
-        var dot: Dot = Dot(origin: 0, sequence: 0)
+        let dot: Dot
         var author: WriteAuthor?
-        let isOwn: Bool
+        var isOwn: Bool
         var leaseMilliseconds: Int64 = 0
     }
+
+    private static let maxHostDrains: Int = 64
 
     /// Nil if the history is off.
     private let store: HistoryStore?
@@ -57,25 +61,47 @@ final class HistoryRecorder: ChangeRecorder {
                     ?? change.previous.flatMap(RecordedState.Kind.init)
             else { continue }
             // A side effect has the version of an earlier write, and belongs to the change that caused it.
-            if !change.isSideEffect { requested = writer(of: change) }
-            guard let writer = requested, writer.isOwn || !isLoading else { continue }
+            if !change.isSideEffect { requested = writer(of: change, revision: batch.revision) }
+            guard var writer = requested, writer.isOwn || !isLoading else { continue }
+            followHostDrains(change, of: kind, &writer)
+            let continuesEntry: Bool = writer.author?.entryNumber ?? 0 != 0
             let id: HistoryID = id(of: change, by: writer.author, origin: writer.dot.origin, after: last)
             var terms: (previous: LeaseTerms?, current: LeaseTerms?) = leases(change)
             // A mirror learns the duration of a new lease only after the change.
             if isMirror { terms.current?.milliseconds = writer.leaseMilliseconds }
             let pending = PendingChange(
-                id: id, change: change, dot: writer.dot, leases: terms, author: writer.author, isOwn: writer.isOwn)
-            let isAudited: Bool = writer.author != nil && (change.current == nil || kind == .drain || kind == .policy)
-            if isAudited { log.add(pending) }
-            store?.add(pending, isUrgent: isAudited, continuesEntry: last?.id == id)
+                id: id, change: change, dot: writer.dot, leases: terms, author: writer.author, isOwn: writer.isOwn,
+                isAudited: writer.author != nil && change.isAudited(kind),
+                replacesOwn: !isMirror && change.previous?.version.origin == origin)
+            if pending.isAudited { log.add(pending) }
+            store?.add(pending, continuesEntry: continuesEntry)
             last = pending
         }
     }
 
-    private func writer(of change: Change) -> Writer {
+    /// The health monitor may apply a host's drain to an instance before the request does. That is still its doing.
+    private func followHostDrains(_ change: Change, of kind: RecordedState.Kind, _ writer: inout Writer) {
+        if kind == .drain, let author = writer.author {
+            let key = EntryKey(change.namespace, change.key)
+            state.withLock { $0.hostDrains = $0.hostDrains.suffix(Self.maxHostDrains - 1) + [(key, author)] }
+        }
+        guard writer.author == nil, writer.isOwn || isMirror, let previous = change.previous,
+            let current = change.current,
+            previous.health?.drain != current.health?.drain, let host = current.host
+        else { return }
+        let key = EntryKey(change.namespace.with(.health), DrainRecord.Target.host(host).key)
+        guard let author = state.withLock({ $0.hostDrains.last { $0.key == key }?.author }), !author.isFinished else {
+            return
+        }
+        writer.author = author
+        writer.isOwn = true
+    }
+
+    private func writer(of change: Change, revision: Int64) -> Writer {
         guard !isMirror else {
             let expected = state.withLock { $0.expected.take(change, now: clock.monotonicMilliseconds()) }
             return Writer(
+                dot: Dot(origin: 0, sequence: UInt64(clamping: change.current?.modRevision ?? revision)),
                 author: expected?.author, isOwn: expected != nil, leaseMilliseconds: expected?.leaseMilliseconds ?? 0)
         }
         guard change.version.origin == origin else { return Writer(dot: change.version.dot, isOwn: false) }
@@ -101,6 +127,15 @@ final class HistoryRecorder: ChangeRecorder {
 }
 
 extension Change {
+    fileprivate func isAudited(_ kind: RecordedState.Kind) -> Bool {
+        guard let current, kind == .instance else { return current == nil || kind != .record }
+        guard let previous else { return false }
+        func hasMaintenance(_ entry: Entry) -> Bool {
+            entry.health?.results.contains { $0.state == .maintenance } == true
+        }
+        return !current.isVisibleInstance || hasMaintenance(previous) != hasMaintenance(current)
+    }
+
     /// Updates are never joined, because their causes can differ.
     fileprivate func continues(_ other: Change) -> Bool {
         guard kind == other.kind, current == nil || previous == nil && other.previous == nil,

@@ -9,6 +9,19 @@ struct PendingChange: Sendable {
     let author: WriteAuthor?
     /// Whether this node made the change. Otherwise its record is a copy, without an author.
     let isOwn: Bool
+    /// Whether a client has deleted something, or changed a drain, a policy or a maintenance mode.
+    let isAudited: Bool
+    /// Whether this node wrote the previous entry.
+    let replacesOwn: Bool
+
+    /// A peer that returns may never see that this node declared it failed, so the recovery counts as this node's too.
+    func countsAsOwn(_ record: HistoryRecord) -> Bool {
+        func hasFailedNode(_ state: RecordedState?) -> Bool {
+            state?.health.results.contains { $0.type == CheckResult.nodeType } == true
+        }
+        return isOwn
+            || replacesOwn && record.cause == .check && hasFailedNode(record.before) && !hasFailedNode(record.state)
+    }
 
     /// The memory that only the queue retains. The current entry is in the registry, or is a later change's previous.
     var byteCount: Int { Self.baseBytes + (change.previous?.cost ?? 0) }

@@ -31,7 +31,9 @@ package final class ChangeHistory: Service, ServerPart {
         self.registry = registry
         self.clock = clock
         self.peers = peers
-        store = limits.map { HistoryStore($0, origin: registry.origin, clock: clock, logger: logger) }
+        store = limits.map {
+            HistoryStore($0, origin: registry.origin, isMirror: registry.isMirror, clock: clock, logger: logger)
+        }
         log = AuditLog(logger: logger)
         recorder = HistoryRecorder(
             of: registry, store: store, log: log, maxExpected: Self.maxExpectedWrites, clock: clock)

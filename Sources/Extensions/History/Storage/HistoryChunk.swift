@@ -33,7 +33,7 @@ struct HistoryChunk: Sendable {
             let namespace: Namespace = pending.change.namespace
             let group = Group(
                 tenant: record.state.kind == .instance ? namespace : namespace.with(.registrations), lane: record.lane,
-                isOwn: pending.isOwn)
+                isOwn: pending.countsAsOwn(record))
             if let full = open[group, default: HistoryChunk(group: group)].add(record) { try write(full) }
             count += 1
         }

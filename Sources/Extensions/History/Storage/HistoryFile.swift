@@ -43,6 +43,8 @@ final class HistoryFile {
     /// The limit on the database, without its write-ahead log.
     let maxBytes: Int
     private let origin: Int64
+    /// Whether the registry can change while the node is stopped, without a peer to ask.
+    private let isMirror: Bool
     private let status: FileStatus?
     private var statements: [String: SQLiteStatement] = [:]
     private var segment: (number: Int64, rows: Int) = (0, 0)
@@ -50,10 +52,11 @@ final class HistoryFile {
     /// Opens or creates the database, and locks it.
     ///
     /// - Parameter origin: This process's `Registry.origin`.
-    init(path: String?, maxBytes: Int, cacheBytes: Int, origin: UInt64) throws(SQLiteError) {
+    init(path: String?, maxBytes: Int, cacheBytes: Int, origin: UInt64, isMirror: Bool) throws(SQLiteError) {
         let logPages: Int = path == nil ? 0 : min(1_000, maxBytes / 8 / Self.pageBytes)
         database = try SQLiteDatabase(path: path ?? ":memory:", creating: true, isShared: false)
         self.path = path
+        self.isMirror = isMirror
         self.maxBytes = maxBytes - logPages * Self.pageBytes
         self.origin = Int64(bitPattern: origin)
         status = path.flatMap { FileStatus($0) }
@@ -85,10 +88,12 @@ final class HistoryFile {
     // MARK: Writing
 
     /// Runs `body` in a transaction, which also records how far this process has written.
-    func write(at now: Int64, isLast: Bool = false, _ body: () throws(SQLiteError) -> Void) throws(SQLiteError) {
+    func write(at now: Int64, runningSince start: Int64, isLast: Bool = false, _ body: () throws(SQLiteError) -> Void)
+        throws(SQLiteError)
+    {
         try run("BEGIN IMMEDIATE")
         defer { if database.isInTransaction { try? database.execute("ROLLBACK") } }
-        if try numbers("SELECT 1 FROM runs WHERE origin = ?", [.number(origin)]).isEmpty { try beginRun(at: now) }
+        if try numbers("SELECT 1 FROM runs WHERE origin = ?", [.number(origin)]).isEmpty { try beginRun(at: start) }
         try body()
         try run(
             "UPDATE runs SET written = ?, closed = ? WHERE origin = ?",
@@ -96,9 +101,14 @@ final class HistoryFile {
         try run("COMMIT")
     }
 
-    private func beginRun(at now: Int64) throws(SQLiteError) {
-        for written in try numbers("SELECT written FROM runs WHERE NOT closed AND id = (SELECT max(id) FROM runs)") {
-            try add(HistoryGap(since: written &+ 1, until: now, reason: "the node did not shut down cleanly"))
+    private func beginRun(at start: Int64) throws(SQLiteError) {
+        try run("SELECT written, closed FROM runs ORDER BY id DESC LIMIT 1") { row throws(SQLiteError) in
+            let isClosed: Bool = row.integer(1) != 0
+            let reason: String = isClosed ? "the node was not running" : "the node did not shut down cleanly"
+            if isMirror || !isClosed {
+                try add(HistoryGap(since: row.integer(0) &+ 1, until: start - 1, reason: reason))
+            }
+            return false
         }
         try run("INSERT INTO runs VALUES (NULL, ?, 0, 0)", [.number(origin)])
         try run("DELETE FROM runs WHERE id <= last_insert_rowid() - \(Self.maxRuns)")

@@ -15,10 +15,10 @@ package struct HistoryLimits: Sendable {
     ///   - memoryBytes: `MemoryPlan.changeHistoryBytes`.
     package init(directory: String?, maxBytes: Int, memoryBytes: Int) {
         path = directory.map { "\($0)/\(HistoryFile.name)" }
-        storedBytes = path == nil ? min(maxBytes, memoryBytes / 2) : maxBytes
+        storedBytes = path == nil ? min(maxBytes, max(memoryBytes / 2, 512 << 10)) : maxBytes
         cacheBytes = min(memoryBytes / 4, 2 << 20)
-        queueBytes = memoryBytes - (path == nil ? storedBytes : cacheBytes)
+        queueBytes = memoryBytes - (path == nil ? memoryBytes / 2 : cacheBytes)
         pageBytes = min(memoryBytes / 4, 256 << 10)
-        undoBytes = min(2 * memoryBytes, 15 << 20)
+        undoBytes = min(max(2 * memoryBytes, 1 << 20), 15 << 20)
     }
 }

@@ -33,6 +33,7 @@ final class HistoryStore: Sendable {
         var flushDelay: Int?
         /// The gaps that the file does not have yet, by reason.
         var gaps: [String: HistoryGap] = [:]
+        var lastDropped: HistoryID?
         var waitingReads: Int = 0
         var failure: String?
         var counters: Counters = Counters()
@@ -46,6 +47,7 @@ final class HistoryStore: Sendable {
     }
 
     static let retentionMilliseconds: Int64 = 30 * 86_400_000
+    private static let minRecordBytes: Int = 128
     static let maxWaitingReads: Int = 64
     /// In milliseconds. A delete is written sooner, so that a crash is unlikely to lose its author.
     private static let (flushDelay, urgentDelay): (Int, Int) = (1_000, 2)
@@ -53,6 +55,7 @@ final class HistoryStore: Sendable {
 
     let limits: HistoryLimits
     private let origin: UInt64
+    private let isMirror: Bool
     private let clock: RegistryClock
     private let start: Moment
     private let logger: Logger
@@ -61,9 +64,10 @@ final class HistoryStore: Sendable {
     /// Locked only on `thread`.
     private let disk = Mutex(Disk())
 
-    init(_ limits: HistoryLimits, origin: UInt64, clock: RegistryClock, logger: Logger) {
+    init(_ limits: HistoryLimits, origin: UInt64, isMirror: Bool, clock: RegistryClock, logger: Logger) {
         self.limits = limits
         self.origin = origin
+        self.isMirror = isMirror
         self.clock = clock
         self.logger = logger
         start = clock.now
@@ -72,7 +76,16 @@ final class HistoryStore: Sendable {
     var counters: Counters { queue.withLock { $0.counters } }
     /// Why the last write failed, or nil if it succeeded.
     var failure: String? { queue.withLock { $0.failure } }
-    var unsavedGaps: [HistoryGap] { queue.withLock { Array($0.gaps.values) } }
+
+    /// The gaps that the file does not have, including the changes that wait for a failing disk.
+    var unsavedGaps: [HistoryGap] {
+        queue.withLock { queue in
+            guard let reason = queue.failure, let first = queue.changes.first else { return Array(queue.gaps.values) }
+            return queue.gaps.values + [
+                HistoryGap(since: first.id.unixMilliseconds, until: clock.unixMilliseconds(), reason: reason)
+            ]
+        }
+    }
 
     /// The oldest ID that is retained. A clock that jumps ahead does not move it.
     var oldestID: HistoryID {
@@ -82,15 +95,15 @@ final class HistoryStore: Sendable {
 
     /// Queues a change, or records a gap if there is no room.
     ///
-    /// - Parameters:
-    ///   - isUrgent: Whether it may use the part of the queue that is reserved for deletes.
-    ///   - continuesEntry: Whether the last change belongs to the same entry and batch. The deleted instances of a
-    ///     batch were all in memory anyway, so only their number is limited.
-    func add(_ change: PendingChange, isUrgent: Bool, continuesEntry: Bool) {
+    /// - Parameter continuesEntry: Whether its request has made an earlier change. A large delete is queued whole if it
+    ///   can be undone, because its instances were all in memory anyway.
+    func add(_ change: PendingChange, continuesEntry: Bool) {
         queue.withLock { queue in
-            let isContinued: Bool = continuesEntry && isUrgent && queue.changes.last?.id == change.id
-            let used: Int = isContinued ? queue.changes.count * PendingChange.baseBytes / 2 : queue.counters.queuedBytes
-            guard used < (isUrgent ? limits.queueBytes : limits.queueBytes / 4 * 3) else {
+            let isUrgent: Bool = change.isAudited
+            let hasRoom: Bool = queue.counters.queuedBytes < (isUrgent ? limits.queueBytes : limits.queueBytes / 4 * 3)
+            let isContinued: Bool = continuesEntry && isUrgent && queue.lastDropped != change.id
+            guard hasRoom || isContinued && queue.changes.count < limits.undoBytes / Self.minRecordBytes else {
+                if isUrgent { queue.lastDropped = change.id }
                 let time: Int64 = change.id.unixMilliseconds
                 queue.counters.lost += 1
                 return queue.add(
@@ -98,6 +111,8 @@ final class HistoryStore: Sendable {
             }
             queue.changes.append(change)
             queue.counters.queuedBytes += change.byteCount
+            // A failed flush has scheduled the next attempt.
+            guard queue.failure == nil || queue.flushDelay == nil else { return }
             let isFilling: Bool = queue.counters.queuedBytes > limits.queueBytes / 8
             schedule(after: isFilling ? 0 : isUrgent ? Self.urgentDelay : Self.flushDelay, &queue)
         }
@@ -180,15 +195,20 @@ final class HistoryStore: Sendable {
             failure = "its history cannot be written: \(error)"
             if self.failure == nil { logger.error("cannot write the history", metadata: ["reason": "\(error)"]) }
         }
-        let bytes: Int = changes.reduce(0) { $0 + $1.byteCount }
+        // Deletes wait for the disk to recover.
+        let retained: [PendingChange] = failure == nil ? [] : changes.filter(\.isAudited)
+        let released: [PendingChange] = failure == nil ? changes : changes.filter { !$0.isAudited }
+        let bytes: Int = released.reduce(0) { $0 + $1.byteCount }
         queue.withLock { queue in
             queue.counters.queuedBytes -= bytes
             queue.failure = failure
             guard let failure else { return }
             schedule(after: Self.flushDelay, &queue)
-            guard let first = changes.lazy.map(\.id).min() else { return }
-            queue.counters.lost += changes.count
-            queue.add(HistoryGap(since: first.unixMilliseconds, until: clock.unixMilliseconds(), reason: failure))
+            queue.changes.insert(contentsOf: retained, at: 0)
+            queue.counters.lost += released.count
+            for time in released.map(\.id.unixMilliseconds) {
+                queue.add(HistoryGap(since: time, until: time, reason: failure))
+            }
         }
     }
 
@@ -197,14 +217,17 @@ final class HistoryStore: Sendable {
         let isNew: Bool = disk.file == nil
         if isNew {
             disk.file = try HistoryFile(
-                path: limits.path, maxBytes: limits.storedBytes, cacheBytes: limits.cacheBytes, origin: origin)
+                path: limits.path, maxBytes: limits.storedBytes, cacheBytes: limits.cacheBytes, origin: origin,
+                isMirror: isMirror)
         }
         guard let file = disk.file else { return }
-        let (gaps, expired): ([HistoryGap], [Int64]) = (unsavedGaps, try file.chunks(before: oldestID))
+        let gaps: [HistoryGap] = queue.withLock { Array($0.gaps.values) }
+        let expired: [Int64] = try file.chunks(before: oldestID)
         guard isNew || isLast || failure != nil || !changes.isEmpty || !gaps.isEmpty || !expired.isEmpty else { return }
         let limit: Int = try file.currentLimit()
         var (written, evicted, bytes): (Int, Int, Int) = (0, 0, 0)
-        try file.write(at: clock.unixMilliseconds(), isLast: isLast) { () throws(SQLiteError) in
+        try file.write(at: clock.unixMilliseconds(), runningSince: start.unix, isLast: isLast) {
+            () throws(SQLiteError) in
             for chunk in expired { try file.remove(chunk) }
             for gap in gaps { try file.add(gap) }
             written = try HistoryChunk.pack(changes) { chunk throws(SQLiteError) in try file.add(chunk) }

@@ -5,7 +5,6 @@ import HTTPClient
 import History
 import JSON
 import NIOHTTP1
-import ServerRuntime
 import Settings
 
 /// `regdns undo`: reverts one entry of the history.
@@ -40,7 +39,6 @@ struct UndoCommand: AsyncParsableCommand {
             "/api/v1/history/\(entry)/undo?dry_run=\(dryRun)&skip_changed=\(skipChanged)")
         let changes: [JSONValue] = json.elements("changes")
         client.format.print(changes.map(line), json: json)
-        for warning in json.strings("warnings") { StandardStreams.printError("regdns: " + PlainText.oneLine(warning)) }
         let statuses = Set(changes.map { $0.text("status") })
         if statuses.contains("failed") {
             throw UserError(.refused, what: id, why: "some writes failed", remedy: "fix the cause and repeat the undo")
@@ -48,32 +46,47 @@ struct UndoCommand: AsyncParsableCommand {
         if statuses.contains("conflict"), !skipChanged {
             throw UserError(.refused, what: id, why: "has parts that have changed since", remedy: Self.skipRemedy)
         }
+        if !json.strings("warnings").isEmpty {
+            throw UserError(
+                .refused, what: id, why: "the history may lack a part of this entry",
+                remedy: "check the result, and restore the rest from a backup")
+        }
     }
 
     private static let skipRemedy: String = "undo the later entries first, or add --skip-changed to undo the rest"
 
     /// With an external store, only the server that recorded the entry knows it.
     private func send(_ path: String) async throws(UserError) -> JSONValue {
-        var api: APIClient = try client.api()
+        let pool: APIClient = try client.api()
+        try await pool.selectServer()
+        var api: APIClient = Self.pinned(pool.http.current)
         var reply: HTTPReply = try await api.http.send(.POST, path)
-        let first: ServerURL = api.http.server
-        for server in api.http.clients where [404, 501].contains(reply.status) && server.server != first {
-            let other = APIClient(http: ServerPool(server))
-            guard let theirs = try? await other.http.send(.POST, path), ![404, 501].contains(theirs.status) else {
-                continue
-            }
-            (api, reply) = (other, theirs)
+        for server in pool.http.clients where [404, 501].contains(reply.status) && server.server != pool.http.server {
+            guard (try? await APIClient(http: ServerPool(server)).selectServer()) != nil else { continue }
+            let other: APIClient = Self.pinned(server)
+            let theirs: HTTPReply = try await other.http.send(.POST, path)
+            if ![404, 501].contains(theirs.status) { (api, reply) = (other, theirs) }
         }
         let detail: String = reply.headers.first(name: "Error-Detail") ?? ""
         if reply.status == 404 {
             guard reply.body.contains(text: "History entry") else { throw .noHistory(on: api) }
             throw UserError(.refused, what: id, why: detail, remedy: "look for the change in 'regdns history'")
         }
+        if reply.status == 403, detail.contains("loopback check") {
+            throw UserError(.refused, what: id, why: detail, remedy: "use the ID that 'regdns history' shows there")
+        }
         if reply.status == 409 {
             let remedy: String = detail.hasSuffix("undone") ? Self.skipRemedy : "choose another entry"
             throw UserError(.refused, what: id, why: detail, remedy: remedy)
         }
         return try api.document(reply)
+    }
+
+    /// A large undo takes a while, and must not start again on another server meanwhile.
+    private static func pinned(_ server: ServerClient) -> APIClient {
+        var server: ServerClient = server
+        server.deadline = .seconds(600)
+        return APIClient(http: ServerPool(server))
     }
 
     private func line(_ change: JSONValue) -> String {

@@ -124,6 +124,7 @@ struct BackupAPI: Sendable {
             throw NamespaceWriter.failure.with(detail: "body: \(error.why)")
         }
         try writer.checkContent(failing: NamespaceWriter.failure.message)
+        WriteAuthor.current?.note = "import"
         try await NamespaceWriter(
             api: self, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram
         )
@@ -144,6 +145,7 @@ struct BackupAPI: Sendable {
                 detail: "body: expected \"operations\" with at most \(RestoreOperation.batchLimit) puts and deletes")
         }
         try writer.checkContent(failing: failure.message)
+        WriteAuthor.current?.note = "restore"
         let results = try await NamespaceWriter(
             api: self, tenant: tenant, isLocalClient: call.isFromLocalProgram, isDryRun: isDryRun,
             isOperator: isOpen || invocation.visibility == .all, service: query["service"]

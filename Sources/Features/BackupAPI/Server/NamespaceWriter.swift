@@ -26,7 +26,7 @@ struct NamespaceWriter: Sendable {
 
     /// Explains `RestoredInstance.requiresNode`.
     ///
-    /// - Parameter command: `restore`, `import` or `undo`.
+    /// - Parameter command: `restore` or `import`.
     static func reason(requiring node: String?, command: String) -> String {
         let name = node.map { "node \($0.prefix(256))" } ?? "the instance's node"
         return "only \(name) may run its check of a local address; run the \(command) on that node through its "

@@ -38,7 +38,8 @@ struct UndoAPI: Sendable {
         let entry: StoredEntry = try await history.entry(id, in: invocation.namespace)
         var steps: [UndoStep] = UndoStep.steps(of: entry.records())
         guard !steps.isEmpty else {
-            throw failure.with(detail: "the entry has only check results, or instances that a source manages")
+            throw failure.with(
+                detail: "the entry has only check results, the maintenance of a Consul node, or discovered instances")
         }
         let writer = UndoWriter(
             NamespaceWriter(api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram),

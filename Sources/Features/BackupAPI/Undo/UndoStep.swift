@@ -14,11 +14,13 @@ struct UndoStep: Sendable {
     }
 
     let before: RecordedState?
-    var after: RecordedState?
-    /// The one of them that names the target.
+    var lastRecord: HistoryRecord
+    /// The state that names the target.
     let state: RecordedState
     var status: Status = .ok
     var reason: String?
+
+    var after: RecordedState? { lastRecord.after }
 
     static func steps(of records: [HistoryRecord]) -> [UndoStep] {
         var steps: [UndoStep] = []
@@ -28,17 +30,17 @@ struct UndoStep: Sendable {
             // An instance that moves to another service is deleted and created under one ID.
             let target: [UInt8] = state.registeredID.map { [.max] + $0.utf8 } ?? [state.kind.rawValue] + state.key
             if let position = positions[target] {
-                steps[position].after = record.after
+                steps[position].lastRecord = record
             } else {
                 positions[target] = steps.count
-                steps.append(UndoStep(before: record.before, after: record.after, state: state))
+                steps.append(UndoStep(before: record.before, lastRecord: record, state: state))
             }
         }
         return steps
     }
 
     func with(_ status: Status, _ reason: String? = nil) -> UndoStep {
-        UndoStep(before: before, after: after, state: state, status: status, reason: reason)
+        UndoStep(before: before, lastRecord: lastRecord, state: state, status: status, reason: reason)
     }
 
     var json: JSONValue {

@@ -88,7 +88,7 @@ struct UndoWriter: Sendable {
         let entry: Entry? = step.state.registeredID == nil ? atKey ?? holder : holder ?? atKey
         let current: RecordedState? = entry.flatMap { RecordedState($0, lease: terms(of: $0)) }
         if Self.isSame(current, step.before) { return (step.with(.unchanged), []) }
-        guard Self.isSame(current, step.after), entry == nil || current != nil else {
+        guard Self.isSame(current, step.after), current != nil || entry.map(step.lastRecord.wrote) != false else {
             let reason: String = entry == nil ? "it has been deleted or has expired since" : "it has changed since"
             return (step.with(.conflict, reason), [])
         }
@@ -105,6 +105,11 @@ struct UndoWriter: Sendable {
             let shared: LeaseRequest? = reusesLease ? before.lease?.sharedID.map { .shared($0) } : nil
             intents = put(.bytes(value), at: before.key, in: namespace, lease: shared ?? lease(of: before), over: entry)
         } else if let before = step.before {
+            if let saved = before.registration, let instance = saved.instance,
+                let reason = try writer.section(of: instance)?.conflict(revertingTo: saved, in: tenant)
+            {
+                return (step.with(.conflict, reason), [])
+            }
             (intents, warning) = try putInstance(before, over: entry)
         }
         try ScopedAccess.require { access throws(RegistryError) in try access.check(intents) }
@@ -141,7 +146,8 @@ struct UndoWriter: Sendable {
         }
         switch restored {
         case .requiresNode(let node):
-            let reason: String = NamespaceWriter.reason(requiring: node, command: "undo")
+            let reason: String =
+                "its loopback check can be restored only by 'regdns undo' on \(node ?? "its node"), through 127.0.0.1"
             throw APIError(.forbidden, Self.failure.message, detail: "\(before.displayName): \(reason)")
         case .write(let registration, let others, let warning):
             // The etcd store moves an instance to its hidden key while it must not resolve.

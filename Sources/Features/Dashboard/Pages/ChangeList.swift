@@ -44,12 +44,14 @@ struct ChangeList {
                     html.add(.span) { $0.time(entry.id.unixMilliseconds) }
                     html.add(.div, .class("what")) { html in
                         name(of: change, entry, &html)
+                        html.text(" ")
                         let more: String = entry.changeCount > 1 ? " and \(grouped(entry.changeCount - 1)) more" : ""
                         html.add(
-                            .span, .class("hint"), text: " " + (change.endpoint ?? change.text("instance_id")) + more)
+                            .span, .class("hint"), text: (change.endpoint ?? change.text("instance_id")) + more)
                         for event in change.events { html.add(.div) { $0.event(event) } }
                         guard showsAuthors else { return }
-                        html.add(.span, .class("hint"), text: "by \(entry.author) ")
+                        html.add(.span, .class("hint"), text: "by \(entry.author)")
+                        html.text(" ")
                         if let link = undoLink(of: entry) { html.add(.a, .href(link), text: "Undo") }
                     }
                 }
