@@ -180,6 +180,23 @@ class Set(ChangeTest):
         self.assertEqual(srv(copy, "api.v2"), {80: (0, 0)})
         self.assertIn("follows from its checks", run(node, "set", target, "--ttl", 5).stderr)
 
+    def test_a_consul_node_that_moves(self):
+        node, service = self.server(), {"Service": "api", "Port": 80}
+        node.call("PUT", "/v1/catalog/register", {"Node": "x", "Address": "10.0.0.1", "Service": service})
+        output(node, "set", "api/x:api", "--weight", 0, "--priority", 7)
+        node.call("PUT", "/v1/catalog/register", {"Node": "x", "Address": "10.0.0.2"})
+        self.assertEqual((node.addresses("api"), srv(node, "api")), (["10.0.0.2"], {80: (7, 0)}))
+
+    def test_a_consul_agent_that_restarts_under_a_new_name(self):
+        flags = ("--data-dir", self.directory())
+        node = self.server(*flags, node="n1")
+        node.call("PUT", "/v1/agent/service/register", {"Name": "api", "Address": "10.0.0.1", "Port": 80})
+        output(node, "set", "api/n1:api", "--weight", 0, "--priority", 7)
+        node.stop()
+        node = self.server(*flags, node="n2")
+        wait_for(lambda: node.instance("n2:api"), "the agent has adopted its service")
+        self.assertEqual(srv(node, "api"), {80: (7, 0)})
+
     def test_a_eureka_instance(self):
         node = self.server()
         node.call("POST", "/eureka/apps/ORDERS", eureka_instance("ORDERS"))

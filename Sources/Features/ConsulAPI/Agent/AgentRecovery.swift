@@ -114,7 +114,7 @@ struct AgentRecovery: Sendable {
             // A client may have registered the service again already.
             if registry.entry(namespace: namespace, id: record.storeID) == nil {
                 intents += changes.registrationIntents(
-                    record, over: nil, nil, heartbeats: record.checks.map(\.id), in: namespace)
+                    record, over: nil, nil, heartbeats: record.checks.map(\.id), rewriting: entry, in: namespace)
             }
             return intents
         }

@@ -85,7 +85,7 @@ extension ConsulChanges {
                 else { return [] }
                 var record = known
                 record.nodeAddress = address
-                return registrationIntents(record, over: entry, known, heartbeats: [], in: namespace)
+                return registrationIntents(record, over: entry, known, heartbeats: [], rewriting: entry, in: namespace)
             }
             await Task.yield()
         }

@@ -10,14 +10,20 @@ extension ConsulChanges {
     ///   - entry: The instance that has the service's ID, which may belong to another API.
     ///   - known: That instance's record, if it is a Consul service.
     ///   - heartbeats: The checks whose TTL restarts.
+    ///   - original: The entry that regdns rewrites without a new registration. Its priority and a weight of 0, which
+    ///     Consul's fields cannot hold, are preserved.
     func registrationIntents(
         _ record: ServiceRecord, over entry: Entry?, _ known: ServiceRecord?, heartbeats: [String],
-        in namespace: Namespace
+        rewriting original: Entry? = nil, in namespace: Namespace
     ) -> [Intent] {
         var record = record
         let context = prepare(&record, in: namespace)
         var base = record.baseRegistration
         base.ttl = dnsTTL(of: record, context)
+        if let stored = original?.registration {
+            base.srvPriority = stored.srvPriority
+            if stored.srvWeight == 0 { base.srvWeight = 0 }
+        }
         let registration = record.registration(from: base, replacing: known, context)
         let key = registry.layout.primaryKey(service: record.name, id: record.storeID)
         let lease = Self.lease(from: known?.checks, to: record.checks)
