@@ -74,10 +74,12 @@ class OneService(ChangeTest):
 
     def test_a_service_that_is_not_in_the_backup(self):
         self.add("billing", 1, "b1")
+        output(self.node, "policy", "billing", "--failover")
         output(self.node, "backup", self.backup)
-        result = run(self.node, "restore", self.backup, "--service", "biling")
-        self.assertNotEqual(result.returncode, 0)
-        self.assertRegex(result.stderr, "did you mean .billing")
+        for name in ("biling", "BILLING"):
+            result = run(self.node, "restore", self.backup, "--service", name)
+            self.assertNotEqual(result.returncode, 0)
+            self.assertRegex(result.stderr, "did you mean .billing")
 
     def test_tenants_and_scopes(self):
         secret, operator = self.directory() / "secret", self.directory() / "operator"

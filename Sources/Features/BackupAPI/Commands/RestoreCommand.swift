@@ -105,12 +105,20 @@ struct RestoreCommand: AsyncParsableCommand {
     private func limitedToService(_ all: [RestorePlan]) throws(UserError) -> [RestorePlan] {
         guard let service else { return all }
         let plans: [RestorePlan] = all.map { $0.limited(to: service) }.filter { !$0.steps.isEmpty }
+        let instances = all.lazy.flatMap(\.steps).filter { $0.id.kind == .instance }
+        let names: Set<String> = Set(instances.map { String(decoding: $0.id.name, as: UTF8.self) })
+        // A policy applies to every spelling of a name, so it does not show that this one is right.
+        if plans.allSatisfy({ $0.steps.allSatisfy { $0.id.kind == .policy } }),
+            let spelling = names.filter({ $0.lowercased() == service.lowercased() }).min()
+        {
+            throw UserError(
+                what: "--service", why: "the backup has no instances of \(PlainText.quoted(service))",
+                remedy: "did you mean \(PlainText.quoted(spelling))? service names are case-sensitive")
+        }
         guard !plans.isEmpty else {
-            let names = all.flatMap(\.steps).filter { $0.id.kind == .instance }
-                .map { String(decoding: $0.id.name, as: UTF8.self) }
             throw UserError(
                 what: "--service", why: "the backup does not contain \(PlainText.quoted(service))",
-                remedy: EditDistance.suggestionText(service, among: Set(names))
+                remedy: EditDistance.suggestionText(service, among: names)
                     + "a backup omits leased and discovered instances")
         }
         guard plans.count == 1 else {
