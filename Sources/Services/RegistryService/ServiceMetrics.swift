@@ -63,7 +63,7 @@ package struct ServiceMetrics: ServerPart {
             if hasDomain(namespace) { returned += samples }
         }
         let limit: String = "Limited to \(Self.maxServices) services, of which each namespace gets a fair share"
-        let empty: String = "As many more read 0 for 24 hours after their last instance has failed."
+        let empty: String = "A service that is down reads 0 for 24 hours, under a separate limit of the same size."
         return [
             MetricFamily(
                 "regdns_registry_service_instances", .gauge,
