@@ -753,8 +753,12 @@ paths:
       parameters:
         - {name: service_name, in: query, description: 'Only the changes of this service, drained host or dynamic record name, in any case', schema: {type: string}}
         - {name: q, in: query, description: 'Only the changes with this text in a name, an endpoint, a tag or the author', schema: {type: string}}
-        - {name: since, in: query, description: 'A duration such as 24h or 7d, or an RFC 3339 time', schema: {type: string}, example: 24h}
-        - {name: before, in: query, description: 'Only entries that are older than this ID; use next from the previous page', schema: {type: string}, example: 1a2d60942ab48e42}
+        - name: since
+          in: query
+          description: A duration such as 24h or 7d, or an RFC 3339 time
+          schema: {anyOf: [{type: string, pattern: '^(0|[0-9]{1,4}d|([0-9]{1,5}(\.[0-9]{1,9})?(ms|[smh])){0,4})$'}, {type: string, format: date-time}]}
+          example: 24h
+        - {name: before, in: query, description: 'Only entries that are older than this ID; use next from the previous page', schema: {type: string, pattern: '^[0-2]?[0-9a-fA-F]{0,15}$'}, example: 1a2d60942ab48e42}
         - {name: limit, in: query, description: 'The most entries; the default is 100', schema: {type: integer, minimum: 1, maximum: 1000}}
       responses:
         <<: *tenant
@@ -769,7 +773,7 @@ paths:
       summary: Revert an entry of the history
       description: Needs the rights of all its writes. They are not atomic, so check each status. Repeating an undo is safe.
       parameters:
-        - {name: id, in: path, required: true, description: 'Entry ID', schema: {type: string, minLength: 1}, example: 1a2d60942ab48e42}
+        - {name: id, in: path, required: true, description: 'Entry ID', schema: {type: string, pattern: '^[0-2]?[0-9a-fA-F]{1,15}$'}, example: 1a2d60942ab48e42}
         - {name: dry_run, in: query, description: 'Whether to only report what would happen, including conflicts', schema: {type: string, enum: ['true', 'false']}}
         - {name: skip_changed, in: query, description: 'Whether to undo the rest if something has changed since', schema: {type: string, enum: ['true', 'false']}}
       responses:
