@@ -139,6 +139,22 @@ struct DownServiceTests {
         #expect(second.down == ["web"])
     }
 
+    @Test("A node that was cut off does not turn a delete or a crash into an expiry", arguments: [false, true])
+    func missedDelete(crashes: Bool) async throws {
+        let (first, second, cutOff) = (try node(1), try node(2), try node(3))
+        let entry = try first.register()
+        try await run([first, second, cutOff])
+        if crashes { try first.crash(entry) } else { try first.delete(entry) }
+        try await run([first, second], seconds: 30)
+        try cutOff.expire(entry)
+        try await run([cutOff])
+        #expect(cutOff.down == ["web"])
+        try await run([first, second, cutOff])
+        for node in [first, second, cutOff] {
+            #expect(node.registry.downService("web", in: .default)?.cause == (crashes ? .crashed : nil))
+        }
+    }
+
     @Test("Failures behind several nodes leave the service down in any order", arguments: 0..<200 as Range<UInt64>)
     func concurrentFailures(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)

@@ -1,3 +1,4 @@
+import Basics
 import JSON
 
 /// Records that a service lost its last instance without anyone removing it.
@@ -11,6 +12,30 @@ package struct DownService: Hashable, Sendable {
         case check
         /// The program of `regdns run` failed.
         case crashed
+    }
+
+    /// The write of an instance that has expired.
+    package struct ExpiredWrite: Hashable, Sendable {
+        let key: [UInt8]
+        let hlc: UInt64
+
+        package init?(_ entry: Entry) {
+            guard entry.key.count <= DownService.maxTextBytes else { return nil }
+            key = entry.key
+            hlc = entry.version.hlc
+        }
+
+        fileprivate init?(in json: JSONValue) {
+            guard let hlc = UInt64(json.text("hlc")), let key = Base64Text.decode(json.text("key").utf8) else {
+                return nil
+            }
+            self.key = key
+            self.hlc = hlc
+        }
+
+        fileprivate var fields: [(String, JSONValue)] {
+            [("key", .string(Base64Text.encode(key))), ("hlc", .string("\(hlc)"))]
+        }
     }
 
     package static let keyPrefix: [UInt8] = Array("down/".utf8)
@@ -30,6 +55,8 @@ package struct DownService: Hashable, Sendable {
     package let origin: String
     /// The failing check or the exit status. May be empty.
     package let detail: String
+    /// Lets a peer find out that the instance had been deleted. See `Registry.missesDelete`.
+    package var expiredWrite: ExpiredWrite?
 
     /// Returns nil if the entry is not an instance.
     ///
@@ -61,6 +88,7 @@ package struct DownService: Hashable, Sendable {
         endpoint = json.text("endpoint")
         origin = json.text("origin")
         detail = json.text("detail")
+        expiredWrite = ExpiredWrite(in: json)
     }
 
     private static func truncated(_ text: String) -> String {
@@ -71,11 +99,12 @@ package struct DownService: Hashable, Sendable {
 
     /// The write that stores the record.
     package var put: Intent {
-        let value = JSONValue.object([
+        let fields: [(String, JSONValue)] = [
             ("service", .string(service)), ("cause", .string(cause.rawValue)), ("since", .integer(Int(since))),
             ("id", .string(instanceID)), ("endpoint", .string(endpoint)), ("origin", .string(origin)),
             ("detail", .string(detail)),
-        ])
+        ]
+        let value = JSONValue.object(fields + (expiredWrite?.fields ?? []))
         return .put(
             namespace: namespace.with(.health), key: Self.key(of: service), value: .bytes(value.serialized().compacted),
             lease: .permanent)
@@ -121,6 +150,13 @@ extension Registry {
     package func serviceNamespaces() -> [Namespace] {
         Set(namespaces().filter { $0.kind == .registrations || $0.kind == .health }.map { $0.with(.registrations) })
             .sorted()
+    }
+
+    /// Returns whether a client had deleted a record's instance before a node that was cut off expired it.
+    package func missesDelete(_ record: DownService) -> Bool {
+        guard let write = record.expiredWrite, let removal = removalVersion(of: EntryKey(record.namespace, write.key))
+        else { return false }
+        return removal.kind == .delete && removal.hlc > write.hlc && removal.milliseconds < record.since
     }
 
     private func currentDownService(_ entry: Entry) -> DownService? {

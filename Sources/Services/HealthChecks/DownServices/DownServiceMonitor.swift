@@ -130,6 +130,7 @@ package final class DownServiceMonitor: RegistryObserver {
     func step() async {
         await writeLock.take {
             let now: Moment = clock.now
+            rejectMistakenRecords(now: now)
             let due = tracker.withLock { $0.takeDue(limit: Self.maxWritesPerStep, now: now) }
             let losses: [(key: EntryKey, value: Loss)] = due.losses.filter { needsRecord($1, at: $0, now: now) }
             for start in stride(from: 0, to: losses.count, by: Self.batchSize) {
@@ -137,6 +138,18 @@ package final class DownServiceMonitor: RegistryObserver {
             }
             _ = await writer.applySeparately(due.outdated.values.compactMap { removal(of: $0, now: now) })
             if !losses.isEmpty { trim(now: now) }
+        }
+    }
+
+    /// Undoes the records of peers that expired an instance because its delete had not reached them.
+    private func rejectMistakenRecords(now: Moment) {
+        for (key, arrival) in tracker.withLock({ $0.takeArrivals() })
+        where DownService(arrival.entry).map(registry.missesDelete) == true {
+            if let earlier = arrival.replaced.flatMap({ DownService($0) }), !registry.missesDelete(earlier) {
+                tracker.withLock { $0.restore(earlier, over: arrival.entry, at: key, now: now) }
+            } else {
+                tracker.withLock { _ = $0.remove(arrival.entry, at: key, now: now) }
+            }
         }
     }
 

@@ -24,6 +24,12 @@ struct DownServiceTracker: Sendable {
         let since: Int64
     }
 
+    /// A peer's record, and the one that it replaced here.
+    struct Arrival: Sendable {
+        let entry: Entry
+        let replaced: Entry?
+    }
+
     /// How long changes on other nodes may take to arrive.
     static let replicationMilliseconds: Int64 = 5_000
     /// How long the node that made a change has to act on it before the others do.
@@ -33,9 +39,10 @@ struct DownServiceTracker: Sendable {
     private let isMirror: Bool
     private let maxPending: Int
     private var random: SplitMix64
-    /// By tenant and service name, like `losses`, `returns`, `localDeletes` and `remoteDeletes`.
+    /// By tenant and service name, like `losses`, `arrivals`, `returns`, `localDeletes` and `remoteDeletes`.
     private(set) var records: [EntryKey: Stored] = [:]
     private var losses: [EntryKey: Loss] = [:]
+    private var arrivals: [EntryKey: Arrival] = [:]
     /// When to remove each record whose service has returned.
     private var returns: [EntryKey: Int64] = [:]
     /// When a client deleted an instance through this node. A peer's earlier record may still be on its way.
@@ -55,7 +62,7 @@ struct DownServiceTracker: Sendable {
         random = SplitMix64(seed: origin)
     }
 
-    var hasWork: Bool { !losses.isEmpty || !returns.isEmpty }
+    var hasWork: Bool { !losses.isEmpty || !returns.isEmpty || !arrivals.isEmpty }
 
     static func key(_ name: String, in namespace: Namespace) -> EntryKey { EntryKey(namespace, Array(name.utf8)) }
 
@@ -69,7 +76,7 @@ struct DownServiceTracker: Sendable {
 
     mutating func take(_ change: Change, now: Moment) {
         if let entry = change.current ?? change.previous, entry.isDownRecord {
-            return take(record: entry, isRemoved: change.current == nil, now: now)
+            return take(record: entry, isRemoved: change.current == nil, arrivingBy: change, now: now)
         }
         guard change.previous?.indexedService != change.current?.indexedService else { return }
         if let entry = change.previous, let service = entry.indexedService {
@@ -88,9 +95,12 @@ struct DownServiceTracker: Sendable {
         }
     }
 
-    mutating func take(record entry: Entry, isRemoved: Bool = false, now: Moment) {
+    mutating func take(record entry: Entry, isRemoved: Bool = false, arrivingBy change: Change? = nil, now: Moment) {
         guard let record = DownService(entry) else { return }
         let key: EntryKey = Self.key(record.service, in: record.namespace)
+        let isFromPeer: Bool = !isRemoved && change != nil && entry.version.origin != origin
+        let replaced: Entry? = returns[key] == nil ? arrivals[key]?.replaced ?? change?.previous : nil
+        arrivals[key] = isFromPeer && record.expiredWrite != nil ? Arrival(entry: entry, replaced: replaced) : nil
         returns[key] = nil
         records[key] = isRemoved ? nil : Stored(entry: entry, service: record.service, since: record.since)
         if let loss = losses[key], isCovered(loss, by: entry) { losses[key] = nil }
@@ -142,7 +152,8 @@ struct DownServiceTracker: Sendable {
         lossOf entry: Entry, cause: DownService.Cause, detail: String? = nil, isLocal: Bool, isReported: Bool,
         now: Moment
     ) {
-        guard let record = DownService(losing: entry, cause: cause, detail: detail, at: now.unix) else { return }
+        guard var record = DownService(losing: entry, cause: cause, detail: detail, at: now.unix) else { return }
+        if !isReported, !isMirror { record.expiredWrite = DownService.ExpiredWrite(entry) }
         let key: EntryKey = Self.key(record.service, in: record.namespace)
         guard losses.count < maxPending || losses[key] != nil else {
             dropped += 1
@@ -189,6 +200,19 @@ struct DownServiceTracker: Sendable {
         for key in due.losses.keys { losses[key]?.due = now.monotonic + 1_000 }
         for key in due.outdated.keys { returns[key] = now.monotonic + 1_000 }
         return due
+    }
+
+    mutating func takeArrivals() -> [EntryKey: Arrival] { exchange(&arrivals, with: [:]) }
+
+    /// Schedules the write of the record that a peer's mistaken one has replaced.
+    mutating func restore(_ record: DownService, over entry: Entry, at key: EntryKey, now: Moment) {
+        guard records[key]?.entry === entry, losses[key] == nil else { return }
+        var record: DownService = record
+        // Otherwise two nodes could reject each other's records forever.
+        record.expiredWrite = nil
+        losses[key] = Loss(
+            record: record, written: entry.version.hlc, isLocal: true, isReported: true, noticed: now.monotonic,
+            due: now.monotonic)
     }
 
     /// Forgets the loss of a service. With `loss`, only if no newer one has replaced it.
