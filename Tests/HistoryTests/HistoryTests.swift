@@ -102,6 +102,7 @@ struct HistoryTests {
         let large = try fixture.request((0..<300).map { fixture.put("db", "d\($0)", text: Self.filler + Self.filler) })
         let error = await #expect(throws: APIError.self) { try await fixture.history.entry(large, in: .default) }
         #expect(error?.detail.contains("too large") == true)
+        #expect(try await fixture.page().entries.map(\.isUndoable) == [false, true])
     }
 
     @Test("A host's drain has its author even if the health monitor applies it first")

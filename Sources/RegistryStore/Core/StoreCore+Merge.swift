@@ -194,9 +194,17 @@ extension StoreCore {
         }
         batch.changes.append(
             Change(
-                kind: .write, previous: previous, current: current, contentChanged: true, version: operation.version))
+                kind: .write, previous: previous, current: current, contentChanged: true, version: operation.version,
+                revertsExpiry: previous == nil && predatesOwnExpiry(operation, now: now)))
         updateTombstones(batch.changes.suffix(1), now: now)
         if reclaimsLease { adopt(lease.slot, &batch, now: now) }
+    }
+
+    private func predatesOwnExpiry(_ operation: RemoteOperation, now: Moment) -> Bool {
+        guard let removal = tombstones.find(operation.namespace, operation.key), removal.version.kind == .expiry,
+            removal.version.origin == clock.origin
+        else { return false }
+        return operation.version.milliseconds < now.unix &- (now.monotonic &- removal.removedAt)
     }
 
     private func draft(of value: PutValue, key: [UInt8], in index: NamespaceIndex) -> Draft {

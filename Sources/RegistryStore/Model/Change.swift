@@ -14,6 +14,8 @@ package struct Change: Sendable {
     /// Whether only the lease's duration or owner changed, or only the instance ID (`isIDReassignment`). Watchers of
     /// values need not be notified.
     package let isRenewal: Bool
+    /// Whether a peer has brought back an entry that this node expired, with a write from before that expiry.
+    package let revertsExpiry: Bool
 
     /// The time of the change. Nil for an expiry, whose version has the same timestamp on all nodes, and for removals
     /// restored from persisted history.
@@ -23,8 +25,9 @@ package struct Change: Sendable {
 
     package init(
         kind: OperationKind, previous: Entry?, current: Entry?, contentChanged: Bool, version: Version,
-        isRenewal: Bool = false
+        isRenewal: Bool = false, revertsExpiry: Bool = false
     ) {
+        self.revertsExpiry = revertsExpiry
         self.isRenewal = isRenewal
         self.kind = kind
         self.previous = previous

@@ -8,7 +8,7 @@ import urllib.request
 
 from memory.ballast import start_store
 from servers import wait_for
-from support import ChangeTest, command, down, eureka_instance, expire, output, page, run, token
+from support import ChangeTest, command, down, eureka_instance, events, expire, history, output, page, run, token
 
 SHORT = ("--lease-min", "1s")
 LABELS = '{namespace="default",service="ledger"}'
@@ -58,6 +58,15 @@ class OneNode(ChangeTest):
         node.call("PUT", "/v2/keys/lock?ttl=1&value=x")
         wait_for(lambda: {"ORDERS", "db"} <= down(node).keys(), "the services of other APIs are down")
         self.assertEqual(down(node), {"ORDERS": "expired", "db": "expired"})
+
+    def test_its_delete_is_in_the_history_and_the_log(self):
+        for node in (self.node, *(self.server(*SHORT, *start_store(self, store)) for store in ("etcd", "redis"))):
+            expire(node, "ledger")
+            self.assertNotIn("undo", run(node, "delete", "ledger").stderr)
+            entries = history(node, "service_name=ledger")
+            self.assertEqual(events(entries)[1:], ["ledger/ledger-1 expired", "ledger service deleted: it was down"])
+            self.assertEqual((entries[0]["client"], entries[0]["undoable"]), ("127.0.0.1", False))
+            wait_for(lambda node=node: "history: service deleted" in node.log(), "the delete is logged")
 
     def test_a_crash_under_run(self):
         scripts = {"done": "true", "stopped": "kill $$", "failed": "exit 3", "killed": "kill -9 $$"}

@@ -130,6 +130,13 @@ class Storage(ChangeTest):
         self.assertEqual(history(node.start()), first["entries"])
         self.assertIn("did not shut down cleanly", run(node, "history").stderr)
 
+    def test_a_run_without_the_history_is_a_gap(self):
+        node = self.server(persistent=True)
+        node.stop()
+        node.start("--history-size", "off").register("web", "10.0.0.1:80")
+        node.stop()
+        self.assertIn("ran without this history", run(node.start(), "history").stderr)
+
     def test_a_damaged_or_unusable_file_does_not_stop_the_registry(self):
         node = self.server(persistent=True)
         path = node.directory / "data/history.db"

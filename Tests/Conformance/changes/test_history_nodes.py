@@ -34,6 +34,21 @@ class Gossip(ChangeTest):
         output(second, "undo", result["entries"][0]["id"])
         self.assertEqual(second.addresses("web"), ["10.0.0.1"])
 
+    def test_the_return_of_an_instance_that_only_others_expired_is_listed(self):
+        first, second, _ = self.cluster(3, "--lease-min", "1s")
+        second.register("web", "10.0.0.1:80", instance_id="w1", ttl=5)
+        wait_for(lambda: first.instance("w1"), "the instance has arrived")
+        second.process.send_signal(signal.SIGSTOP)
+        wait_for(lambda: not first.instance("w1"), "its peers have expired it", 90)
+        second.process.send_signal(signal.SIGCONT)
+
+        def has_returned():
+            second.call("PUT", "/api/v1/instances/w1/heartbeat")
+            page = first.call("GET", "/api/v1/history")
+            return not page["unavailable"] and page["entries"][0].get("note") == "it had not expired on another node"
+
+        wait_for(has_returned, "the return is listed", 40)
+
     def test_the_recovery_of_a_paused_agent_is_listed(self):
         first, second, _ = self.cluster(3)
         second.call("PUT", "/v1/agent/service/register", {"Name": "db", "Address": "10.0.0.2"})
@@ -51,6 +66,28 @@ class Gossip(ChangeTest):
         result = output(second, "history")
         self.assertEqual(result["entries"], [])
         self.assertEqual(result["unavailable"], [{"node": "n1", "reason": "its history is off"}])
+
+
+class Copies(ChangeTest):
+    def test_a_large_delete_is_one_entry_without_its_node(self):
+        for store in ("gossip", "etcd", "redis"):
+            with self.subTest(store):
+                self.check_large_delete(*self.pair(store))
+
+    def check_large_delete(self, first, second):
+        def count():
+            return len(second.call("GET", "/api/v1/instances")["instances"] or [])
+
+        for number in range(300):
+            first.register("web", f"10.0.0.1:{number + 1}", instance_id=f"w{number}", lease="never")
+        wait_for(lambda: count() == 300, "all have arrived")
+        output(first, "delete", "web/w0")
+        wait_for(lambda: count() == 299, "the first delete has arrived")
+        output(first, "delete", "web")
+        wait_for(lambda: count() == 0, "the second delete has arrived")
+        first.stop()
+        output(second, "undo", history(second)[0]["id"])
+        self.assertEqual(count(), 299)
 
 
 class ExternalStores(ChangeTest):

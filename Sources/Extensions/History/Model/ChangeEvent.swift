@@ -43,6 +43,7 @@ package struct ChangeEvent: Hashable, Sendable {
     }
 
     private static func otherEvents(of record: HistoryRecord) -> [ChangeEvent] {
+        guard record.state.kind != .outage else { return [ChangeEvent("service deleted", "it was down")] }
         guard record.state.kind != .drain else {
             return drainEvents(from: record.before?.drain?.drain, to: record.after?.drain?.drain).map {
                 ChangeEvent(record.state.instanceID == nil ? "host \($0.label)" : $0.label, $0.detail)

@@ -48,7 +48,9 @@ package struct HistoryRecord: Sendable {
         return after.differsInLeaseLength(from: before) || !RecordedState.haveSameDefinition(before, after)
     }
 
-    package var isUndoable: Bool { before?.source == nil && after?.source == nil && changesDefinition }
+    package var isUndoable: Bool {
+        state.kind != .outage && before?.source == nil && after?.source == nil && changesDefinition
+    }
 
     /// Returns whether this change wrote an entry. That identifies an invalid value which has replaced an instance.
     package func wrote(_ entry: Entry) -> Bool {

@@ -12,6 +12,7 @@ extension RecordedState {
         case .instance: return .object(instanceFields)
         case .drain: return ["reason": .string(drain?.drain.reason ?? "")]
         case .policy: return policy?.json ?? [:]
+        case .outage: return ["reason": .string(document?.text("cause") ?? "")]
         case .record:
             guard let record else { return [:] }
             return [

@@ -8,12 +8,15 @@ package import RegistryStore
 package struct RecordedState: Sendable {
     package enum Kind: UInt8, Sendable {
         case instance, drain, policy, record
+        /// A service that is down. Only a client's delete of it is recorded.
+        case outage
 
         /// Returns nil for the entries that have no history, such as plain keys.
         init?(_ entry: Entry) {
             switch entry.namespace.kind {
             case .registrations where entry.isVisibleInstance: self = .instance
             case .health where entry.key.starts(with: DrainRecord.keyPrefix): self = .drain
+            case .health where entry.isDownRecord: self = .outage
             case .policies: self = .policy
             case .records: self = .record
             default: return nil
@@ -23,7 +26,7 @@ package struct RecordedState: Sendable {
         package var namespaceKind: Namespace.Kind {
             switch self {
             case .instance: .registrations
-            case .drain: .health
+            case .drain, .outage: .health
             case .policy: .policies
             case .record: .records
             }
@@ -55,7 +58,7 @@ extension RecordedState {
     package var drain: DrainRecord? { kind == .drain ? value.flatMap { DrainRecord(key: key, value: $0) } : nil }
     package var policy: RoutingPolicy? { kind == .policy ? document.flatMap { try? RoutingPolicy($0) } : nil }
     package var record: DynamicRecord? { kind == .record ? document.flatMap { try? DynamicRecord($0) } : nil }
-    private var document: JSONValue? { value.flatMap { try? JSONValue.parse($0) } }
+    var document: JSONValue? { value.flatMap { try? JSONValue.parse($0) } }
 
     var health: InstanceHealth { instance?.health ?? InstanceHealth(drain: overlaidDrain) }
     var tags: [String] { derivedIdentity?.tags ?? instance?.tags ?? [] }
@@ -76,6 +79,7 @@ extension RecordedState {
         case .drain: drain.flatMap { $0.owner ?? $0.service }
         case .policy: RoutingPolicy.service(ofKey: key)
         case .record: nil
+        case .outage: document?.text("service")
         }
     }
 
@@ -107,6 +111,7 @@ extension RecordedState {
         case .drain: return a.drain?.drain.reason == b.drain?.drain.reason
         case .policy: return a.policy == b.policy
         case .record: return a.record?.ttl == b.record?.ttl
+        case .outage: return a.value == b.value
         case .instance:
             guard a.hasChosenLease == b.hasChosenLease, a.value == b.value else { return false }
             return a.value != nil || a.health.checks == b.health.checks && a.definition == b.definition

@@ -8,6 +8,7 @@ struct PageReader {
 
     private let file: HistoryFile
     private let query: HistoryQuery
+    private let limits: HistoryLimits
     private let name: Int64?
     private let clock: RegistryClock
     private var found: [HistoryID: Namespace] = [:]
@@ -16,27 +17,28 @@ struct PageReader {
     private var hasMore: Bool = false
     private var lastChunk: (id: Int64, records: [RecordBytes])?
 
-    init(_ file: HistoryFile, _ query: HistoryQuery, clock: RegistryClock) {
+    init(_ file: HistoryFile, _ query: HistoryQuery, limits: HistoryLimits, clock: RegistryClock) {
         self.file = file
         self.query = query
+        self.limits = limits
         self.clock = clock
         name = query.name.isEmpty ? nil : RecordBytes.nameHash(query.name)
         floor = query.since
     }
 
     /// - Parameter covered: The origins whose copies are omitted. Nil omits all copies.
-    mutating func page(node: String, covered: Set<UInt64>?, maxBytes: Int) throws(SQLiteError) -> EntryPage {
+    mutating func page(node: String, covered: Set<UInt64>?) throws(SQLiteError) -> EntryPage {
         try scan(isOwn: true, skipping: [])
         if let covered { try scan(isOwn: false, skipping: covered) }
         var page = EntryPage()
         page.next = hasMore ? floor : nil
         var bytes: Int = 0
         for (id, tenant) in found.sorted(by: { $0.key > $1.key }) where id >= floor {
-            guard bytes < maxBytes else {
+            guard bytes < limits.pageBytes else {
                 page.next = page.entries.last?.id
                 break
             }
-            guard let entry = try entry(id, in: tenant, node: node, maxBytes: maxBytes) else { continue }
+            guard let entry = try entry(id, in: tenant, node: node) else { continue }
             page.entries.append(entry)
             bytes += entry.byteCount
         }
@@ -99,23 +101,26 @@ struct PageReader {
         name ?? record.name == record.name && query.matchesSearch(record)
     }
 
-    private mutating func entry(_ id: HistoryID, in tenant: Namespace, node: String, maxBytes: Int) throws(SQLiteError)
+    private mutating func entry(_ id: HistoryID, in tenant: Namespace, node: String) throws(SQLiteError)
         -> HistoryEntry?
     {
         var listed: [HistoryRecord] = []
         var (count, bytes, isUndoable): (Int, Int, Bool) = (0, 0, false)
+        var totalBytes: Int = 0
         for chunk in try file.chunks(with: id, in: tenant) {
             if lastChunk?.id != chunk.id { lastChunk = (chunk.id, try file.records(of: chunk.id)) }
             for encoded in lastChunk?.records ?? [] where encoded.id == id {
                 count += 1
+                totalBytes += encoded.byteCount
                 if !isUndoable, count <= HistoryEntry.maxChanges { isUndoable = encoded.record?.isUndoable == true }
-                guard listed.count < HistoryEntry.maxChanges, bytes < maxBytes, matches(encoded),
+                guard listed.count < HistoryEntry.maxChanges, bytes < limits.pageBytes, matches(encoded),
                     let record = encoded.record
                 else { continue }
                 listed.append(record)
                 bytes += encoded.byteCount
             }
         }
+        if totalBytes > limits.undoBytes { isUndoable = false }
         return HistoryEntry(listed, count: count, isUndoable: isUndoable, in: tenant, node: node)
     }
 }

@@ -8,6 +8,7 @@ final class HistoryRecorder: ChangeRecorder {
         var lastID: HistoryID = .min
         var random: SplitMix64
         var expected: ExpectedWrites
+        var deletes: RemoteDeletes
         var unattributed: Int = 0
         /// The latest requests that changed the drain of a host.
         var hostDrains: [(key: EntryKey, author: WriteAuthor)] = []
@@ -38,7 +39,10 @@ final class HistoryRecorder: ChangeRecorder {
         origin = registry.origin
         isMirror = registry.isMirror
         completeness = registry.completeness
-        state = Mutex(State(random: SplitMix64(seed: origin), expected: ExpectedWrites(maxCount: maxExpected)))
+        state = Mutex(
+            State(
+                random: SplitMix64(seed: origin), expected: ExpectedWrites(maxCount: maxExpected),
+                deletes: RemoteDeletes(isMirror: isMirror)))
     }
 
     /// The writes to an external store that lost their author, because too many were on their way.
@@ -63,9 +67,11 @@ final class HistoryRecorder: ChangeRecorder {
             // A side effect has the version of an earlier write, and belongs to the change that caused it.
             if !change.isSideEffect { requested = writer(of: change, revision: batch.revision) }
             guard var writer = requested, writer.isOwn || !isLoading else { continue }
+            // The removal of the last instance already shows when an outage began.
+            if kind == .outage, change.current != nil || writer.author == nil { continue }
             followHostDrains(change, of: kind, &writer)
             let continuesEntry: Bool = writer.author?.entryNumber ?? 0 != 0
-            let id: HistoryID = id(of: change, by: writer.author, origin: writer.dot.origin, after: last)
+            let id: HistoryID = id(of: change, by: writer, revision: batch.revision, after: last)
             var terms: (previous: LeaseTerms?, current: LeaseTerms?) = leases(change)
             // A mirror learns the duration of a new lease only after the change.
             if isMirror { terms.current?.milliseconds = writer.leaseMilliseconds }
@@ -104,21 +110,31 @@ final class HistoryRecorder: ChangeRecorder {
                 dot: Dot(origin: 0, sequence: UInt64(clamping: change.current?.modRevision ?? revision)),
                 author: expected?.author, isOwn: expected != nil, leaseMilliseconds: expected?.leaseMilliseconds ?? 0)
         }
-        guard change.version.origin == origin else { return Writer(dot: change.version.dot, isOwn: false) }
+        // A peer that never removed the instance has no record of its return.
+        guard change.version.origin == origin else {
+            return Writer(dot: change.version.dot, isOwn: change.revertsExpiry)
+        }
         let author: WriteAuthor? = change.kind == .expiry ? nil : .current
         return Writer(dot: change.version.dot, author: author?.isFinished == false ? author : nil, isOwn: true)
     }
 
     /// A request is one entry. Without one, so are the neighboring changes of a batch that do the same to one service.
-    private func id(of change: Change, by author: WriteAuthor?, origin: UInt64, after last: PendingChange?) -> HistoryID
-    {
+    private func id(of change: Change, by writer: Writer, revision: Int64, after last: PendingChange?) -> HistoryID {
+        let author: WriteAuthor? = writer.author
         if let number = author?.entryNumber, number != 0 { return HistoryID(number: number) }
-        if author == nil, let last, last.author == nil, last.dot.origin == origin, change.continues(last.change) {
+        let deleted: Entry? = !writer.isOwn && change.kind == .delete ? change.previous : nil
+        if author == nil, deleted == nil, let last, last.author == nil, last.dot.origin == writer.dot.origin,
+            change.continues(last.change)
+        {
             return last.id
         }
         guard store != nil else { return .min }
         let id: HistoryID = state.withLock { state in
+            if let deleted, let id = state.deletes.join(deleteOf: deleted, change.version, revision: revision) {
+                return id
+            }
             state.lastID = state.lastID.next(at: clock.unixMilliseconds(), using: &state.random)
+            if let deleted { state.deletes.start(state.lastID, deleteOf: deleted, change.version, revision: revision) }
             return state.lastID
         }
         author?.entryNumber = id.number
@@ -138,7 +154,8 @@ extension Change {
 
     /// Updates are never joined, because their causes can differ.
     fileprivate func continues(_ other: Change) -> Bool {
-        guard kind == other.kind, current == nil || previous == nil && other.previous == nil,
+        guard kind == other.kind, revertsExpiry == other.revertsExpiry,
+            current == nil || previous == nil && other.previous == nil,
             let service = (current ?? previous)?.indexedService
         else { return false }
         return namespace == other.namespace && service == (other.current ?? other.previous)?.indexedService

@@ -36,6 +36,7 @@ struct PendingChange: Sendable {
         else { return nil }
         guard let author else {
             record.cause = cause(of: record)
+            if change.revertsExpiry { record.note = "it had not expired on another node" }
             return record
         }
         record.api = author.api

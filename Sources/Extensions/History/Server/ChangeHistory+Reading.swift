@@ -45,9 +45,8 @@ extension ChangeHistory {
         do {
             result = try await store.read { [query, clock] file throws(SQLiteError) in
                 let origins: [UInt64] = try file.origins()
-                var reader = PageReader(file, query, clock: clock)
-                var page = try reader.page(
-                    node: node, covered: covered?.union(origins), maxBytes: store.limits.pageBytes)
+                var reader = PageReader(file, query, limits: store.limits, clock: clock)
+                var page = try reader.page(node: node, covered: covered?.union(origins))
                 page.gaps = try file.gaps(in: query.tenant)
                 return (page, origins)
             }

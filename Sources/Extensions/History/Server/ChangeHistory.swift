@@ -32,7 +32,7 @@ package final class ChangeHistory: Service, ServerPart {
         self.clock = clock
         self.peers = peers
         store = limits.map {
-            HistoryStore($0, origin: registry.origin, isMirror: registry.isMirror, clock: clock, logger: logger)
+            HistoryStore($0, process: HistoryRun(of: registry), clock: clock, logger: logger)
         }
         log = AuditLog(logger: logger)
         recorder = HistoryRecorder(

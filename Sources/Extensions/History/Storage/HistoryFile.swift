@@ -43,22 +43,19 @@ final class HistoryFile {
     /// The limit on the database, without its write-ahead log.
     let maxBytes: Int
     private let origin: Int64
-    /// Whether the registry can change while the node is stopped, without a peer to ask.
-    private let isMirror: Bool
+    private let process: HistoryRun
     private let status: FileStatus?
     private var statements: [String: SQLiteStatement] = [:]
     private var segment: (number: Int64, rows: Int) = (0, 0)
 
     /// Opens or creates the database, and locks it.
-    ///
-    /// - Parameter origin: This process's `Registry.origin`.
-    init(path: String?, maxBytes: Int, cacheBytes: Int, origin: UInt64, isMirror: Bool) throws(SQLiteError) {
+    init(path: String?, maxBytes: Int, cacheBytes: Int, process: HistoryRun) throws(SQLiteError) {
         let logPages: Int = path == nil ? 0 : min(1_000, maxBytes / 8 / Self.pageBytes)
         database = try SQLiteDatabase(path: path ?? ":memory:", creating: true, isShared: false)
         self.path = path
-        self.isMirror = isMirror
+        self.process = process
         self.maxBytes = maxBytes - logPages * Self.pageBytes
-        self.origin = Int64(bitPattern: origin)
+        origin = Int64(bitPattern: process.origin)
         status = path.flatMap { FileStatus($0) }
         try database.execute("PRAGMA busy_timeout = 0; PRAGMA locking_mode = EXCLUSIVE")
         let format: Int64 = try database.integer("PRAGMA user_version") ?? 0
@@ -102,10 +99,15 @@ final class HistoryFile {
     }
 
     private func beginRun(at start: Int64) throws(SQLiteError) {
+        let recorded: [UInt64] = try origins()
+        let hasMissedRun: Bool = process.previousOrigin.map(recorded.contains) == false
         try run("SELECT written, closed FROM runs ORDER BY id DESC LIMIT 1") { row throws(SQLiteError) in
             let isClosed: Bool = row.integer(1) != 0
-            let reason: String = isClosed ? "the node was not running" : "the node did not shut down cleanly"
-            if isMirror || !isClosed {
+            let reason: String =
+                hasMissedRun
+                ? "the node ran without this history"
+                : isClosed ? "the node was not running" : "the node did not shut down cleanly"
+            if hasMissedRun || process.isMirror || !isClosed {
                 try add(HistoryGap(since: row.integer(0) &+ 1, until: start - 1, reason: reason))
             }
             return false

@@ -54,8 +54,7 @@ final class HistoryStore: Sendable {
     private static let readTimeout: Duration = .seconds(2)
 
     let limits: HistoryLimits
-    private let origin: UInt64
-    private let isMirror: Bool
+    private let process: HistoryRun
     private let clock: RegistryClock
     private let start: Moment
     private let logger: Logger
@@ -64,10 +63,9 @@ final class HistoryStore: Sendable {
     /// Locked only on `thread`.
     private let disk = Mutex(Disk())
 
-    init(_ limits: HistoryLimits, origin: UInt64, isMirror: Bool, clock: RegistryClock, logger: Logger) {
+    init(_ limits: HistoryLimits, process: HistoryRun, clock: RegistryClock, logger: Logger) {
         self.limits = limits
-        self.origin = origin
-        self.isMirror = isMirror
+        self.process = process
         self.clock = clock
         self.logger = logger
         start = clock.now
@@ -217,8 +215,7 @@ final class HistoryStore: Sendable {
         let isNew: Bool = disk.file == nil
         if isNew {
             disk.file = try HistoryFile(
-                path: limits.path, maxBytes: limits.storedBytes, cacheBytes: limits.cacheBytes, origin: origin,
-                isMirror: isMirror)
+                path: limits.path, maxBytes: limits.storedBytes, cacheBytes: limits.cacheBytes, process: process)
         }
         guard let file = disk.file else { return }
         let gaps: [HistoryGap] = queue.withLock { Array($0.gaps.values) }

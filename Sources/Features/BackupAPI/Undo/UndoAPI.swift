@@ -39,7 +39,8 @@ struct UndoAPI: Sendable {
         var steps: [UndoStep] = UndoStep.steps(of: entry.records())
         guard !steps.isEmpty else {
             throw failure.with(
-                detail: "the entry has only check results, the maintenance of a Consul node, or discovered instances")
+                detail: "the entry has only check results, the maintenance of a Consul node, discovered instances, "
+                    + "or a service that was already down")
         }
         let writer = UndoWriter(
             NamespaceWriter(api: api, tenant: invocation.namespace, isLocalClient: invocation.call.isFromLocalProgram),

@@ -57,7 +57,7 @@ struct DeleteCommand: AsyncParsableCommand {
             let notice = UserError(what: service, why: "still has instances from a source", remedy: "remove them there")
             StandardStreams.printError(notice.description)
         }
-        printUndo(result.historyID)
+        if !result.deleted.isEmpty { printUndo(result.historyID) }
         return true
     }
 
