@@ -1403,7 +1403,7 @@ components:
       additionalProperties: false
       required: [kind, action, events]
       properties:
-        kind: {type: string, enum: [instance, drain, policy, record, outage], description: 'What changed; outage is a service that was down'}
+        kind: {type: string, enum: [instance, drain, policy, record, outage, node], description: 'What changed; outage is a service that was down, and node a Consul node'}
         action: {type: string, enum: [created, updated, deleted], description: 'How it changed'}
         name: {type: string, description: 'A name for people, such as web/web-1'}
         service_name: {type: string, description: 'Service name'}

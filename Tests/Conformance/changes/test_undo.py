@@ -158,6 +158,31 @@ class Undo(ChangeTest):
         node.call("PUT", "/v1/agent/service/register", {"Name": "b", "Check": {"CheckID": "t", "TTL": "1h"}})
         self.assertIn("is in use", run(node, "undo", entry).stderr)
 
+    def test_a_deregistered_consul_node_returns_with_its_checks(self):
+        definition = {"HTTP": "http://10.0.0.1/", "Header": {"Key": ["secret"]}, "Interval": "1h"}
+        body = {"Node": "x", "Address": "10.0.0.1", "NodeMeta": {"rack": "7"}, "Service": {"Service": "db"}}
+        body["Check"] = {"Name": "disk", "Status": "critical", "Definition": definition}
+        for flags in ((), start_store(self, "etcd")):
+            node = self.server(*flags)
+            node.call("PUT", "/v1/catalog/register", body)
+            before = content(node)
+            node.call("PUT", "/v1/catalog/deregister", {"Node": "x"})
+            entry = latest(node)
+            self.assertNotIn("secret", str(history(node)))
+            output(node, "undo", entry)
+            self.assertEqual((node.addresses("db"), content(node)), ([], before))
+            self.assertEqual({change["status"] for change in output(node, "undo", entry)["changes"]}, {"unchanged"})
+            node.call("PUT", "/v1/catalog/register", {"Node": "x", "Address": "10.0.0.1", "NodeMeta": {"rack": "8"}})
+            self.assertIn("has changed since", run(node, "undo", entry).stderr)
+
+    def test_a_scoped_token_cannot_restore_a_consul_node(self):
+        node, bearer = self.tenants()
+        owner, scoped = bearer("a"), bearer("a", "--service", "db")
+        node.call("PUT", "/v1/catalog/register", {"Node": "x", "Address": "10.0.0.1"}, owner)
+        node.call("PUT", "/v1/catalog/deregister", {"Node": "x"}, owner)
+        path = f"/api/v1/history/{history(node, headers=owner)[0]['id']}/undo"
+        self.assertEqual([node.request("POST", path, None, each)[0] for each in (scoped, owner)], [403, 200])
+
     def test_dynamic_records(self):
         key = self.directory() / "key"
         key.write_text('key "dhcp" { algorithm hmac-sha256; secret "' + "QUJD" * 11 + '"; };\n')

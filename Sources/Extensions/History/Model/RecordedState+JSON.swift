@@ -13,6 +13,7 @@ extension RecordedState {
         case .drain: return ["reason": .string(drain?.drain.reason ?? "")]
         case .policy: return policy?.json ?? [:]
         case .outage: return ["reason": .string(document?.text("cause") ?? "")]
+        case .node: return ["endpoint": .string(document?.text("Address").shortened() ?? "")]
         case .record:
             guard let record else { return [:] }
             return [

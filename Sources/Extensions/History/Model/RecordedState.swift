@@ -1,6 +1,6 @@
 import APISupport
 import DNSWire
-import JSON
+package import JSON
 package import RegistryStore
 
 /// An entry of the registry at one time, with everything that is needed to write it again. It includes the credentials
@@ -8,8 +8,13 @@ package import RegistryStore
 package struct RecordedState: Sendable {
     package enum Kind: UInt8, Sendable {
         case instance, drain, policy, record
-        /// A service that is down. Only a client's delete of it is recorded.
+        /// A service that is down.
         case outage
+        /// A node of the Consul catalog.
+        case node
+
+        /// Whether only a client's delete is recorded. The effects of other changes show in the instances.
+        var recordsOnlyDeletes: Bool { self == .outage || self == .node }
 
         /// Returns nil for the entries that have no history, such as plain keys.
         init?(_ entry: Entry) {
@@ -17,6 +22,7 @@ package struct RecordedState: Sendable {
             case .registrations where entry.isVisibleInstance: self = .instance
             case .health where entry.key.starts(with: DrainRecord.keyPrefix): self = .drain
             case .health where entry.isDownRecord: self = .outage
+            case .consul where entry.key.starts(with: StoredAPI.consulNodePrefix): self = .node
             case .policies: self = .policy
             case .records: self = .record
             default: return nil
@@ -27,6 +33,7 @@ package struct RecordedState: Sendable {
             switch self {
             case .instance: .registrations
             case .drain, .outage: .health
+            case .node: .consul
             case .policy: .policies
             case .record: .records
             }
@@ -58,7 +65,7 @@ extension RecordedState {
     package var drain: DrainRecord? { kind == .drain ? value.flatMap { DrainRecord(key: key, value: $0) } : nil }
     package var policy: RoutingPolicy? { kind == .policy ? document.flatMap { try? RoutingPolicy($0) } : nil }
     package var record: DynamicRecord? { kind == .record ? document.flatMap { try? DynamicRecord($0) } : nil }
-    var document: JSONValue? { value.flatMap { try? JSONValue.parse($0) } }
+    package var document: JSONValue? { value.flatMap { try? JSONValue.parse($0) } }
 
     var health: InstanceHealth { instance?.health ?? InstanceHealth(drain: overlaidDrain) }
     var tags: [String] { derivedIdentity?.tags ?? instance?.tags ?? [] }
@@ -78,7 +85,7 @@ extension RecordedState {
         case .instance: derivedIdentity?.service ?? instance?.service
         case .drain: drain.flatMap { $0.owner ?? $0.service }
         case .policy: RoutingPolicy.service(ofKey: key)
-        case .record: nil
+        case .record, .node: nil
         case .outage: document?.text("service")
         }
     }
@@ -93,8 +100,11 @@ extension RecordedState {
         return registration.map { SkyDNSMessage.defaultEndpoint($0.host, $0.port) } ?? ""
     }
 
-    /// What `regdns history NAME` selects by: the service, the drained host or the record's name.
-    var indexedName: String { service ?? drain?.drain.host ?? record?.owner.textWithoutFinalDot ?? "" }
+    /// What `regdns history NAME` selects by: the service, the drained host, or the name of the record or node.
+    var indexedName: String {
+        guard kind != .node else { return document?.text("Node") ?? "" }
+        return service ?? drain?.drain.host ?? record?.owner.textWithoutFinalDot ?? ""
+    }
 
     /// The name for people, such as `web/web-1`.
     package var displayName: String {
@@ -112,6 +122,9 @@ extension RecordedState {
         case .policy: return a.policy == b.policy
         case .record: return a.record?.ttl == b.record?.ttl
         case .outage: return a.value == b.value
+        case .node:
+            let fields: Set<String> = StoredAPI.consul.stateFields
+            return removing(fields, from: a.document ?? [:]) == removing(fields, from: b.document ?? [:])
         case .instance:
             guard a.hasChosenLease == b.hasChosenLease, a.value == b.value else { return false }
             return a.value != nil || a.health.checks == b.health.checks && a.definition == b.definition

@@ -67,8 +67,7 @@ final class HistoryRecorder: ChangeRecorder {
             // A side effect has the version of an earlier write, and belongs to the change that caused it.
             if !change.isSideEffect { requested = writer(of: change, revision: batch.revision) }
             guard var writer = requested, writer.isOwn || !isLoading else { continue }
-            // The removal of the last instance already shows when an outage began.
-            if kind == .outage, change.current != nil || writer.author == nil { continue }
+            if kind.recordsOnlyDeletes, change.current != nil || writer.author == nil { continue }
             followHostDrains(change, of: kind, &writer)
             let continuesEntry: Bool = writer.author?.entryNumber ?? 0 != 0
             let id: HistoryID = id(of: change, by: writer, revision: batch.revision, after: last)

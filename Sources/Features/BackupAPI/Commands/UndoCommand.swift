@@ -91,7 +91,8 @@ struct UndoCommand: AsyncParsableCommand {
 
     private func line(_ change: JSONValue) -> String {
         let (kind, action): (String, String) = (change.text("kind"), change.text("action"))
-        let name: String = (kind == "instance" ? "" : "the \(kind) of ") + change.text("name")
+        let name: String =
+            (kind == "instance" ? "" : kind == "node" ? "the node " : "the \(kind) of ") + change.text("name")
         let reason: String = change.member("reason")?.stringValue.map { ": \($0)" } ?? ""
         return switch change.text("status") {
         case "ok": (dryRun ? "would \(action)" : action + (action.hasSuffix("e") ? "d" : "ed")) + " \(name)\(reason)"

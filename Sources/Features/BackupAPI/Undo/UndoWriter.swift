@@ -35,6 +35,14 @@ struct UndoWriter: Sendable {
     func revert(_ steps: [UndoStep]) async -> [UndoStep] {
         var results: [UndoStep] = steps
         let due: [Int] = steps.indices.filter { steps[$0].status == .ok }
+        // The health of a Consul service depends on its node's checks.
+        for isNode in [true, false] {
+            await revert(steps, at: due.filter { (steps[$0].state.kind == .node) == isNode }, into: &results)
+        }
+        return results
+    }
+
+    private func revert(_ steps: [UndoStep], at due: [Int], into results: inout [UndoStep]) async {
         for start in stride(from: 0, to: due.count, by: Self.concurrency) {
             await withTaskGroup(of: (Int, UndoStep).self) { group in
                 for index in due[start...].prefix(Self.concurrency) {
@@ -49,7 +57,6 @@ struct UndoWriter: Sendable {
                 for await (index, result) in group { results[index] = result }
             }
         }
-        return results
     }
 
     private func revert(_ step: UndoStep) async throws(APIError) -> UndoStep {
@@ -57,6 +64,11 @@ struct UndoWriter: Sendable {
         for _ in 0..<Self.maxAttempts {
             let (result, intents): (UndoStep, [Intent]) = try plan(step, reusesLease: reusesLease)
             guard result.status == .ok else { return result }
+            if step.state.kind == .node, let node = step.before?.document {
+                let warning: String? = try await writer.api.section(of: .consul)?
+                    .restoreRecord(node, isDryRun: false, isLocalClient: writer.isLocalClient, in: tenant)
+                return result.with(.ok, warning)
+            }
             if let drain = step.before?.drain {
                 try await writer.write(drain)
                 return result
@@ -91,6 +103,12 @@ struct UndoWriter: Sendable {
         guard Self.isSame(current, step.after), current != nil || entry.map(step.lastRecord.wrote) != false else {
             let reason: String = entry == nil ? "it has been deleted or has expired since" : "it has changed since"
             return (step.with(.conflict, reason), [])
+        }
+        if step.state.kind == .node {
+            guard ScopedAccess.current == nil else {
+                throw APIError(.forbidden, Self.failure.message, detail: "a scoped token cannot restore a Consul node")
+            }
+            return (step, [])
         }
         var (intents, warning): ([Intent], String?) = (entry.map { [Self.delete($0)] } ?? [], nil)
         if let before = step.before, let value = before.value {

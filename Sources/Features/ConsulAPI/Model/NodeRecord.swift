@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import JSON
@@ -26,7 +27,7 @@ struct NodeRecord: Sendable {
 
     // MARK: Stored form
 
-    static let keyStart = Array("node/".utf8)
+    static let keyStart: [UInt8] = StoredAPI.consulNodePrefix
     /// The key range of all registered nodes in `Namespace.Kind.consul`.
     static let keys = KeyRange(prefix: keyStart)
 

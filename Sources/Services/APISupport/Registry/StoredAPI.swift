@@ -21,6 +21,8 @@ package struct StoredAPI: Hashable, Sendable {
     package static let eureka: StoredAPI = StoredAPI(
         name: "Eureka", origin: "eureka", hasUppercaseNames: true, stateFields: ["lastDirtyTimestamp"])
     package static let all: [StoredAPI] = [consul, eureka]
+    /// The prefix of the nodes among Consul's records.
+    package static let consulNodePrefix: [UInt8] = Array("node/".utf8)
 
     /// The name of the feature, and of its package trait.
     package let name: String
