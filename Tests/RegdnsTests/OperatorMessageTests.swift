@@ -132,7 +132,7 @@ struct OperatorMessageTests {
         #expect(SettingTable.server.all.allSatisfy { $0.missingTrait == nil })
         let modules: Set<Substring> = [
             "AccessControl", "BackupAPI", "ClusterNode", "DNSForwarder", "DNSZones", "EtcdAPI", "HTTPAdmin",
-            "Persistence",
+            "History", "Persistence",
         ]
         let optional = Features.all.filter { !modules.contains(String(reflecting: $0).prefix { $0 != "." }) }
         let declared = optional.flatMap { $0.settings.values.joined().map(\.name) }
@@ -143,7 +143,8 @@ struct OperatorMessageTests {
     func defaults() throws {
         func help(_ name: String) -> String { SettingTable.server.byName[name]?.fullHelp ?? "" }
         #expect(
-            help("data-dir") == "Directory in which to persist the registry across restarts. (default: memory only)")
+            help("data-dir")
+                == "Directory in which to persist the registry and its history across restarts. (default: memory only)")
         #expect(help("insecure").hasSuffix("on public addresses. (default: false)"))
     }
 

@@ -10,7 +10,7 @@ import Settings
 /// `regdns undo`: reverts one entry of the history.
 struct UndoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "undo", abstract: "Revert one entry of the history.",
+        commandName: "undo", abstract: "Revert one entry of the history.", usage: "regdns undo [<options>] <ID>",
         discussion: CommandHelp.discussion(
             """
             Restores what the entry deleted or changed, and deletes what it created. Nothing is written if a client \
