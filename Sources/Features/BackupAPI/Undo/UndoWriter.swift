@@ -47,15 +47,21 @@ struct UndoWriter: Sendable {
             await withTaskGroup(of: (Int, UndoStep).self) { group in
                 for index in due[start...].prefix(Self.concurrency) {
                     group.addTask {
-                        do throws(APIError) {
-                            return (index, try await revert(steps[index]))
-                        } catch {
-                            return (index, steps[index].with(.failed, error.detail))
-                        }
+                        // Swift 6.3's optimizer corrupts `index` if the tuple itself contains the `try await`.
+                        let result: UndoStep = await result(ofReverting: steps[index])
+                        return (index, result)
                     }
                 }
                 for await (index, result) in group { results[index] = result }
             }
+        }
+    }
+
+    private func result(ofReverting step: UndoStep) async -> UndoStep {
+        do {
+            return try await revert(step)
+        } catch {
+            return step.with(.failed, error.detail)
         }
     }
 

@@ -205,7 +205,8 @@ struct LeaseRecovery: Sendable {
             for lease in leases {
                 group.addTask {
                     do throws(GRPCStatus) {
-                        return (lease, .success(try await body(lease)))
+                        let value = try await body(lease)
+                        return (lease, .success(value))
                     } catch {
                         return (lease, .failure(error))
                     }
