@@ -51,6 +51,12 @@ def heap_bytes(server):
     return int(re.search(r"^RssAnon:\s+(\d+)", Path(f"/proc/{server.process.pid}/status").read_text(), re.M)[1]) << 10
 
 
+def registry_heap_bytes(server):
+    """Omits what the memory plan gives a share of its own."""
+    separate = ("regdns_registry_feed_bytes", "regdns_history_bytes", "regdns_history_queue_bytes")
+    return heap_bytes(server) - sum(map(server.metric, separate))
+
+
 class EstimateTest(ServerTest):
     def ratio(self, workload):
         """Returns the growth of the process divided by the growth of the estimate."""
@@ -66,7 +72,7 @@ class EstimateTest(ServerTest):
                 for status, body in workload.send(server, [workload.put(n, "") for n in range(count, count + 200)]):
                     self.assertLess(status, 300, body)
                 count += 200
-            return heap_bytes(server) - server.metric("regdns_registry_feed_bytes"), server.metric(ESTIMATE)
+            return registry_heap_bytes(server), server.metric(ESTIMATE)
 
         before = grow(GROWTH_BYTES // 4)
         after = grow(before[1] + GROWTH_BYTES)

@@ -1,7 +1,7 @@
 """The estimate of an entry has room for the record of its owner, which does not count toward the memory limit."""
 
 from credentials.fillers import HOST_KEY, REGION_KEY, SCOPE, FillTest, application, key
-from test_estimate import ESTIMATE, MAX_RATIO, heap_bytes
+from test_estimate import ESTIMATE, MAX_RATIO, registry_heap_bytes
 
 
 class ScopedEstimateTest(FillTest):
@@ -11,7 +11,7 @@ class ScopedEstimateTest(FillTest):
         for numbers in (range(4_000), range(4_000, 20_000)):
             for n in numbers:
                 self.assertLess(client.send(*put(n)), 300, client.body)
-            sizes.append((heap_bytes(server) - server.metric("regdns_registry_feed_bytes"), server.metric(ESTIMATE)))
+            sizes.append((registry_heap_bytes(server), server.metric(ESTIMATE)))
         server.kill()
         return round((sizes[1][0] - sizes[0][0]) / (sizes[1][1] - sizes[0][1]), 2)
 
