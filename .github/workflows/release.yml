@@ -35,7 +35,9 @@ jobs:
       - run: scripts/install-packages.sh make
       - run: make release
       - name: Test the binary
-        run: TIER=quick REGDNS=$PWD/.build/release/regdns scripts/conformance.sh - released skydns archive
+        run: |
+          TIER=quick REGDNS=$PWD/.build/release/regdns scripts/conformance.sh - released skydns archive
+          TIER=more REGDNS=$PWD/.build/release/regdns scripts/conformance.sh - changes/test_undo
       - name: Build the package, the tarball and the image
         env:
           ARCHITECTURE: ${{ matrix.architecture }}
