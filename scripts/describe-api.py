@@ -82,7 +82,7 @@ class Page:
         if "enum" in schema:
             return ", ".join("`%s`" % (value or '""') for value in schema["enum"])
         if "anyOf" in schema:
-            return " or ".join(self.kind(part) for part in schema["anyOf"])
+            return " or ".join(dict.fromkeys(self.kind(part) for part in schema["anyOf"]))
         kinds = schema.get("type", "any")
         kinds = [kind for kind in (kinds if isinstance(kinds, list) else [kinds]) if kind != "null"]
         if kinds == ["array"]:
