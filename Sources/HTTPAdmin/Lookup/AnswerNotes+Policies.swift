@@ -26,11 +26,14 @@ extension AnswerNotes {
                 + "that service.")
     }
 
-    /// Records the members that failover omitted.
-    func failOver(_ members: [NameMember], to preferred: [NameMember], priority best: Int, defaults: RecordDefaults) {
-        omit(members, but: preferred) { member in
-            "its priority \(defaults.priority(of: member.registration)) is a fallback for priority \(best), "
-                + "which has instances that resolve (failover)"
+    /// Records why the members outside the best tier are omitted.
+    func rank(_ members: [NameMember], in tiers: [InstanceSelection.Tier]) {
+        for (tier, ranked) in Dictionary(grouping: zip(members, tiers), by: \.1) {
+            guard case .standby(let priority, let active) = tier else { continue }
+            omit(ranked.map(\.0), but: []) { _ in
+                "its priority \(priority) is a fallback for priority \(active), "
+                    + "which has instances that resolve (failover)"
+            }
         }
     }
 

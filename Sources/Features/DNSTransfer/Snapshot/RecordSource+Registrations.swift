@@ -169,22 +169,22 @@ extension RecordSource {
     private func members(
         of node: NameNode, filter: ViewTree.MemberFilter, in context: Context, _ lookup: inout Lookup
     ) -> [NameMember] {
-        let (count, hasFailover) = resolver.view.readTree { tree in
-            let policy = tree.serviceWithPolicy(namedBy: node).flatMap { tree.policies[$0] }
-            return (tree.memberCount(of: node), policy?.failover == true)
+        let (count, policy) = resolver.view.readTree {
+            ($0.memberCount(of: node), $0.policy(namedBy: node) ?? RoutingPolicy())
         }
-        var bestPriority: Int?
-        if count < ViewTree.sampleMembers || filter.isOwnOnly || filter.omitsTags || hasFailover {
+        let defaults = resolver.configuration.defaults
+        var candidates: [InstanceSelection.Candidate] = []
+        if count < ViewTree.sampleMembers || filter.isOwnOnly || filter.omitsTags || policy.failover {
             let members = resolver.members(below: node, filter: filter, &lookup)
             guard lookup.isPartial else { return members }
-            if hasFailover { bestPriority = members.map(resolver.priority(of:)).min() }
+            candidates = members.map { InstanceSelection.Candidate($0.registration, defaults) }
         }
         resolver.noteSample(of: node, &lookup)
         let wanted = max(maxRRsetSize, ViewTree.maxUnsampledMembers)
-        let defaults = resolver.configuration.defaults
+        let selection = InstanceSelection(candidates, policy: policy)
         let members = resolver.view.readTree { tree in
             tree.firstMembers(of: node, count: wanted, filter: filter, in: context.table) { registration in
-                bestPriority.map { $0 == defaults.priority(of: registration) } ?? true
+                selection.tier(of: InstanceSelection.Candidate(registration, defaults)) == .selected
             }
         }
         return Resolver.collapse(members)

@@ -45,22 +45,22 @@ extension ServedNames {
             if entry.isAnswered { return .returned }
             return mayFailOpen && view.read { $0.serves(entry) } ? .failingOpen : .omitted
         }
-        guard policy(of: first)?.failover == true else { return routing }
+        guard let policy = policy(of: first), policy.failover else { return routing }
         // The keys that etcd clients write can put the instances of one service below several names.
-        var members: [(index: Int, name: [UInt8], priority: Int)] = []
-        var best: [[UInt8]: Int] = [:]
+        var sets: [[UInt8]: [(index: Int, candidate: InstanceSelection.Candidate)]] = [:]
         let defaults: RecordDefaults = view.configuration.defaults
         for (index, entry) in instances.enumerated() where routing[index].isReturned {
             guard let registration = entry.registration, registration.host != .none,
                 let name = names.possibleNames(of: entry).first.flatMap(TreeName.parent(of:))
             else { continue }
-            let priority: Int = defaults.priority(of: registration)
-            members.append((index, name, priority))
-            best[name] = min(best[name] ?? priority, priority)
+            sets[name, default: []].append((index, InstanceSelection.Candidate(registration, defaults)))
         }
-        for member in members {
-            guard let active = best[member.name], active < member.priority else { continue }
-            routing[member.index] = .standby(priority: member.priority, active: active)
+        for members in sets.values {
+            let selection = InstanceSelection(members.lazy.map(\.candidate), policy: policy)
+            for (index, candidate) in members {
+                guard case .standby(let priority, let active) = selection.tier(of: candidate) else { continue }
+                routing[index] = .standby(priority: priority, active: active)
+            }
         }
         return routing
     }

@@ -1,4 +1,4 @@
-import RegistryStore
+package import RegistryStore
 
 /// Stores the routing policies, and invalidates the responses that they affect.
 extension ViewTree {
@@ -41,13 +41,20 @@ extension ViewTree {
         return policies[service]?.selection == nil ? nil : service
     }
 
+    /// Returns the policy of `serviceWithPolicy(namedBy:)`.
+    package func policy(namedBy node: NameNode) -> RoutingPolicy? {
+        serviceWithPolicy(namedBy: node).flatMap { policies[$0] }
+    }
+
     /// Whether a policy may select or order these members, in which case they need the general path.
     func maySelect(_ members: [PlainMember]) -> Bool {
         guard !policies.isEmpty, members.count > 1, let service = service(of: members[0]),
             let policy = policies[service], service == self.service(of: members[members.count - 1])
         else { return false }
-        return policy.weighted || policy.maxAnswers ?? .max < members.count
-            || policy.failover && members.contains { $0.priority != members[0].priority }
+        if policy.weighted || policy.maxAnswers ?? .max < members.count { return true }
+        let candidates = members.map { InstanceSelection.Candidate(priority: defaults.priority(Int($0.priority))) }
+        let selection = InstanceSelection(candidates, policy: policy)
+        return candidates.contains { selection.tier(of: $0) != .selected }
     }
 
     private func service(of member: PlainMember) -> ServiceKey? { entryNames.service(ofMemberAt: name(of: member)) }

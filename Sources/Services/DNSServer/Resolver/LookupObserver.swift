@@ -44,7 +44,7 @@ package protocol LookupObserver: AnyObject, Sendable {
     func include(_ member: NameMember, priority: Int?, weights: SRVWeights?, records: ArraySlice<PlainRecord>)
     func note(_ policy: RoutingPolicy, of service: ServiceKey)
     func noteSeveralServices(including service: ServiceKey)
-    func failOver(_ members: [NameMember], to preferred: [NameMember], priority best: Int, defaults: RecordDefaults)
+    func rank(_ members: [NameMember], in tiers: [InstanceSelection.Tier])
     func noteScan(of node: NameNode, total: Int, priority: Int)
     func noteSelection(among records: [PlainRecord], by policy: RoutingPolicy)
 }
