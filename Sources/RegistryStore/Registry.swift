@@ -37,6 +37,8 @@ package final class Registry: Sendable {
     package let layout: KeyLayout
     /// The name of this node in the cluster, which is recorded as the owner of its leases.
     package let node: String
+    /// The region of this node, which the APIs and sources add to a bare zone.
+    package let region: String?
     /// The deadlines of all leases, to be read without a lock.
     package let deadlines: LeaseDeadlines
     /// The limits at startup. `setNamespaceCapacity` does not update this copy.
@@ -78,12 +80,13 @@ package final class Registry: Sendable {
     ///     runs after the write, without the lock.
     package init(
         layout: KeyLayout, node: String, origin: UInt64, limits: RegistryLimits = .init(),
-        clock: RegistryClock = .system, isMirror: Bool = false,
+        clock: RegistryClock = .system, isMirror: Bool = false, region: String? = nil,
         onSkippedValue: (@Sendable (SkippedValue) -> Void)? = nil
     ) {
         let core = StoreCore(layout: layout, node: node, origin: origin, limits: limits, isMirror: isMirror)
         self.layout = layout
         self.node = node
+        self.region = region
         self.limits = limits
         self.isMirror = isMirror
         self.clock = clock

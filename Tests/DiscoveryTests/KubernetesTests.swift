@@ -220,6 +220,13 @@ struct KubernetesTests {
             ])
     }
 
+    @Test func anEndpointHasItsZoneInTheRegionOfTheNode() throws {
+        let endpoints = #"[{"addresses":["10.0.0.1"],"zone":"eu-west-1a"},{"addresses":["10.0.0.2"],"zone":null}]"#
+        var reader = JSONReader(Array(#"{"addressType":"IPv4","endpoints":\#(endpoints)}"#.utf8))
+        let reading = read(try KubernetesObject(&reader).groups).withDefault(region: "eu")
+        #expect(reading.items.map { $0.registration.instance?.locality?.description } == ["eu/eu-west-1a", nil])
+    }
+
     @Test("A service without endpoints exists, so that it reserves its name")
     func emptyServices() throws {
         let rules = KubernetesRules()

@@ -37,8 +37,8 @@ enum AllRoutes {
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &table)
         OperationsAPI(registry: registry, build: .init(version: "1"), providers: .init()).addRoutes(to: &table)
         // The explanations themselves are covered by the DNS server's `ExplanationTests`.
-        LookupAPI { name, _, namespace, _ in
-            .object([("name", .string(name)), ("of", .string(namespace.tenant))])
+        LookupAPI { query, namespace, _ in
+            .object([("name", .string(query.name)), ("of", .string(namespace.tenant))])
         }.addRoutes(to: &table)
         OpenAPIHandler().addRoutes(to: &table)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)

@@ -89,6 +89,7 @@ struct OutputPageTests {
             "in", #"{"format":"regdns registrations","version":1}"# + "\n{}\n{\"key\":\"/a\"}\n")
         let further = [
             "--tag", "a", "--priority", "1", "--weight", "2", "--text", "t", "--ttl", "9", "--metadata", "{}",
+            "--locality", "a",
         ]
         _ = try await server.run("policy", "undone", "--failover")
         let history = try await RegdnsProcess.run(["history", "--server", server.http]).output
@@ -102,7 +103,10 @@ struct OutputPageTests {
             ("drain TARGET", ["drain", "--host", "10.0.0.3"], 0), ("drain", ["drain"], 0),
             (
                 "policy SERVICE",
-                ["policy", "db", "--weighted", "--failover", "--fail-open", "9", "--max-answers", "2"], 0
+                [
+                    "policy", "db", "--weighted", "--failover", "--fail-open", "9", "--prefer-local", "--min-local",
+                    "9", "--max-answers", "2",
+                ], 0
             ),
             ("policy", ["policy"], 0), ("policy SERVICE --delete", ["policy", "db", "--delete"], 0),
             ("add", ["add", "job", "10.0.0.4:80", "--check", "ttl:1m", "--weight", "0"], 0),

@@ -61,6 +61,7 @@ struct ReloadTests {
             "consul-node-meta": "rack:r1", "consul-config-dir": "\(folder)",
             "rate-limit": "1000", "rate-limit-slip": "1", "rate-limit-exempt": "10.0.0.0/8", "amplification-limit": "9",
             "cookie-secret": "e5e973e5a6b2a43f48e7dc849e37bfcf", "nsid": "ns1",
+            "locality-network": "10.0.0.0/8=eu/a", "trusted-resolvers": "10.0.0.0/8",
             "dns-tls-cert": "\(folder)/cert", "dns-tls-key": "\(folder)/key", "http-dns-query": "false",
             "dns-client-connections": "8",
             "hosts": "\(folder)/hosts", "hosts-ttl": "5", "subtree-answers": "false", "ptr-names": "service",

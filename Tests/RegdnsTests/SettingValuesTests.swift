@@ -52,6 +52,7 @@ struct SettingValuesTests {
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients
             namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file jwt-audience jwt-issuer
             operator-token-file users-file rate-limit-slip rate-limit-exempt amplification-limit cookie-secret nsid
+            locality locality-network trusted-resolvers
             tls-cert tls-key tls-client-ca require-https cors allowed-hosts
             catalog-docker catalog-docker-ca catalog-docker-cert catalog-docker-key
             catalog-docker-ip catalog-docker-internal catalog-docker-explicit

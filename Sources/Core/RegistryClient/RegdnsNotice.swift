@@ -27,6 +27,8 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
         public static let idRegained = Kind(name: "idRegained")
         /// The instance was not removed, because another client keeps the same service and endpoint registered.
         public static let stillShared = Kind(name: "stillShared")
+        /// The server is too old to store a locality, and has registered the instance without it.
+        public static let localityIgnored: Kind = Kind(name: "localityIgnored")
     }
 
     /// The kind of notice.
@@ -63,6 +65,7 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
             case .idTaken: "waiting until the ID is free"
             case .idRegained: "the ID is free, and the instance is registered again"
             case .stillShared: "the instance stays registered, because another copy shares it"
+            case .localityIgnored: "\(server) ignored the locality; upgrade it, or use the metadata key \"zone\""
             default: "\(kind)"
             }
         return [id, failure?.description, what].compactMap { $0 }.joined(separator: ": ")

@@ -58,6 +58,8 @@ public struct ParsedQuery: Sendable, BitwiseCopyable {
         @inlinable static var stubLoop: UInt32 { 16 }
         @inlinable static var padding: UInt32 { 32 }
         @inlinable static var cookieOnly: UInt32 { 64 }
+        /// The bits that hold the distance from the end of the question to the data of a client subnet option.
+        @inlinable static var subnetDistance: UInt32 { 0xff80 }
         /// The bits that hold the cookie length.
         @inlinable static var cookieLength: UInt32 { 0xff00_0000 }
     }
@@ -112,6 +114,15 @@ extension ParsedQuery {
     /// Whether the query has a cookie, NSID, keepalive or padding option, each of which asks for one in the response.
     @inlinable public var wantsResponseOptions: Bool {
         extras & (Extra.cookieLength | Extra.nsid | Extra.keepalive | Extra.padding) != 0
+    }
+    /// Where the data of the client subnet option begins (RFC 7871), or nil if there is none.
+    @inlinable package var clientSubnetOffset: Int? {
+        let distance: UInt32 = (extras & Extra.subnetDistance) >> Extra.subnetDistance.trailingZeroBitCount
+        return distance == 0 ? nil : questionEnd &+ Int(distance)
+    }
+    /// Whether the query `wantsResponseOptions` or has a client subnet, which a server may ignore.
+    @inlinable package var mayGetResponseOptions: Bool {
+        extras & (Extra.cookieLength | Extra.nsid | Extra.keepalive | Extra.padding | Extra.subnetDistance) != 0
     }
     /// Whether the query has no question and only requests a server cookie (RFC 7873 §5.4). Its disposition is
     /// `formErr`, which is the response of a server without cookies.

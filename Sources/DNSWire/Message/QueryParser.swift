@@ -99,6 +99,11 @@ public enum QueryParser {
                 guard octets == 8 || (16...40).contains(octets) else { return false }
                 query.packedOffsets |= UInt64(truncatingIfNeeded: at) << 32
                 query.extras |= UInt32(truncatingIfNeeded: octets) << 24
+            case .clientSubnet where query.clientSubnetOffset == nil:
+                // The option is ignored if about 500 octets of others precede it.
+                let mask: UInt32 = ParsedQuery.Extra.subnetDistance
+                let bits = UInt32(truncatingIfNeeded: at &- query.questionEnd) << mask.trailingZeroBitCount
+                if bits <= mask { query.extras |= bits }
             case .nsid: query.extras |= ParsedQuery.Extra.nsid
             case .tcpKeepalive: query.extras |= ParsedQuery.Extra.keepalive
             case .padding: query.extras |= ParsedQuery.Extra.padding

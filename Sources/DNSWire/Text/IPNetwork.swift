@@ -52,6 +52,9 @@ public struct IPNetwork: Hashable, Sendable, BitwiseCopyable {
     @inlinable
     public func matchesPrefix(of address: UInt128) -> Bool { (address ^ self.address) & mask == 0 }
 
+    /// The addresses as numbers, with IPv4 in mapped form.
+    package var addressRange: ClosedRange<UInt128> { (address & mask)...(address | ~mask) }
+
     private var bitWidth: Int { isIPv4 ? 32 : 128 }
 
     private static func octets(ofAddress text: Substring) -> [UInt8]? {

@@ -91,6 +91,17 @@ package struct SourceReading: Hashable, Sendable {
 extension SourceReading {
     /// A reading with the items' IDs moved to `retainedIDs`: their entries stay, but none is created or changed.
     package var retainingOnly: SourceReading { SourceReading(retainedIDs: retainedIDs.union(items.map(\.id))) }
+
+    /// Gives bare zones the region of this node.
+    func withDefault(region: String?) -> SourceReading {
+        guard region != nil else { return self }
+        var reading: SourceReading = self
+        for (index, item) in items.enumerated() where item.registration.instance?.locality?.region.isEmpty == true {
+            reading.items[index] = SourceItem(
+                namespace: item.namespace, registration: item.registration.withDefault(region: region))
+        }
+        return reading
+    }
 }
 
 /// A registration discovered from a source.

@@ -84,7 +84,9 @@ package final class SourceFollower: Sendable {
         shared = source as? any SharedSourceFeed
         self.initialLoad = initialLoad
         follow = { emit throws(SourceError) in
-            try await source.follow { event in emit(event.map { source.read($0).admittingChecks(with: admit) }) }
+            try await source.follow { event in
+                emit(event.map { source.read($0).withDefault(region: registry.region).admittingChecks(with: admit) })
+            }
         }
         self.registry = registry
         self.writer = writer

@@ -77,6 +77,7 @@ extension ConsulAPI: ScopedAccess.Rule {
         let hasSameFields: Bool =
             (node.id.isEmpty || node.id.lowercased() == existing?.shownID.lowercased())
             && node.meta.allSatisfy { pair in existing?.meta.contains { $0 == pair } ?? false }
+            && (node.locality == nil || node.locality == existing?.locality)
             && (node.taggedAddresses == nil || node.taggedAddresses == existing?.taggedAddresses)
         guard hasSameFields, existing == nil || existing?.address == node.address else { throw Self.nodeDenial }
         guard existing == nil else { return }

@@ -17,7 +17,6 @@ struct UnsupportedFeature: Sendable {
     static let namespaces = Self(name: "Consul Enterprise namespaces", advice: "with --auth, the token selects one")
     static let partitions = Self(name: "admin partitions")
     static let peering = Self(name: "cluster peering")
-    static let locality = Self(name: "locality-aware routing")
     static let unixSockets = Self(name: "services on Unix sockets", advice: "set Address and Port")
     static let multiplePorts = Self(name: "services with several ports", advice: "register one service for each port")
 

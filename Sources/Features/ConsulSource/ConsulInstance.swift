@@ -55,6 +55,9 @@ struct ConsulInstance: Hashable, Sendable {
             extra: ConsulFields(service: body, node: node, checks: checks).extra(besides: usedBytes))
         let weight = body.member("Weights")?.member(health.contains("warning") ? "Warning" : "Passing")?.int64Value
         var registration = plain.registration
+        let stated: JSONValue? = body.member("Locality") ?? node.member("Locality")
+        let locality: Locality? = stated.flatMap { Locality(region: $0.text("Region"), zone: $0.text("Zone")) }
+        registration.instance = registration.instance?.replacing(locality: locality)
         // Consul allows a warning weight of 0, which here would select the default of 100.
         registration.weight = weight.map { Int(min(max($0, 1), 65_535)) } ?? 1
         let intervals = checks.compactMap { $0.member("Interval")?.stringValue.flatMap(DurationText.parse) }

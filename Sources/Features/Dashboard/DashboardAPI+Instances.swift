@@ -9,12 +9,13 @@ extension DashboardAPI {
         let (name, namespace): (String, Namespace) = (pageRequest.untrimmed("name"), pageRequest.namespace)
         let entries: [Entry] = registry.instances(namespace: namespace, service: name)
         let (routing, names) = (ServiceRouting(entries, routingSource), serviceNames(name, namespace))
-        let policy: Entry? = registry.entry(namespace: namespace.with(.policies), key: RoutingPolicy.key(of: name))
+        let policy: RoutingPolicy? = registry.policy(of: name, in: namespace)
+        let zones: ZoneGroups? = served.flatMap { ZoneGroups(entries, policy: policy, $0) }
         let address = ListAddress(.service, [("name", name), ("ns", pageRequest.namespaceParameter(namespace))])
         let content = ServicePage(
-            pageRequest: pageRequest, service: name, names: names, policy: policy.flatMap { RoutingPolicy($0) },
+            pageRequest: pageRequest, service: name, names: names, policy: policy,
             routing: routing, loss: registry.downService(name, in: namespace),
-            table: try await table(of: entries, at: address, pageRequest, service: (routing, names)),
+            table: try await table(of: entries, at: address, pageRequest, service: (routing, names), zones: zones),
             changes: try await changeList([("service_name", name), ("limit", "10")], in: namespace, pageRequest))
         return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
     }
@@ -38,7 +39,7 @@ extension DashboardAPI {
     /// - Parameter service: If the entries are those of one service, its routing and its DNS names.
     func table(
         of entries: [Entry], at address: ListAddress, _ pageRequest: PageRequest,
-        service: (routing: ServiceRouting, names: [String])? = nil
+        service: (routing: ServiceRouting, names: [String])? = nil, zones: ZoneGroups? = nil
     ) async throws(APIError) -> InstanceTable {
         let filter = ListFilter(pageRequest)
         let order = ListOrder(pageRequest, default: .status, or: [.id, .name, .endpoint, .source])
@@ -46,7 +47,7 @@ extension DashboardAPI {
         let part = ListPage(list.matching.count, page: pageRequest.page)
         var routings: [EntryKey: ServiceRouting] = [:]
         var instances: [InstanceViewModel] = []
-        for entry in list.entries(part, order, routing: service?.routing) {
+        for entry in list.entries(part, order, routing: service?.routing, zones: zones) {
             guard let identity = entry.identity else { continue }
             let key = EntryKey(entry.namespace, Array(identity.service.utf8))
             let known: ServiceRouting? = service?.routing ?? routings[key]
@@ -60,7 +61,7 @@ extension DashboardAPI {
         return InstanceTable(
             pageRequest: pageRequest, address: address, filter: filter, order: order, list: list, part: part,
             instances: instances, serviceNames: service?.names,
-            shares: service == nil ? [:] : entries.first.map(shares) ?? [:])
+            shares: service == nil ? [:] : entries.first.map(shares) ?? [:], zones: zones)
     }
 
     func routing(of service: String, in namespace: Namespace) -> ServiceRouting {

@@ -29,6 +29,8 @@ package struct DashboardAPI: Sendable {
     let serviceNames: @Sendable (String, Namespace) -> [String]
     let routingSource: ServiceRouting.Source
     let shares: @Sendable (Entry) -> [[UInt8]: Double]
+    /// Locates instances. Without it, the service page does not group them.
+    var served: ServedNames?
     /// Pages show instances as this node's DNS sees them, with the failures that it cannot store.
     let withheld: @Sendable () -> WithheldInstances
     let history: ChangeHistory?

@@ -95,7 +95,7 @@ struct InstanceChanges: Sendable {
     func register(_ instance: EurekaInstance, _ request: EurekaRequest) async throws(APIError) {
         let length = leases.milliseconds(requestedSeconds: instance.leaseSeconds)
         guard request.dialect == .netflix else {
-            let registration = instance.registration
+            let registration = instance.registration.withDefault(region: registry.region)
             // The lease of an instance that is out of service is suspended.
             let lease = Self.lease(length, isSuspended: instance.status.uppercased() == Self.outOfService)
             let key = registry.layout.primaryKey(service: instance.app, id: registration.instance?.id ?? "")
@@ -299,7 +299,8 @@ struct InstanceChanges: Sendable {
     ) async throws(APIError) {
         for _ in 0..<Self.maxAttempts {
             let existing = find()
-            let (registration, lease) = try body(existing)
+            let (changed, lease) = try body(existing)
+            let registration: Registration = changed.withDefault(region: registry.region)
             guard let instance = registration.instance else { throw Self.unknown(.notFound) }
             let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
             let conditions = existing.map { [Precondition.modRevision($0.entry.modRevision)] } ?? []

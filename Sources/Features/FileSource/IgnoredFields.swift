@@ -5,7 +5,7 @@ struct IgnoredFields {
     /// The most distinct fields that are reported for one file.
     private static let limit = 100
     private static let entryFields = [
-        "service_name", "endpoint", "tags", "status", "metadata", "priority", "weight", "checks",
+        "service_name", "endpoint", "tags", "status", "metadata", "priority", "weight", "checks", "locality",
     ]
     private static let endpointFields = ["type", "value"]
 

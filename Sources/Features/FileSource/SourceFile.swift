@@ -195,6 +195,12 @@ private struct FileEntry {
         var registration = item.registration
         registration.priority = try srvField("priority")
         registration.weight = try srvField("weight")
+        if let stated = try text("locality", of: value), !stated.isEmpty {
+            guard let locality = Locality(stated) else {
+                throw mismatch("locality", .string(stated), Locality.expectedForm)
+            }
+            registration.instance = registration.instance?.replacing(locality: locality)
+        }
         let health = InstanceHealth(checks: try checks(of: registration, targetPolicy))
         return SourceItem(namespace: namespace, registration: registration.withHealth(health))
     }

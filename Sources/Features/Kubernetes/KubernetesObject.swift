@@ -101,6 +101,8 @@ struct Endpoint: Hashable, Sendable {
     var pod = ""
     /// The `hostname`, which the members of a StatefulSet have; empty if it is not set.
     var hostName = ""
+    /// The zone of its node, which only an EndpointSlice has.
+    var zone: String = ""
 }
 
 // MARK: Reading
@@ -191,6 +193,7 @@ extension Endpoint {
                     }
                 }
             case "hostname": endpoint.hostName = try reader.text()
+            case "zone": endpoint.zone = try reader.text()
             case "targetRef": try endpoint.readTarget(&reader)
             default: try reader.skipValue()
             }

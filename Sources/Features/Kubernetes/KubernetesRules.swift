@@ -157,7 +157,7 @@ struct KubernetesRules: Sendable {
             guard let id else { continue }
             let extra = InstanceAttributes.extra(
                 kubernetesNamespace: service.namespace, hostName: endpoint.hostName,
-                portNames: candidate.portNames.sorted())
+                portNames: candidate.portNames.sorted(), locality: Locality(endpoint.zone))
             reading.items.append(
                 SourceItem(
                     service: service.name, id: id, endpointType: candidate.type,

@@ -84,6 +84,7 @@ paths:
         - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}, example: web}
         - {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
         - {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
+        - &locality {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE. Requires a service', schema: {type: string, pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$'}}
         - $ref: '#/components/parameters/fields'
         - $ref: '#/components/parameters/known'
       responses:
@@ -261,6 +262,7 @@ paths:
       parameters:
         - {name: name, in: path, required: true, description: 'Service name', schema: {type: string, minLength: 1}, example: web}
         - {name: healthy, in: query, description: 'List only instances that are UP, not drained and have no critical check', schema: {type: boolean}}
+        - *locality
         - $ref: '#/components/parameters/known'
       responses:
         <<: *tenant
@@ -573,6 +575,7 @@ paths:
           description: 'Record type; the default is A, or PTR for an IP address'
           schema: {type: string, pattern: x-record-types}
           example: SRV
+        - {name: client, in: query, description: 'The IP address whose locality to assume; the default is that of the caller', schema: {type: string, anyOf: [{format: ipv4}, {format: ipv6}]}}
       responses:
         <<: *tenant
         '200':
@@ -1366,6 +1369,7 @@ components:
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 is treated as 100'}
         zero_priority: {type: [boolean, 'null'], description: 'Makes a priority of 1 count as exactly 0'}
         zero_weight: {type: [boolean, 'null'], description: 'Makes a weight of 1 count as exactly 0'}
+        locality: &locality-field {type: [string, 'null'], pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$', description: 'REGION/ZONE, or a zone in the region of the node'}
         text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
         checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
@@ -1441,6 +1445,7 @@ components:
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 means 0'}
         priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 means 0'}
         tags: {type: [array, 'null'], items: {type: [string, 'null']}, description: 'Replaces all tags'}
+        locality: *locality-field
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the default'}
       example: {weight: 0}
     Registration:
@@ -1475,6 +1480,7 @@ components:
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
         health: {$ref: '#/components/schemas/Health'}
+        locality: {type: string}
         holders: {type: array, items: {type: string}, description: 'All holders of the instance; present only if the request names one'}
         warnings: {type: array, items: {type: string}, description: 'The unknown fields of the request, which were ignored, and an endpoint that clients cannot reach'}
         replaced:
@@ -1506,6 +1512,8 @@ components:
         weight: {type: integer}
         zero_priority: {type: boolean, description: 'Present if the priority is exactly 0. priority is then 1'}
         zero_weight: {type: boolean, description: 'Present if the weight is exactly 0. weight is then 1'}
+        locality: {type: string, description: 'The locality that the instance states, also through its metadata. It comes with dns too'}
+        dns_locality: {type: string, description: 'Present with dns if the settings of the node supply or complete the locality'}
         text: {type: string}
         ttl_answer: {type: integer}
         key: {type: string, description: 'The key of the instance in the etcd API'}
@@ -1611,6 +1619,8 @@ components:
         service: {type: [string, 'null'], description: 'The service name in lower case. In a request it is optional and must match the path'}
         fail_open: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Ignore failed checks while fewer than this percentage of the instances are healthy'}
         failover: {type: [boolean, 'null'], description: 'Return only the best priority that has a healthy instance'}
+        prefer_local: {type: [boolean, 'null'], description: 'Return the instances in the zone of the client, else in its region, else all'}
+        min_local: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Look beyond a zone or region while fewer than this percentage of its instances are healthy'}
         weighted: {type: [boolean, 'null'], description: 'Order A and AAAA records by weight'}
         max_answers: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'The most addresses in a response'}
       example: {weighted: true, max_answers: 2}

@@ -42,9 +42,10 @@ package struct PoliciesAPI: Sendable {
         let service = invocation.parameters[0]
         let policy = try Self.policy(in: invocation.call.body, of: service)
         try RoutingPolicy.check(service: service)
-        let intent = try policy.put(of: service, in: invocation.namespace, registry, limit: maxPolicies)
-        try await writer.apply([intent], failing: Self.failed.message)
-        return .json(.ok, Self.json(policy, key: RoutingPolicy.key(of: service)))
+        try await fetchMissingParts(invocation, failing: Self.failed.message)
+        let intents = try policy.put(of: service, in: invocation.namespace, registry, limit: maxPolicies)
+        try await writer.apply(intents, failing: Self.failed.message)
+        return .json(.ok, Self.json(policy, of: service))
     }
 
     /// Parses a request body. It may repeat the service name, so that a client can send a response back.
@@ -66,9 +67,14 @@ package struct PoliciesAPI: Sendable {
 
     private func delete(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to delete the policy"
-        let entry = try await find(invocation, failing: failure)
+        try await fetchMissingParts(invocation, failing: failure)
+        let entries: [Entry] = registry.policyEntries(of: invocation.parameters[0], in: invocation.namespace)
+        guard !entries.isEmpty else { throw Self.notFound(invocation) }
+        // Redis allows a condition only in a batch of one write.
+        let conditions: [Precondition] = entries.count == 1 ? [.exists] : []
         do throws(RegistryError) {
-            try await writer.apply([.delete(namespace: entry.namespace, key: entry.key, preconditions: [.exists])])
+            try await writer.apply(
+                entries.map { .delete(namespace: $0.namespace, key: $0.key, preconditions: conditions) })
         } catch .preconditionFailed {
             throw Self.notFound(invocation)
         } catch {
@@ -79,31 +85,37 @@ package struct PoliciesAPI: Sendable {
 
     // MARK: Reading
 
-    /// Returns the policy's entry. On a miss it checks the external store, where another node may have written it.
-    private func find(_ invocation: Invocation, failing message: String) async throws(APIError) -> Entry {
-        let (namespace, key) = (invocation.namespace.with(.policies), RoutingPolicy.key(of: invocation.parameters[0]))
-        if let entry = registry.entry(namespace: namespace, key: key) { return entry }
-        try await writer.fetchMissing([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
-        guard let entry = registry.entry(namespace: namespace, key: key) else { throw Self.notFound(invocation) }
-        return entry
+    /// Checks the external store for the parts of the policy that another node may just have written.
+    private func fetchMissingParts(_ invocation: Invocation, failing message: String) async throws(APIError) {
+        let namespace: Namespace = invocation.namespace.with(.policies)
+        for part in RoutingPolicy.Part.allCases {
+            let key: [UInt8] = RoutingPolicy.key(of: invocation.parameters[0], part: part)
+            guard registry.entry(namespace: namespace, key: key) == nil else { continue }
+            try await writer.fetchMissing([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
+        }
     }
 
     private func get(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
-        let entry = try await find(invocation, failing: Self.unknown)
-        // A value written directly to an external store may be invalid.
-        guard let policy = RoutingPolicy(entry) else { throw Self.notFound(invocation) }
-        return .json(.ok, Self.json(policy, key: entry.key))
+        let service: String = invocation.parameters[0]
+        // A known policy stays readable while the external store is down.
+        if registry.policyEntries(of: service, in: invocation.namespace).isEmpty {
+            try await fetchMissingParts(invocation, failing: Self.unknown)
+        }
+        guard let policy = registry.policy(of: service, in: invocation.namespace) else {
+            throw Self.notFound(invocation)
+        }
+        return .json(.ok, Self.json(policy, of: service))
     }
 
     private func list(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list policies")
         let entries = registry.range(namespace: invocation.namespace.with(.policies), lower: [], upper: nil).entries
-        let policies = entries.compactMap { entry in RoutingPolicy(entry).map { Self.json($0, key: entry.key) } }
+        let policies = RoutingPolicy.list(entries).map { Self.json($0.policy, of: $0.service) }
         return .json(.ok) { $0.member("policies", json: .array(policies)) }
     }
 
-    private static func json(_ policy: RoutingPolicy, key: [UInt8]) -> JSONValue {
-        var fields: [(String, JSONValue)] = [("service", .string(RoutingPolicy.service(ofKey: key)))]
+    private static func json(_ policy: RoutingPolicy, of service: String) -> JSONValue {
+        var fields: [(String, JSONValue)] = [("service", .string(service.lowercased()))]
         if case .object(let options) = policy.json { fields += options }
         return .object(fields)
     }

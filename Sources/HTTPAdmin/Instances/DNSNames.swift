@@ -13,6 +13,8 @@ package struct DNSNames: Sendable {
     let ofService: @Sendable (String, Namespace) -> [String]
     /// Returns the effects of the policy on the service of an entry. O(instances of the service) if it has one.
     let policyEffects: @Sendable (Entry) -> PolicyEffects
+    /// Locates instances and selects the nearest ones.
+    var served: ServedNames?
     /// Changes whenever any name may have changed. It takes no lock.
     private let version: @Sendable () -> UInt64
     /// Returns true only if each entry resolves under its service's name, or its namespace has no domain. Unless it may

@@ -1,4 +1,6 @@
+import APISupport
 import HTTPServer
+import RegistryStore
 
 /// A name allowed in `fields=`. Amalgam8's fields come first, then the regdns extensions.
 enum InstanceField: String, CaseIterable {
@@ -24,6 +26,8 @@ enum InstanceField: String, CaseIterable {
     case source
     case priority
     case weight
+    /// The locality that the instance states. It also comes with `dns`.
+    case locality
     case text
     case ttlAnswer = "ttl_answer"
     /// The definitions of the instance's health checks.
@@ -80,6 +84,8 @@ struct InstanceFilter {
     private(set) var service: String?
     private var status: String?
     private var tags: [String]?
+    /// Selects the instances that a client in this locality gets.
+    private(set) var locality: Locality?
     private(set) var fields = InstanceFields.standard
 
     init(query: String?) throws(APIError) {
@@ -95,18 +101,25 @@ struct InstanceFilter {
             case "status": status = item.value
             case "tags":
                 tags = item.value.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+            case "locality": locality = try Locality.parse(item.value, failing: Self.malformed.message)
             case "fields": fields = try InstanceFields(parsing: item.value)
             default:
                 throw Self.malformed.with(
-                    detail: "unknown parameter \"\(item.name)\"; expected id, service_name, status, tags or fields")
+                    detail: "unknown parameter \"\(item.name)\"; expected id, service_name, status, tags, "
+                        + "locality or fields")
             }
         }
+        guard locality == nil || service != nil && id == nil else {
+            throw Self.malformed.with(detail: "locality: expected together with service_name, and without id")
+        }
     }
+
+    func matches(tags own: [String]) -> Bool { tags?.allSatisfy { tag in own.contains { $0.isExactly(tag) } } ?? true }
 
     func matches(_ instance: InstanceView) -> Bool {
         if let id, !instance.id.isExactly(id) { return false }
         if let service, !instance.service.isExactly(service) { return false }
-        if let tags, !tags.allSatisfy({ tag in instance.tags.contains { $0.isExactly(tag) } }) { return false }
+        if !matches(tags: instance.tags) { return false }
         guard let status else {
             // An unfiltered list is used for discovery, so it omits instances that are not ready for traffic.
             let isUnfiltered = id == nil && service == nil && tags == nil

@@ -56,7 +56,10 @@ struct InstanceLists: Sendable {
             } else {
                 registry.instances(namespace: namespace, service: filter.service)
             }
-        return try await respond(entries, filter.fields, in: namespace, &sources) { filter.matches($0) }
+        let listed: [Entry] = nearest(to: filter.locality, among: entries, &sources) {
+            filter.matches(tags: $0.identity?.tags ?? [])
+        }
+        return try await respond(listed, filter.fields, in: namespace, &sources) { filter.matches($0) }
     }
 
     private func service(_ invocation: Invocation, _ sources: inout ResponseSources) async throws(APIError)
@@ -64,6 +67,7 @@ struct InstanceLists: Sendable {
     {
         let (name, namespace) = (invocation.parameters[0], invocation.namespace)
         let needsHealthy: Bool = try Self.needsHealthy(invocation.call.query)
+        let locality: Locality? = try Self.locality(invocation.call.query)
         try registry.checkSources(of: name, in: namespace)
         sources.add(.service(namespace, name.lowercased()))
         let entries: [Entry] = registry.instances(namespace: namespace, service: name)
@@ -71,11 +75,30 @@ struct InstanceLists: Sendable {
             throw APIError(.notFound, Self.serviceFailure, detail: "service \"\(name)\" has no instances")
         }
         let local: LocalResults = registry.localHealth.results
-        let listed: [Entry] = needsHealthy ? entries.filter { local.shown($0).isHealthy } : entries
+        let near: [Entry] = nearest(to: locality, among: entries, &sources) { _ in true }
+        let listed: [Entry] = needsHealthy ? near.filter { local.shown($0).isHealthy } : near
         return try await respond(listed, .standard, in: namespace, service: name, &sources) { _ in true }
     }
 
-    /// Returns the `healthy` parameter. Others are ignored, as in Amalgam8.
+    /// Returns the instances of a service that a client in a locality gets, or all of them for nil.
+    private func nearest(
+        to locality: Locality?, among entries: [Entry], _ sources: inout ResponseSources,
+        where isWanted: (Entry) -> Bool
+    ) -> [Entry] {
+        guard let locality, let served = names?.served, let first = entries.first else { return entries }
+        // The choice also depends on the policy, the settings and the time since an instance expired.
+        sources.isCacheable = false
+        let policy: RoutingPolicy? = first.indexedService.flatMap { registry.policy(of: $0, in: first.namespace) }
+        return served.nearest(to: locality, among: entries, policy: policy, where: isWanted)
+    }
+
+    private static func locality(_ query: String?) throws(APIError) -> Locality? {
+        guard let item = query?.split(separator: "&").first(where: { $0.hasPrefix("locality=") }) else { return nil }
+        let text: String = URLText.queryItems(String(item))?.first?.value ?? String(item.dropFirst("locality=".count))
+        return try Locality.parse(text, failing: "Invalid instance filter")
+    }
+
+    /// Returns the `healthy` parameter. Unknown ones are ignored, as in Amalgam8.
     private static func needsHealthy(_ query: String?) throws(APIError) -> Bool {
         let parameters: [Substring] = query?.split(separator: "&") ?? []
         switch parameters.first(where: { $0 == "healthy" || $0.hasPrefix("healthy=") }) {

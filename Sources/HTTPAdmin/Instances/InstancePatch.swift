@@ -7,17 +7,18 @@ import RegistryStore
 /// The body of `PATCH /api/v1/instances/{id}`. As in RFC 7396, an absent field is unchanged, and `null` resets one.
 struct InstancePatch: Sendable {
     static let failure: String = "Failed to change instance"
-    private static let fields: [String] = ["weight", "priority", "tags", "ttl_answer"]
+    private static let fields: [String] = ["weight", "priority", "tags", "locality", "ttl_answer"]
 
-    /// The inner nil selects the default. The same holds for `priority`.
+    /// The inner nil selects the default. The same holds for `priority` and `locality`.
     private var weight: Int??
     private var priority: Int??
+    private var locality: Locality??
     private var tags: [String]?
     /// 0 selects the default.
     private var ttl: UInt32?
 
     init(parsing bytes: [UInt8]) throws(APIError) {
-        let expected: String = "expected weight, priority, tags or ttl_answer (the DNS TTL)"
+        let expected: String = "expected weight, priority, tags, locality or ttl_answer (the DNS TTL)"
         let invalid = APIError(.badRequest, Self.failure, detail: "body: no fields; \(expected)")
         let body = try JSONMembers(parsing: bytes, failure: invalid)
         if let other = body.fields(otherThan: Self.fields).first {
@@ -27,6 +28,7 @@ struct InstancePatch: Sendable {
         guard Self.fields.contains(where: has) else { throw invalid }
         if has("weight") { weight = .some(try body.integer("weight", in: 0...65_535).map(Int.init)) }
         if has("priority") { priority = .some(try body.integer("priority", in: 0...65_535).map(Int.init)) }
+        if has("locality") { locality = .some(try Locality.parse(body.string("locality"), failing: Self.failure)) }
         if has("tags") { tags = try body.strings("tags") ?? [] }
         if has("ttl_answer") { ttl = UInt32(try body.integer("ttl_answer", in: 0...Int64(Int32.max)) ?? 0) }
     }
@@ -41,7 +43,7 @@ struct InstancePatch: Sendable {
     }
 
     /// - Parameter defaultTTL: Returns the TTL that a registration with these checks gets if it requests none.
-    func applied(to stored: Registration, defaultTTL: ([HealthCheck]) -> UInt32) -> Registration {
+    func applied(to stored: Registration, region: String?, defaultTTL: ([HealthCheck]) -> UInt32) -> Registration {
         var registration: Registration = stored
         if let weight {
             let api: StoredAPI? = StoredAPI.owner(ofOrigin: stored.instance?.origin)
@@ -54,6 +56,9 @@ struct InstancePatch: Sendable {
             registration.srvWeight = weight ?? api?.weightField?.default
         }
         if let priority { registration.srvPriority = priority }
+        if let locality {
+            registration.instance = registration.instance?.replacing(locality: locality).withDefault(region: region)
+        }
         if let tags { registration.instance = registration.instance?.replacing(tags: tags) }
         if let ttl { registration.ttl = ttl == 0 ? defaultTTL(stored.instance?.health?.checks ?? []) : ttl }
         return registration

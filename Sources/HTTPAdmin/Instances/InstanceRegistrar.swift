@@ -145,7 +145,7 @@ struct InstanceRegistrar: Sendable {
                 }
                 try ScopedAccess.current?.check(instance: entry)
                 if let conflict = patch.conflict(with: entry) { return conflict }
-                try await store(patch.applied(to: stored, defaultTTL: defaultTTL), over: entry)
+                try await store(patch.applied(to: stored, region: registry.region, defaultTTL: defaultTTL), over: entry)
                 return nil
             }
         } catch {

@@ -120,12 +120,21 @@ struct InstanceView {
             json.member("weight", Int64(registration.weight))
             if registration.srvWeight == 0 { json.member("zero_weight", json: true) }
         }
+        if fields.wants(.locality) || fields.wants(.dns) { writeLocality(isForDNS: fields.wants(.dns), into: &json) }
         if fields.wants(.text), !registration.text.isEmpty { json.member("text", registration.text) }
         if fields.wants(.ttlAnswer), registration.ttl != 0 { json.member("ttl_answer", Int64(registration.ttl)) }
         let includesKey = fields.selected?.contains(.key) ?? isWrittenByEtcd
         if includesKey { json.member("key", String(decoding: entry.key, as: UTF8.self)) }
         if fields.wants(.source) { json.member("source", source) }
         writeDNS(fields, into: &json)
+    }
+
+    /// - Parameter isForDNS: Whether to add `dns_locality` if this node's settings complete or supply the locality.
+    private func writeLocality(isForDNS: Bool, into json: inout JSONWriter) {
+        let stated: Locality? = registration.instance?.locality
+        if let stated { json.member("locality", stated.description) }
+        guard isForDNS, let used = names?.served?.localities.locality(of: registration), used != stated else { return }
+        json.member("dns_locality", used.description)
     }
 
     private var source: String {
@@ -161,9 +170,10 @@ struct InstanceView {
         if fields.wants(.dnsNames), let resolvingNames { json.member("dns_names", resolvingNames) }
     }
 
-    /// Appends the fields of a registration response that a plain instance does not have: its health, and the DNS
-    /// fields unless it resolves as expected.
+    /// Appends the fields of a registration response that a plain instance does not have: its locality, its health,
+    /// and the DNS fields unless it resolves as expected.
     func writeRegistrationExtensions(into json: inout JSONWriter) {
+        writeLocality(isForDNS: false, into: &json)
         if !omitsDNSFields || !healthState.isHealthy {
             writeDNS(InstanceFields(selected: [.dns, .dnsNames]), into: &json)
         }

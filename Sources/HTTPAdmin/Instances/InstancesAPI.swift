@@ -234,7 +234,7 @@ package struct InstancesAPI: Sendable {
         _ body: RegistrationBody, id: String, replacing entry: Entry? = nil, for invocation: Invocation,
         failing message: String
     ) throws(APIError) -> Registration {
-        let registration = body.registration(id: id)
+        let registration = body.registration(id: id).withDefault(region: registry.region)
         if body.checks.isEmpty { return registration }
         guard let health else {
             throw APIError(.badRequest, message, detail: "checks: this server does not run health checks")

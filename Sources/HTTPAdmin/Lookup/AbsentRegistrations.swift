@@ -36,7 +36,7 @@ struct AbsentRegistrations {
         case .instance(let label, let service, _, let under):
             labels = [label, service] + TreeName.labels(of: under).map(Array.init)
         case .branch, .browsing: return nil
-        case nil: labels = TreeName.labels(of: queryName).map(Array.init)
+        case nil: labels = TreeName.labels(of: ZoneName(queryName)?.base ?? queryName).map(Array.init)
         }
         guard let labels else { return nil }
         self.view = view

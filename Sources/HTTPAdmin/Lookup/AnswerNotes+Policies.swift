@@ -14,32 +14,80 @@ extension AnswerNotes {
     func note(_ policy: RoutingPolicy, of service: ServiceKey) {
         var effects: [String] = []
         if policy.failover { effects.append("returns only the best priority (failover)") }
+        if policy.prefersLocal { effects.append("returns the nearest instances (prefer-local)") }
         if policy.weighted { effects.append("orders addresses by weight (weighted)") }
         if let limit = policy.maxAnswers { effects.append("limits each response to \(limit) (max-answers)") }
+        guard !effects.isEmpty else { return }
         note(.policy, "The routing policy of \(service.name) \(effects.joined(separator: " and ")).")
     }
 
     func noteSeveralServices(including service: ServiceKey) {
         note(
             .policy,
-            "Failover, weights and max-answers of \(service.name) do not apply, because the name is not limited to "
-                + "that service.")
+            "Failover, prefer-local, weights and max-answers of \(service.name) do not apply, because the name is "
+                + "not limited to that service.")
     }
 
-    /// Records why the members outside the best tier are omitted.
-    func rank(_ members: [NameMember], in tiers: [InstanceSelection.Tier]) {
-        for (tier, ranked) in Dictionary(grouping: zip(members, tiers), by: \.1) {
-            guard case .standby(let priority, let active) = tier else { continue }
-            omit(ranked.map(\.0), but: []) { _ in
-                "its priority \(priority) is a fallback for priority \(active), "
-                    + "which has instances that resolve (failover)"
+    /// Records why each member is selected or omitted.
+    func rank(
+        _ members: [NameMember], _ candidates: [InstanceSelection.Candidate], by selection: InstanceSelection,
+        in area: InstanceSelection.Area
+    ) {
+        let ranked = zip(members, candidates).map {
+            (member: $0, candidate: $1, tier: selection.tier(of: $1, in: area))
+        }
+        // The notes have a limit, so the best come first.
+        for (member, candidate, tier) in ranked.sorted(by: { $0.tier < $1.tier }) {
+            var place: String { candidate.locality.map { "it is in \($0)" } ?? "it has no locality" }
+            switch tier {
+            case .selected: if selection.policy.prefersLocal { setPlacement(place, of: member) }
+            case .otherZone, .otherRegion:
+                omit([member], but: []) { _ in "\(place), and \(area) has enough healthy instances (prefer-local)" }
+            case .standby(let priority, let active):
+                omit([member], but: []) { _ in
+                    "its priority \(priority) is a fallback for priority \(active), "
+                        + "which has instances that resolve (failover)"
+                }
             }
         }
     }
 
-    /// Records that failover searched a set that is too large to list.
-    func noteScan(of node: NameNode, total: Int, priority: Int) {
-        note(.part, "\(text(node.name)) has \(total) instances; only those with priority \(priority) are listed.")
+    /// Records where the client is, and which areas around it were passed over.
+    func note(_ selection: InstanceSelection, for client: Locality?, isNamed: Bool) {
+        if isNamed, let client {
+            note(.name, "The name selects for a client in \(client).")
+        } else {
+            noteClientLocality()
+        }
+        let chosen: InstanceSelection.Area = selection.area(for: client)
+        for area in InstanceSelection.Area.around(client) {
+            let census: InstanceSelection.Census = selection.census(of: area)
+            let priority: String = selection.activePriority.map { " with priority \($0)" } ?? ""
+            let count: String = "Healthy instances\(priority) in \(area): \(census.healthy) of \(census.total)"
+            guard area != chosen else { return note(.policy, "\(count), so it is selected.") }
+            if census.hasRecords, let percent = selection.policy.minLocalPercent {
+                note(.policy, "\(count), which is less than \(percent) % (min-local).")
+            } else {
+                note(.policy, count + (census.healthy > 0 ? ", but none has records of this type." : "."))
+            }
+        }
+        note(.policy, "The instances of all localities are selected.")
+    }
+
+    func noteClientLocality() {
+        let place: String =
+            localities.network(containing: locatedAddress).map {
+                "is in \($0.locality) (--locality-network \($0.network))"
+            }
+            ?? localities.node.map { "is in no --locality-network, so it gets this node's locality \($0)" }
+            ?? "has no locality, because it is in no --locality-network and this node has no --locality"
+        note(.policy, "The client \(locatedAddress) \(place).")
+    }
+
+    /// Records that a policy searched a set that is too large to list.
+    func noteScan(of node: NameNode, total: Int, priority: Int?) {
+        let listed: String = priority.map { "those with priority \($0)" } ?? "some"
+        note(.part, "\(text(node.name)) has \(total) instances; only \(listed) are listed.")
     }
 
     func noteSelection(among records: [PlainRecord], by policy: RoutingPolicy) {

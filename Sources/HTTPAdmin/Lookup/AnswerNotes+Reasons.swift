@@ -82,6 +82,7 @@ extension AnswerNotes {
                         ? " (the default, not scaled)" : " (as registered, not scaled)"
             }
         }
+        if let placement = candidate.placement { text += "; " + placement }
         if let weight = contents.selection?.weightDescription(of: candidate) { text += "; " + weight }
         return text + "; " + ttlDescription(of: member, context) + "."
     }

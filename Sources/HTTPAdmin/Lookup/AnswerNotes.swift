@@ -15,6 +15,8 @@ final class AnswerNotes: LookupObserver {
         var use = Use.undecided
         /// Its address or SRV records, from which a policy may select.
         var records: [PlainRecord] = []
+        /// Why prefer-local selected it.
+        var placement: String?
     }
 
     /// What became of a candidate.
@@ -63,6 +65,8 @@ final class AnswerNotes: LookupObserver {
     let derivedNames: DerivedNames
     let queryName: [UInt8]
     let caller: Caller
+    let locatedAddress: IPAddress
+    let localities: LocalityMap
     /// Whether the tenant may see details, which is true unless the name is in another tenant's domain.
     let isOwn: Bool
     private let state = Mutex(Contents())
@@ -72,8 +76,10 @@ final class AnswerNotes: LookupObserver {
     /// - Parameter queryName: The lowercased query name.
     init(
         _ queryName: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?,
-        client: IPAddress = IPAddress.unspecified
+        client: IPAddress = IPAddress.unspecified, locatedAt located: IPAddress? = nil, localities: LocalityMap = .empty
     ) {
+        locatedAddress = located ?? client
+        self.localities = localities
         caller = Caller(tenant: tenant, client: client)
         self.queryName = queryName
         self.domains = domains
@@ -186,6 +192,13 @@ final class AnswerNotes: LookupObserver {
             guard let position = position(of: member, nil, &state) else { return }
             state.candidates[position].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
             state.candidates[position].records = Array(records)
+        }
+    }
+
+    func setPlacement(_ text: String, of member: NameMember) {
+        state.withLock { state in
+            guard let position = position(of: member, nil, &state) else { return }
+            state.candidates[position].placement = text
         }
     }
 

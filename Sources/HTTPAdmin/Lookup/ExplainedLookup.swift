@@ -1,3 +1,4 @@
+import Basics
 import DNSClient
 import DNSServer
 import DNSWire
@@ -10,23 +11,24 @@ import RegistryStore
 struct ExplainedLookup: Sendable {
     let explainer: Explainer
 
-    /// - Parameters:
-    ///   - name: A domain name, or an IP address for a reverse lookup.
-    ///   - type: A record type such as `A` or `TYPE65`. The default is `A`, or `PTR` for an address.
-    ///   - namespace: The namespace of the client.
-    ///   - client: The source address to assume for the query.
+    /// - Parameter peer: The source address to assume for the query.
     @Sendable
     func document(
-        _ name: String, _ type: String?, _ namespace: Namespace, _ client: String?
+        _ query: LookupAPI.Query, _ namespace: Namespace, _ peer: String?
     ) async throws(APIError) -> JSONValue {
         let question: Question
         do {
-            question = try Question(name, type: type)
+            question = try Question(query.name, type: query.type)
         } catch {
             throw APIError(.badRequest, LookupAPI.failure, detail: "\(error.field): \(error.why), \(error.remedy)")
         }
-        let address = IPAddress(client.flatMap { try? SocketAddress(ipAddress: $0, port: 0) })
-        return document(question, await explainer.explain(question, for: namespace, from: address))
+        let located: IPAddress? = query.client.flatMap { IPAddress(text: $0) }
+        if let client = query.client, located == nil {
+            throw APIError(
+                .badRequest, LookupAPI.failure, detail: "client: \(PlainText.quoted(client)), expected an IP address")
+        }
+        let address = IPAddress(peer.flatMap { try? SocketAddress(ipAddress: $0, port: 0) })
+        return document(question, await explainer.explain(question, for: namespace, from: address, locatedAt: located))
     }
 
     private func document(_ question: Question, _ explanation: AnswerExplanation) -> JSONValue {

@@ -25,13 +25,20 @@ final class Explainer: Sendable {
         self.limiter = limiter
     }
 
-    /// - Parameter client: The caller's address.
+    /// - Parameters:
+    ///   - client: The caller's address.
+    ///   - located: The address whose locality to assume instead of the caller's.
     func explain(
-        _ question: Question, for namespace: Namespace, from client: IPAddress
+        _ question: Question, for namespace: Namespace, from client: IPAddress, locatedAt located: IPAddress? = nil
     ) async -> AnswerExplanation {
         let notes = AnswerNotes(
             question.name.folded.wire, domains: view.domains, derivedNames: view.names.derivedNames,
-            tenant: view.domains.number(of: namespace), client: client)
+            tenant: view.domains.number(of: namespace), client: client, locatedAt: located,
+            localities: view.configuration.localities)
+        if located != nil {
+            notes.noteClientLocality()
+            notes.retain()
+        }
         guard let message = try? Message(reading: await answer(question, notes, for: namespace)) else {
             // Not expected: the engine stays silent only for messages that are not queries.
             let failure = Message(id: 0, flags: .response, rcode: .servFail, questions: [question])

@@ -13,11 +13,12 @@ package struct NativeAPIFeature: Feature {
         let (registry, writer, health) = (server.registry, services.writer, services.health)
         let (view, counters) = (services.dns.view, server.http.counters)
         let served = ServedNames(view)
-        let names = DNSNames(
+        var names = DNSNames(
             hasDomain: { served.isServed($0) }, ofEntry: { served.of($0) },
             ofService: { served.of(service: $0, in: $1) },
             policyEffects: { served.policyEffects(inServiceOf: $0, registry) }, version: { served.version },
             areUsual: { served.areUsual(for: $0, mayWait: $1) })
+        names.served = served
         let operations = OperationsAPI(
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),
             providers: server.http.status, clock: server.clock)

@@ -18,8 +18,11 @@ extension InstanceAttributes {
     }
 
     /// Returns the `extra` JSON for a Kubernetes endpoint with a host name, which may be empty, and named ports.
-    package static func extra(kubernetesNamespace name: String, hostName: String, portNames: [String]) -> [UInt8] {
+    package static func extra(
+        kubernetesNamespace name: String, hostName: String, portNames: [String], locality: Locality? = nil
+    ) -> [UInt8] {
         var fields: [(String, JSONValue)] = [(ExtraField.namespace, .string(name))]
+        if let locality { fields.insert((localityField, .string(locality.description)), at: 0) }
         if !hostName.isEmpty { fields.append((ExtraField.hostName, .string(hostName))) }
         if !portNames.isEmpty { fields.append((ExtraField.portNames, .array(portNames.map { .string($0) }))) }
         return JSONValue.object(fields).serialized()

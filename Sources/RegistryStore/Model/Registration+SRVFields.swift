@@ -52,9 +52,10 @@ extension Registration {
         set { weight = store(newValue, as: .weight) }
     }
 
-    /// Whether the priority, the weight or the TTL differs.
+    /// Whether the priority, the weight, the TTL or the locality differs.
     func differsInRouting(from other: Registration) -> Bool {
         srvPriority != other.srvPriority || srvWeight != other.srvWeight || ttl != other.ttl
+            || instance?.explicitLocality != other.instance?.explicitLocality
     }
 
     /// A marker counts only beside a 1, because a writer that does not know it may have changed the number.

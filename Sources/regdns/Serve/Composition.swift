@@ -128,7 +128,7 @@ struct Composition: Sendable {
         limits.apis = plan.apiProfiles
         let registry = Registry(
             layout: plan.dns.layout, node: context.node, origin: .random(in: 1 ... .max), limits: limits, clock: clock,
-            isMirror: plan.store.isExternal)
+            isMirror: plan.store.isExternal, region: plan.dns.localities.node?.region)
         let server = Server(
             plan: plan, context: context, registry: registry, clock: clock, unreadSettings: settings.unreadSettings)
         server.http.status = parts.providers { [activeSettings] in activeSettings.warnings }

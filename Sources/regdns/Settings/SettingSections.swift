@@ -28,7 +28,7 @@ extension HeadingSection {
 private let settingsByHeading: [SettingHeading: [SettingSpec]] = {
     var settings: [SettingHeading: [SettingSpec]] = [
         .listeners: DNSSettings.listeners + HTTPSettings.all + [DNSClientLimit.setting.spec],
-        .dns: [DNSSettings.domain.spec] + DNSSettings.responses + ProtectionSettings.all,
+        .dns: [DNSSettings.domain.spec] + DNSSettings.responses + LocalitySettings.all + ProtectionSettings.all,
         .registry: RegistrySettings.all + DNSSettings.namespaces,
         .health: HealthSettings.all,
         .operations: [

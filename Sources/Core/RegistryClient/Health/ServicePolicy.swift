@@ -1,11 +1,15 @@
 /// A routing policy, which selects and orders the instances of a service in DNS responses.
 ///
-/// The options apply in the order fail-open, failover, weights, maximum number of answers.
+/// The options apply in the order fail-open, failover, locality, weights, maximum number of answers.
 public struct ServicePolicy: Hashable, Sendable {
     /// Failed checks are ignored while fewer than this percentage of the instances are healthy, from 1 to 100.
     public var failOpenPercent: Int?
     /// Whether to return only the best priority that has a healthy instance.
     public var failover: Bool
+    /// Whether to return only the instances of the client's zone, or else of its region.
+    public var prefersLocal: Bool = false
+    /// A zone or region is not preferred while fewer than this percentage of its instances are healthy, from 1 to 100.
+    public var minLocalPercent: Int?
     /// Whether to order A and AAAA records by weight.
     public var weighted: Bool
     /// The most addresses in one response.
@@ -25,6 +29,8 @@ public struct ServicePolicy: Hashable, Sendable {
             failover: json.member("failover")?.boolValue ?? false,
             weighted: json.member("weighted")?.boolValue ?? false,
             maxAnswers: json.member("max_answers")?.int64Value.map { Int($0) })
+        prefersLocal = json.member("prefer_local")?.boolValue ?? false
+        minLocalPercent = json.member("min_local")?.int64Value.map { Int($0) }
     }
 
     /// The fields of a request body. Options that are off are omitted.
@@ -32,6 +38,8 @@ public struct ServicePolicy: Hashable, Sendable {
         var fields: [(String, JSONValue)] = []
         if let failOpenPercent { fields.append(("fail_open", .integer(failOpenPercent))) }
         if failover { fields.append(("failover", .bool(true))) }
+        if prefersLocal { fields.append(("prefer_local", .bool(true))) }
+        if let minLocalPercent { fields.append(("min_local", .integer(minLocalPercent))) }
         if weighted { fields.append(("weighted", .bool(true))) }
         if let maxAnswers { fields.append(("max_answers", .integer(maxAnswers))) }
         return fields

@@ -6,6 +6,8 @@ public struct InstanceUpdate: Hashable, Sendable {
     public var priority: Int?
     /// The tags, which replace all current ones.
     public var tags: [String]?
+    /// The locality, as `REGION/ZONE` or `ZONE`. An empty string removes it.
+    public var locality: String?
     /// The TTL of the instance's DNS records. Zero selects the default.
     public var answerTTL: Duration?
 
@@ -23,6 +25,7 @@ public struct InstanceUpdate: Hashable, Sendable {
         if let weight { members.append(("weight", .number("\(weight)"))) }
         if let priority { members.append(("priority", .number("\(priority)"))) }
         if let tags { members.append(("tags", .array(tags.map(JSONValue.string)))) }
+        if let locality { members.append(("locality", .string(locality))) }
         if let answerTTL { members.append(("ttl_answer", NewInstance.seconds(answerTTL))) }
         return .object(members)
     }

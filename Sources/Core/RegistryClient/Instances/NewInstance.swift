@@ -45,6 +45,8 @@ public struct NewInstance: Hashable, Sendable {
         get { srvWeight == 0 ? 1 : srvWeight ?? 0 }
         set { srvWeight = newValue == 0 ? nil : newValue }
     }
+    /// Where it runs: `REGION/ZONE`, or a zone in the server's region.
+    public var locality: String?
     /// The text of its TXT record.
     public var text = ""
     /// Arbitrary JSON stored with the instance, at most 1,024 bytes.
@@ -76,6 +78,7 @@ public struct NewInstance: Hashable, Sendable {
         answerTTL = instance.answerTTL
         srvPriority = instance.srvPriority
         srvWeight = instance.srvWeight
+        locality = instance.locality
         text = instance.text
         metadata = instance.metadata
         if case .object(let members) = instance.json {
@@ -87,7 +90,7 @@ public struct NewInstance: Hashable, Sendable {
     private static let known: Set<String> = [
         "id", "instance_id", "service_name", "endpoint", "status", "tags", "ttl", "lease", "ttl_answer", "priority",
         "weight", "text", "metadata", "last_heartbeat", "links", "key", "dns", "dns_names", "dns_reason", "checks",
-        "health", "owner_status", "zero_priority", "zero_weight", "standby", "share",
+        "health", "owner_status", "zero_priority", "zero_weight", "standby", "share", "locality", "dns_locality",
     ]
 
     /// The registration as a request body.
@@ -109,6 +112,7 @@ public struct NewInstance: Hashable, Sendable {
         if weight != 0 { members.append(("weight", .number("\(weight)"))) }
         if srvPriority == 0 { members.append(("zero_priority", true)) }
         if srvWeight == 0 { members.append(("zero_weight", true)) }
+        if let locality { members.append(("locality", .string(locality))) }
         if !text.isEmpty { members.append(("text", .string(text))) }
         if let metadata { members.append(("metadata", metadata)) }
         if !checks.isEmpty { members.append(("checks", .array(checks.map(\.json)))) }

@@ -115,6 +115,9 @@ extension RegdnsClient {
         if case .object(let members) = body { body = .object(members + fields) }
         let (reply, link) = try await servers.send(.POST, "/api/v1/instances", json: body.serialized())
         let grant = try self.grant(reply, link)
+        if instance.locality?.isEmpty == false, try link.document(reply).member("locality") == nil {
+            report(RegdnsNotice(.localityIgnored, id: grant.id, server: link.address.description))
+        }
         if !instance.checks.isEmpty {
             try await confirmChecks(of: grant.id, reply: reply, link: link, deregistersOnFailure: true)
         }

@@ -57,6 +57,10 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     public var metadata: JSONValue? { json.member("metadata") }
     /// The time of the last heartbeat, in RFC 3339 format.
     public var lastHeartbeat: String? { string("last_heartbeat") }
+    /// The locality that the instance states, as `REGION/ZONE` or `ZONE`.
+    public var locality: String? { string("locality") }
+    /// The locality that the server selects it by, which may come from the network of its address.
+    public var dnsLocality: String? { string("dns_locality") ?? locality }
     /// The DNS names that resolve to the instance.
     public var names: [String] { json.strings("dns_names") }
     /// The reason that the instance does not resolve in DNS, if the server reported one.

@@ -58,7 +58,11 @@ package struct ChangeEvent: Hashable, Sendable {
             return options.isEmpty ? "no options" : options.joined(separator: ", ")
         }
         let action: String = record.before == nil ? "added" : record.after == nil ? "deleted" : "changed"
-        return [ChangeEvent("\(record.state.kind) \(action)", texts.joined(separator: " → "))]
+        let isLocality: Bool = record.state.kind == .policy && RoutingPolicy.Part(key: record.state.key) == .locality
+        return [
+            ChangeEvent(
+                "\(isLocality ? "locality " : "")\(record.state.kind) \(action)", texts.joined(separator: " → "))
+        ]
     }
 
     /// Describes what keeps a new instance out of DNS, apart from checks that have yet to run.
@@ -115,6 +119,7 @@ package struct ChangeEvent: Hashable, Sendable {
         compare("endpoint") { $0.endpoint }
         compare("endpoint type") { $0.instance?.endpointType }
         compare("tags") { $0.tags.isEmpty ? "none" : $0.tags.joined(separator: ",") }
+        compare("locality") { $0.instance?.locality?.description ?? "none" }
         compare("priority") { $0.registration?.srvPriority.map(String.init) }
         compare("weight") { $0.registration?.srvWeight.map(String.init) }
         compare("TTL") { $0.followsChecks ? nil : $0.registration.flatMap { $0.ttl > 0 ? "\($0.ttl)s" : nil } }

@@ -34,6 +34,7 @@ extension RecordedState {
             // As text, so that its nesting cannot make the page too deep to parse.
             fields.append(("metadata", .string(String(decoding: metadata, as: UTF8.self))))
         }
+        if let locality = instance?.locality { fields.append(("locality", .string(locality.description))) }
         if let priority = registration.srvPriority { fields.append(("priority", .integer(priority))) }
         if let weight = registration.srvWeight { fields.append(("weight", .integer(weight))) }
         if registration.ttl > 0 { fields.append(("ttl_answer", .integer(Int(registration.ttl)))) }

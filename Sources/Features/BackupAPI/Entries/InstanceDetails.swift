@@ -91,7 +91,7 @@ struct InstanceDetails: Sendable, Equatable {
         registration.instance = plain.instance.map {
             InstanceAttributes(
                 service: $0.service, id: $0.id, tags: $0.tags, status: $0.ownerStatus, endpointType: $0.endpointType,
-                endpoint: $0.endpoint, metadata: metadata ?? $0.metadata, extra: extra, origin: origin)
+                endpoint: $0.endpoint, metadata: metadata ?? $0.metadata, extra: extra ?? $0.extra, origin: origin)
         }
         return registration
     }

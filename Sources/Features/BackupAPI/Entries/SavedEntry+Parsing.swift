@@ -195,6 +195,7 @@ extension SavedEntry {
     private static let optionalFields: [(String, JSONValue)] = [
         ("tags", .array([])), ("metadata", .null), ("priority", .number("0")), ("weight", .number("0")),
         ("text", .string("")), ("ttl_answer", .number("0")), ("zero_priority", false), ("zero_weight", false),
+        ("locality", .string("")),
     ]
 }
 

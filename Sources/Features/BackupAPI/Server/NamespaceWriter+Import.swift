@@ -13,7 +13,8 @@ extension NamespaceWriter {
             try await api.section(of: .consul)?
                 .importRecord(field: kind.rawValue, value: value, isLocalClient: isLocalClient, in: tenant)
         case .drain(let record): try await write(record)
-        case .policy(let service, let policy): try await apply(put(policy, of: service))
+        case .policy(let service, let policy):
+            try await api.writer.apply(put(policy, of: service), failing: Self.failure.message)
         case .record(let record): try await apply(put(record))
         case .definition: throw Self.failure.with(detail: "definition: use PUT /api/v1/definitions/{service}")
         case .directory: throw Self.failure.with(detail: "directory: use PUT /v2/keys/{path}?dir=true")

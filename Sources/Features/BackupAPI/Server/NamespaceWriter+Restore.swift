@@ -126,7 +126,7 @@ extension NamespaceWriter {
             try await write(record)
             return RestoreResult(.ok)
         case .policy(let service, let policy):
-            return try await commit { () throws(APIError) in .write([try put(policy, of: service)]) }
+            return try await commit { () throws(APIError) in .write(try put(policy, of: service)) }
         case .record(let record): return try await commit { () throws(APIError) in .write([try put(record)]) }
         case .key(let key):
             let location = try await location(ofKey: key.key, section(of: key))
@@ -208,7 +208,11 @@ extension NamespaceWriter {
         let name = String(decoding: id.name, as: UTF8.self)
         switch id.kind {
         case .definition: return try await delete(KeyLayout.definitionKey(of: name), in: .definitions)
-        case .policy: return try await delete(RoutingPolicy.key(of: name), in: .policies)
+        case .policy:
+            return try await commit {
+                .write(
+                    registry.policyEntries(of: name, in: tenant).map { .delete(namespace: $0.namespace, key: $0.key) })
+            }
         case .record:
             guard let key = DynamicRecord.key(entryName: id.name) else {
                 throw Self.restoreError.with(detail: "name: expected the name, type and data of a record")

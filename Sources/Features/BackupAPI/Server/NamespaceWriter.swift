@@ -148,8 +148,8 @@ struct NamespaceWriter: Sendable {
         if !claims.isEmpty, !isDryRun { try await api.writer.apply(claims, failing: Self.failure.message) }
     }
 
-    /// Returns the write of a routing policy. A dry run does not check the limit on their number.
-    func put(_ policy: RoutingPolicy, of service: String) throws(APIError) -> Intent {
+    /// Returns the writes of a routing policy. A dry run does not check the limit on their number.
+    func put(_ policy: RoutingPolicy, of service: String) throws(APIError) -> [Intent] {
         try policy.put(of: service, in: tenant, registry, limit: isDryRun ? nil : RoutingPolicy.maxPerNamespace)
     }
 

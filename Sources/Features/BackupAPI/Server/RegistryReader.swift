@@ -71,6 +71,12 @@ struct RegistryReader: Sendable {
         }
         let sections = StoredAPI.all.compactMap { owner in api.sections[owner].map { (owner: owner, section: $0) } }
         func listRecords(of kind: Namespace.Kind) async throws {
+            guard kind != .policies else {
+                for (service, policy) in RoutingPolicy.list(snapshot.entries(in: tenant.with(kind))) {
+                    try await emit(SavedEntry(kind: .policy(service: service, policy)))
+                }
+                return
+            }
             let section = sections.first { $0.owner.recordKind == kind }?.section
             for entry in snapshot.entries(in: tenant.with(kind)) { try await emit(record(entry, section)) }
         }
@@ -180,9 +186,6 @@ struct RegistryReader: Sendable {
         }
         if let record = DrainRecord(entry) { return SavedEntry(kind: .drain(record)) }
         if let record = DynamicRecord(entry) { return SavedEntry(kind: .record(record)) }
-        if let policy = RoutingPolicy(entry) {
-            return SavedEntry(kind: .policy(service: RoutingPolicy.service(ofKey: entry.key), policy))
-        }
         guard entry.namespace.kind == .definitions, SavedEntry.isDefinition(registry.value(of: entry)) else {
             return nil
         }
@@ -290,6 +293,8 @@ struct RegistryReader: Sendable {
             ("metadata", metadata ?? .null), ("priority", .integer(registration.priority)),
             ("weight", .integer(registration.weight)), ("text", .string(registration.text)),
             ("ttl_answer", .integer(Int(registration.ttl))), ("checks", .array(checks.map(\.json))),
+            // Other instances have it in their `extra` or their metadata.
+            ("locality", .string(entry.isFromSource ? instance.locality?.description ?? "" : "")),
         ])
         // A line needs no details if its endpoint and status pass the validation of the HTTP API unchanged.
         let status: String = instance.ownerStatus

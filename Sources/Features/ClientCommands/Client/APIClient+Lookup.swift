@@ -24,8 +24,9 @@ extension APIClient {
     }
 
     /// Returns the server's DNS response to `question`, with an explanation of how it was built.
-    func lookup(_ question: Question) async throws(UserError) -> JSONValue {
+    func lookup(_ question: Question, client: String? = nil) async throws(UserError) -> JSONValue {
         let name = PercentEncoding.part(question.name.description)
-        return try document(await http.send(.GET, "/api/v1/lookup?name=\(name)&type=\(question.type.name)"))
+        let origin: String = client.map { "&client=\(PercentEncoding.part($0))" } ?? ""
+        return try document(await http.send(.GET, "/api/v1/lookup?name=\(name)&type=\(question.type.name)\(origin)"))
     }
 }

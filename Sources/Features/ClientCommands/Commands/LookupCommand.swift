@@ -45,6 +45,12 @@ struct LookupCommand: AsyncParsableCommand {
 
     @Flag(help: "Explain how the server in --server built the answer.") var explain = false
 
+    @Option(
+        name: .customLong("client"),
+        help: ArgumentHelp(
+            "With --explain, assume the locality of the client with this IP address.", valueName: "ADDRESS"))
+    var clientAddress: String?
+
     @Flag(help: "Use DNS over TLS (default server: 127.0.0.1:853).") var tls = false
     @Flag(help: "Use DNS over HTTPS (default server: /dns-query at --server).") var https = false
 
@@ -64,6 +70,9 @@ struct LookupCommand: AsyncParsableCommand {
         if traceForward { throw UserError.notInThisVersion("--trace-forward", remedy: "use --explain") }
         let question = try question()
         if explain { return try await explain(question) }
+        guard clientAddress == nil else {
+            throw UserError(what: "--client", why: "requires --explain", remedy: "add --explain")
+        }
         warnAboutUnusedOptions()
         let reply = try await send(question)
         let records: [String] = reply.message.answers.map { RecordText.format(type: $0.type, rdata: $0.rdata) }
@@ -97,7 +106,7 @@ struct LookupCommand: AsyncParsableCommand {
                 what: flag, why: "cannot be combined with --explain, which uses the HTTP API",
                 remedy: "select the server with --server")
         }
-        let response = try await client.api().lookup(question)
+        let response = try await client.api().lookup(question, client: clientAddress)
         (client.output ?? .table).print(ExplainedLookupReport.lines(response), json: response)
         let records = response.member("answers")?.arrayValue ?? []
         try requireAnswer(response.member("rcode")?.stringValue ?? "", hasAnswers: !records.isEmpty, question)

@@ -13,13 +13,15 @@ struct PolicyCommand: AsyncParsableCommand {
         discussion: CommandHelp.discussion(
             """
             The given options change the service's routing policy, and the others keep their values. They apply in \
-            the order fail-open, failover, weighted, max-answers. Turning off the last option deletes the policy.
+            the order fail-open, failover, prefer-local, weighted, max-answers. Turning off the last option \
+            deletes the policy.
 
             Without options, the command shows the policy, and exits with status 1 if there is none. Without \
             SERVICE, it lists all policies.
             """,
             examples: "regdns policy web --weighted --max-answers 2", "regdns policy web --no-weighted --fail-open 50",
-            "regdns policy web --max-answers off", "regdns policy web --delete", "regdns policy"))
+            "regdns policy web --prefer-local --min-local 50", "regdns policy web --max-answers off",
+            "regdns policy web --delete", "regdns policy"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String?
@@ -35,6 +37,17 @@ struct PolicyCommand: AsyncParsableCommand {
         help: "Return only the best priority that has a healthy instance.")
     var failover: Bool?
 
+    @Flag(
+        inversion: .prefixedNo, exclusivity: .exclusive,
+        help: "Return the instances of the client's zone, else of its region, else all.")
+    var preferLocal: Bool?
+
+    @Option(
+        help: ArgumentHelp(
+            "Look beyond a zone or region while less than this share of its instances is healthy, or 'off'.",
+            valueName: "PERCENT"))
+    var minLocal: String?
+
     @Flag(inversion: .prefixedNo, exclusivity: .exclusive, help: "Order A and AAAA records by weight.")
     var weighted: Bool?
 
@@ -45,7 +58,10 @@ struct PolicyCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
-    private var hasChanges: Bool { failOpen != nil || failover != nil || weighted != nil || maxAnswers != nil }
+    private var hasChanges: Bool {
+        failOpen != nil || failover != nil || preferLocal != nil || minLocal != nil || weighted != nil
+            || maxAnswers != nil
+    }
 
     func run() async throws {
         if delete, hasChanges {
@@ -93,14 +109,17 @@ struct PolicyCommand: AsyncParsableCommand {
     /// Returns the policy with the given options applied.
     private func changed(_ policy: ServicePolicy) throws(UserError) -> ServicePolicy {
         var policy = policy
-        if let failOpen {
-            let percent = failOpen.hasSuffix("%") ? String(failOpen.dropLast()) : failOpen
-            policy.failOpenPercent = try Self.number(percent, in: 1...100, flag: "--fail-open")
-        }
+        if let failOpen { policy.failOpenPercent = try Self.percentage(failOpen, flag: "--fail-open") }
+        if let minLocal { policy.minLocalPercent = try Self.percentage(minLocal, flag: "--min-local") }
         if let maxAnswers { policy.maxAnswers = try Self.number(maxAnswers, in: 1...1_000, flag: "--max-answers") }
         policy.failover = failover ?? policy.failover
+        policy.prefersLocal = preferLocal ?? policy.prefersLocal
         policy.weighted = weighted ?? policy.weighted
         return policy
+    }
+
+    private static func percentage(_ text: String, flag: String) throws(UserError) -> Int? {
+        try number(text.hasSuffix("%") ? String(text.dropLast()) : text, in: 1...100, flag: flag)
     }
 
     /// Returns nil for `off`.

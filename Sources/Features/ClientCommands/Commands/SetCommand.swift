@@ -7,7 +7,7 @@ import Settings
 /// `regdns set`: changes some fields of an instance.
 struct SetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "set", abstract: "Change the weight, priority, tags or TTL of an instance.",
+        commandName: "set", abstract: "Change an instance's weight, priority, tags, locality or TTL.",
         usage: "regdns set [<options>] <SERVICE/ID>",
         discussion: CommandHelp.discussion(
             """
@@ -27,6 +27,9 @@ struct SetCommand: AsyncParsableCommand {
     var tags: [String] = []
 
     @Flag(help: "Remove all tags.") var noTags: Bool = false
+
+    @Option(help: ArgumentHelp("Where the instance runs, or '' to remove that.", valueName: "REGION/ZONE"))
+    var locality: String?
 
     @Option(help: ArgumentHelp("How long DNS responses may be cached, or 0 for the default.", valueName: "SECONDS"))
     var ttl: String?
@@ -53,11 +56,12 @@ struct SetCommand: AsyncParsableCommand {
             throw UserError(what: "--no-tags", why: "conflicts with --tag", remedy: "use only one of them")
         }
         var update = InstanceUpdate(weight: weight, priority: priority, tags: noTags || !tags.isEmpty ? tags : nil)
+        update.locality = locality
         if let ttl { update.answerTTL = try InstanceOptions.answerTTL(ttl) }
         guard update != InstanceUpdate() else {
             throw UserError(
                 what: PlainText.quoted(target), why: "no change was given",
-                remedy: "add --weight, --priority, --tag, --no-tags or --ttl")
+                remedy: "add --weight, --priority, --tag, --no-tags, --locality or --ttl")
         }
         return update
     }

@@ -22,6 +22,10 @@ struct InstanceOptions: ParsableArguments {
             "Endpoint type: tcp, udp, http, https or user (default: the URL's scheme, or tcp).", valueName: "TYPE"))
     var type: String?
 
+    @Option(
+        help: ArgumentHelp("Where the instance runs. A bare zone is in the server's region.", valueName: "REGION/ZONE"))
+    var locality: String?
+
     @Option(help: priorityHelp) var priority: Int?
     @Option(help: weightHelp) var weight: Int?
     @Option(help: ArgumentHelp("Text of the TXT record.", valueName: "TEXT")) var text: String?
@@ -56,6 +60,7 @@ struct InstanceOptions: ParsableArguments {
         }
         instance.id = id
         instance.tags = tags
+        instance.locality = locality
         instance.text = text ?? ""
         instance.srvPriority = priority
         instance.srvWeight = weight

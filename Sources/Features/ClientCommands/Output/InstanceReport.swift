@@ -57,6 +57,9 @@ enum InstanceReport {
             table.append(
                 [.init(title: title, isNumber: true, dropPriority: 1)], cells: values.map { [.init($0 ?? "default")] })
         }
+        guard instances.contains(where: { $0.dnsLocality != nil }) else { return }
+        table.append(
+            [.init(title: "LOCALITY", dropPriority: 1)], cells: instances.map { [.init($0.dnsLocality ?? "-")] })
     }
 
     private static func dnsCell(_ instance: ServiceInstance) -> TextTable.Cell {

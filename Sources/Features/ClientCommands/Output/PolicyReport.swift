@@ -16,7 +16,7 @@ enum PolicyReport {
     }
 
     private static func table(_ policies: [(service: String, policy: ServicePolicy)]) -> TextTable {
-        TextTable(
+        var table = TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .end), .init(title: "FAIL OPEN"), .init(title: "FAILOVER"),
                 .init(title: "WEIGHTED"), .init(title: "MAX ANSWERS"),
@@ -28,5 +28,14 @@ enum PolicyReport {
                 ]
                 return texts.map { TextTable.Cell($0) }
             })
+        guard policies.contains(where: { $0.policy.prefersLocal || $0.policy.minLocalPercent != nil }) else {
+            return table
+        }
+        table.append(
+            [.init(title: "PREFER LOCAL"), .init(title: "MIN LOCAL")],
+            cells: policies.map { _, policy in
+                [.init(policy.prefersLocal ? "on" : "off"), .init(policy.minLocalPercent.map { "\($0)%" } ?? "off")]
+            })
+        return table
     }
 }

@@ -11,6 +11,7 @@ struct NodeRecord: Sendable {
     var id = ""
     var taggedAddresses: JSONValue?
     var meta: [(name: String, text: String)] = []
+    var locality: Locality?
     /// The node's own checks, excluding those of its services.
     var checks: [Check] = []
     /// Whether the agent API wrote the record, so that it is removed together with the agent.
@@ -54,6 +55,7 @@ struct NodeRecord: Sendable {
             ("Meta", .object(meta.map { ($0.name, .string($0.text)) })), ("Checks", .array(checks.map(\.storedJSON))),
         ]
         if let taggedAddresses { members.append(("TaggedAddresses", taggedAddresses)) }
+        if let locality { members.append(("Locality", .string(locality.description))) }
         return members
     }
 
@@ -75,6 +77,7 @@ struct NodeRecord: Sendable {
         id = fields.text("ID")
         taggedAddresses = fields.member("TaggedAddresses")?.value
         meta = fields.member("Meta")?.fields.map { $0.stringValue ?? "" } ?? []
+        locality = fields.member("Locality")?.stringValue.flatMap { Locality($0) }
         checks = Check.list(in: fields)
     }
 
@@ -99,6 +102,7 @@ struct NodeRecord: Sendable {
     func write(_ datacenter: String, into json: inout JSONWriter) {
         json.beginObject()
         writeFields(datacenter, metaName: "Meta", into: &json)
+        if let locality { json.member("Locality", json: locality.consulJSON) }
         ConsulIndex.pair(of: entry).write(into: &json)
         json.endObject()
     }

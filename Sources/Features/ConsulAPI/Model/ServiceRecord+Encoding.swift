@@ -27,15 +27,18 @@ extension ServiceRecord {
     /// The fields that a registration defines, as JSON.
     var definitionText: String {
         var json = JSONWriter()
-        writeAtAgent(into: &json)
+        json.beginObject()
+        writeDefinition(isStored: true, into: &json)
+        json.endObject()
         return String(decoding: json.bytes, as: UTF8.self)
     }
 
-    private func writeDefinition(into json: inout JSONWriter) {
+    private func writeDefinition(isStored: Bool = false, into json: inout JSONWriter) {
         json.member("ID", id)
         json.member("Service", name)
         json.member("Tags", tags)
-        json.member("Meta", texts: meta)
+        json.member("Meta", texts: isStored ? meta : shownMeta)
+        if let locality, !isStored { json.member("Locality", json: locality.consulJSON) }
         json.member("Port", Int64(port))
         json.member("Address", address)
         writeWeights(as: "Weights", into: &json)
@@ -54,7 +57,8 @@ extension ServiceRecord {
         json.member("ServiceAddress", address)
         json.member("ServiceTaggedAddresses", json: taggedAddresses ?? .object([]))
         writeWeights(as: "ServiceWeights", into: &json)
-        json.member("ServiceMeta", texts: meta)
+        json.member("ServiceMeta", texts: shownMeta)
+        if let locality { json.member("ServiceLocality", json: locality.consulJSON) }
         json.member("ServicePort", Int64(port))
         json.member("ServiceEnableTagOverride", json: .bool(enableTagOverride))
         json.members(verbatim: Self.listedNoProxy)

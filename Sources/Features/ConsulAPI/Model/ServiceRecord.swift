@@ -25,6 +25,8 @@ struct ServiceRecord: Sendable {
     var address = ""
     var port = 0
     var meta: [(name: String, text: String)] = []
+    /// The locality that the API shows. It is only read: `meta` stores it.
+    private(set) var locality: Locality?
     var taggedAddresses: JSONValue?
     var weights = Weights()
     var enableTagOverride = false
@@ -208,6 +210,8 @@ struct ServiceRecord: Sendable {
             return
         }
         meta = Self.meta(instance.metadata)
+        // A bare zone from the metadata is already shown there.
+        locality = instance.locality.flatMap { $0.region.isEmpty ? instance.explicitLocality : $0 }
         // Spring Cloud Consul chooses HTTPS by this key.
         if instance.endpointType == "https", !meta.contains(where: { $0.name == "secure" }) {
             meta.append(("secure", "true"))

@@ -70,14 +70,15 @@ extension BodyFields {
 
     static let checkUpdate = BodyFields(subject: "a check update", supported: ["Status", "Output"])
     static let weights = BodyFields(subject: "Weights", supported: ["Passing", "Warning"])
+    static let locality = BodyFields(subject: "Locality", supported: ["Region", "Zone"])
     static let taggedAddress = BodyFields(subject: "a tagged address", supported: ["Address", "Port"])
 
     static let catalogRegistration = BodyFields(
         subject: "a catalog registration",
         supported: requestFields + [
-            "ID", "TaggedAddresses", "NodeMeta", "Service", "Check", "Checks", "SkipNodeUpdate",
+            "ID", "TaggedAddresses", "NodeMeta", "Service", "Check", "Checks", "SkipNodeUpdate", "Locality",
         ] + indexes,
-        unsupported: [("Locality", .locality)] + tenancy)
+        unsupported: tenancy)
 
     static let catalogDeregistration = BodyFields(
         subject: "a catalog deregistration", supported: requestFields + ["ServiceID", "CheckID"], unsupported: tenancy)
@@ -85,7 +86,7 @@ extension BodyFields {
     private static let indexes = ["CreateIndex", "ModifyIndex"]
     private static let requestFields = ["Node", "Address", "Datacenter", "Token", "WriteRequest"]
     private static let serviceFields = [
-        "ID", "Tags", "Address", "Port", "Meta", "TaggedAddresses", "Weights", "EnableTagOverride",
+        "ID", "Tags", "Address", "Port", "Meta", "TaggedAddresses", "Weights", "EnableTagOverride", "Locality",
     ]
     private static let checkFields = [
         "ID", "CheckID", "Name", "ServiceID", "Status", "Notes", "Output", "DeregisterCriticalServiceAfter",
@@ -96,7 +97,7 @@ extension BodyFields {
     private static let unsupportedInService: [(field: String, feature: UnsupportedFeature)] =
         [
             ("Kind", .connect), ("Proxy", .connect), ("ProxyDestination", .connect), ("Connect", .connect),
-            ("SocketPath", .unixSockets), ("Ports", .multiplePorts), ("Locality", .locality),
+            ("SocketPath", .unixSockets), ("Ports", .multiplePorts),
         ] + tenancy
 }
 

@@ -110,7 +110,10 @@ extension ConsulAPI {
         var node = try NodeRecord(body, requiresAddress: !skipsUpdate)
         if let existing = existingNode(named: node.name, in: namespace) {
             node.name = existing.name
-            if skipsUpdate { node.address = existing.address }
+            if skipsUpdate {
+                node.address = existing.address
+                node.locality = existing.locality
+            }
         }
         // A running agent determines its own address.
         if let member = agent.members.server(named: node.name), member.status == .alive {

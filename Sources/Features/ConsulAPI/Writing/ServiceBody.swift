@@ -44,6 +44,7 @@ extension ServiceRecord {
         if let problem = MetaRules.problem(in: meta) {
             throw APIError(source.failureStatus, "Invalid Service Meta", detail: problem)
         }
+        try readLocality(body, status: source.failureStatus, on: node)
         enableTagOverride = try body.bool("EnableTagOverride") ?? false
         if let weights = try body.object("Weights") { self.weights = try Weights(weights, from: source) }
         try readTaggedAddresses(body, from: source)
@@ -139,6 +140,7 @@ extension NodeRecord {
         guard id.isEmpty || Self.isUUID(id) else {
             throw APIError(.internalServerError, "Bad node ID", detail: "ID: \(PlainText.quoted(id)), expected a UUID")
         }
+        locality = try Locality.read(from: body, status: .internalServerError)
         meta = try body.texts("NodeMeta") ?? []
         taggedAddresses = try body.texts("TaggedAddresses").map { .object($0.map { ($0.name, .string($0.text)) }) }
     }

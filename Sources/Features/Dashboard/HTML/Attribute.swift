@@ -13,6 +13,7 @@ struct Attribute: Sendable {
         /// The `data-` attributes are hooks for the dashboard's script and style sheet, which are in the `Web` folder.
         case dataFilter = "data-filter"
         case dataKey = "data-key"
+        case colspan
         case dataLabel = "data-label"
         case dataLeft = "data-left"
         /// Marks an element that the script manages, so that a page refresh does not overwrite it.

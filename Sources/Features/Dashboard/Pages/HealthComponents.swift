@@ -108,6 +108,8 @@ extension HTMLWriter {
         var options: [String] = []
         if let percent = policy.failOpenPercent { options.append("fail open below \(percent)% healthy") }
         if policy.failover { options.append("fail over by priority") }
+        if policy.prefersLocal { options.append("prefer the client's zone") }
+        if let percent = policy.minLocalPercent { options.append("look further below \(percent)% healthy") }
         if policy.weighted { options.append("order by weight") }
         if let count = policy.maxAnswers { options.append("at most \(counted(count, "answer"))") }
         guard !options.isEmpty else { return }

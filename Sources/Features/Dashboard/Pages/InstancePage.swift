@@ -83,7 +83,8 @@ struct InstancePage {
     }
 
     private static let titles = [
-        "priority": "Priority", "weight": "Weight", "text": "TXT record", "ttl_answer": "DNS TTL (seconds)",
+        "priority": "Priority", "weight": "Weight", "locality": "Locality", "text": "TXT record",
+        "ttl_answer": "DNS TTL (seconds)",
     ]
 
     private func actions(_ html: inout HTMLWriter) {

@@ -18,6 +18,8 @@ struct InstanceTable {
     let serviceNames: [String]?
     /// See `PolicyEffects.shares`.
     let shares: [[UInt8]: Double]
+    /// Nil unless the instances are grouped by zone.
+    let zones: ZoneGroups?
 
     private static let id = Column("Instance", "id", sortedBy: .id)
     private static let service = Column("Service", "service", sortedBy: .name)
@@ -56,9 +58,25 @@ struct InstanceTable {
             ]
         let filtered: ListAddress = address.adding(filter.query)
         html.table("Instances", columns, sorting: (order, filtered)) { html in
-            for instance in instances { row(instance, hasWeights: hasWeights, &html) }
+            for (index, instance) in instances.enumerated() {
+                if let zones, index == 0 || zones[instance.entry] != zones[instances[index - 1].entry] {
+                    heading(of: zones[instance.entry], width: columns.count, &html)
+                }
+                row(instance, hasWeights: hasWeights, &html)
+            }
         }
         html.pages(part, filtered.adding(order.query))
+    }
+
+    private func heading(of locality: Locality?, width: Int, _ html: inout HTMLWriter) {
+        let title: String = locality?.description ?? "No locality"
+        html.add(.tr, .class("zone"), .init(.dataKey, "zone \(title)")) { html in
+            html.add(.td, .init(.colspan, "\(width)")) { html in
+                html.add(.strong, text: title)
+                guard let locality, let summary = zones?.summary(of: locality) else { return }
+                html.add(.span, .class("hint"), text: " " + summary)
+            }
+        }
     }
 
     private func row(_ instance: InstanceViewModel, hasWeights: Bool, _ html: inout HTMLWriter) {

@@ -59,6 +59,9 @@ struct ServicePage {
             return "The service has no DNS name of its own. Other names return \(grouped(returned)) of "
                 + counted(total, "instance")
         }
+        if policy?.prefersLocal == true, table.zones != nil, returned > 1 {
+            return "DNS returns the nearest of \(counted(returned, "instance"))"
+        }
         if let limit = policy?.maxAnswers, limit < returned {
             return "DNS returns \(grouped(returned)) of \(counted(total, "instance")), \(limit) at a time,"
         }

@@ -23,7 +23,7 @@ struct InstanceList: Sendable {
     /// The instances on one page.
     ///
     /// - Parameter routing: If all instances belong to one service, its routing, which refines the order by status.
-    func entries(_ part: ListPage, _ order: ListOrder, routing: ServiceRouting?) -> [Entry] {
+    func entries(_ part: ListPage, _ order: ListOrder, routing: ServiceRouting?, zones: ZoneGroups? = nil) -> [Entry] {
         func id(_ entry: Entry) -> String { entry.identity?.id ?? "" }
         func key(_ entry: Entry) -> ListOrder.Key {
             switch order.field {
@@ -36,6 +36,6 @@ struct InstanceList: Sendable {
             default: ListOrder.Key(text: id(entry))
             }
         }
-        return order.page(part, of: matching, name: id, key: key)
+        return order.page(part, of: matching, groups: zones.map { matching.map($0.sortKey) }, name: id, key: key)
     }
 }

@@ -35,7 +35,7 @@ struct InstanceViewModel: Sendable {
 
     private static let fields =
         "service_name,ttl,status,metadata,last_heartbeat,tags,dns_reason,dns_names,key,"
-        + "priority,weight,text,ttl_answer,checks,owner_status"
+        + "priority,weight,locality,text,ttl_answer,checks,owner_status"
 
     /// Returns nil if the instance does not exist.
     ///
@@ -78,7 +78,7 @@ struct InstanceViewModel: Sendable {
     var metadata: JSONValue? { document.member("metadata") }
     /// The optional DNS fields that are set, by their API names.
     var optionalDNSFields: [(name: String, value: JSONValue)] {
-        ["priority", "weight", "text", "ttl_answer"].compactMap { name in
+        ["priority", "weight", "locality", "text", "ttl_answer"].compactMap { name in
             document.member(name).map { (name, document.member("zero_\(name)") == nil ? $0 : .integer(0)) }
         }
     }

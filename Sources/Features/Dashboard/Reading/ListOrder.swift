@@ -42,10 +42,15 @@ struct ListOrder: Sendable {
     }
 
     /// One page of the sorted rows. Rows with equal keys are in ascending order of name.
-    func page<Row>(_ part: ListPage, of rows: [Row], name: (Row) -> String, key: (Row) -> Key) -> [Row] {
+    ///
+    /// - Parameter groups: A key for each row that precedes the selected order.
+    func page<Row>(_ part: ListPage, of rows: [Row], groups: [String]? = nil, name: (Row) -> String, key: (Row) -> Key)
+        -> [Row]
+    {
         let keys = rows.map(key)
         let names = rows.map { name($0).caseFolded }
         let indices = rows.indices.sorted { a, b in
+            if let groups, groups[a] != groups[b] { return groups[a] < groups[b] }
             if keys[a].number != keys[b].number { return (keys[a].number < keys[b].number) != isDescending }
             if keys[a].text != keys[b].text { return (keys[a].text < keys[b].text) != isDescending }
             return names[a] < names[b]

@@ -12,7 +12,7 @@ package struct DashboardFeature: Feature {
 
     package func start(_ server: Server, _ services: SharedServices) {
         let served = ServedNames(services.dns.view)
-        let dashboard = DashboardAPI(
+        var dashboard = DashboardAPI(
             registry: server.registry, api: InternalDispatcher(server.http.routes),
             statusEditors: server.http.statusEditors, dialect: DashboardDialect(requiresTokens: !server.plan.isOpen),
             serviceNames: { served.of(service: $0, in: $1) }, routing: { served.routing(of: $0) },
@@ -21,6 +21,7 @@ package struct DashboardFeature: Feature {
             traffic: { [rate = services.queryRate] in rate.history },
             externalKeys: { [keys = server.externalKeys] () async throws(APIError) in try await keys()?.registry },
             maxIndexBytes: server.context.memory.bytes(for: .consulResponses) / 2)
+        dashboard.served = served
         dashboard.addRoutes(to: &server.http.routes)
         server.add(dashboard.indexMemory)
     }

@@ -52,7 +52,17 @@ struct EurekaView: Sendable {
         return marked.map { $0.lowercased() == "true" } ?? instance.tags.contains("secure=true")
     }
 
-    private var metadata: JSONSlice? { entry.instance?.metadata.flatMap { JSONSlice($0) } }
+    /// The metadata, with an explicit locality as the `zone` that Spring's clients read.
+    private var metadata: JSONSlice? {
+        let stored: JSONSlice? = entry.instance?.metadata.flatMap { JSONSlice($0) }
+        guard let zone = entry.instance?.explicitLocality?.zone, !zone.isEmpty, stored?.isObject != false else {
+            return stored
+        }
+        let others: [(String, JSONValue)] = (stored?.value.objectValue ?? []).filter {
+            $0.0 != "zone" && $0.0 != InstanceAttributes.localityKey
+        }
+        return JSONSlice(JSONValue.object(others + [("zone", .string(zone))]).serialized())
+    }
 
     // MARK: Fields
 

@@ -17,6 +17,7 @@ package struct RegistrationBody: Sendable {
     package let instanceID: String?
     private let priority: SRVField
     private let weight: SRVField
+    private let locality: Locality?
     let text: String
     /// The `ttl_answer` field: the DNS TTL in seconds, or 0 if it is not set.
     let answerTTL: UInt32
@@ -53,6 +54,7 @@ package struct RegistrationBody: Sendable {
         instanceID = try fields.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
         priority = try SRVField("priority", marker: "zero_priority", in: fields)
         weight = try SRVField("weight", marker: "zero_weight", in: fields)
+        locality = try Locality.parse(fields.string("locality"), failing: Self.failed.message)
         text = try fields.string("text") ?? ""
         answerTTL = try fields.integer("ttl_answer", in: 0...Int64(Int32.max)).map(UInt32.init) ?? 0
         holder = try Self.holder(fields.string("holder"), failing: Self.failed.message)
@@ -120,7 +122,8 @@ package struct RegistrationBody: Sendable {
         }
         let attributes = InstanceAttributes(
             service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata)
+            metadata: metadata
+        ).replacing(locality: locality)
         var registration = Registration(host: host, port: port, text: text, ttl: answerTTL, instance: attributes)
         registration.srvPriority = priority.value
         registration.srvWeight = weight.value

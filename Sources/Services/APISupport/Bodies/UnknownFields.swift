@@ -7,7 +7,7 @@ package struct UnknownFields: Sendable {
     /// The fields that `RegistrationBody` reads.
     private static let known = [
         "service_name", "endpoint", "instance_id", "lease", "ttl", "status", "tags", "metadata", "priority", "weight",
-        "text", "ttl_answer", "checks", "holder", "replace",
+        "text", "ttl_answer", "checks", "holder", "replace", "locality",
     ]
     /// Amalgam8 clients send the whole instance, including the fields that only the server sets. The markers
     /// of an exact 0 are read too, but never suggested.

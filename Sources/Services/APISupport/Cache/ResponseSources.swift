@@ -29,7 +29,7 @@ package struct ResponseSources: Sendable {
     private var checks: [Check] = []
     /// The memory that the response and its checks hold.
     var byteCount: Int = 0
-    var isCacheable: Bool = true
+    package var isCacheable: Bool = true
 
     init(registry: Registry, time: UInt64) {
         self.registry = registry

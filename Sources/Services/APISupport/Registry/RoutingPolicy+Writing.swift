@@ -1,5 +1,4 @@
 package import HTTPServer
-import JSON
 package import RegistryStore
 
 extension RoutingPolicy {
@@ -16,24 +15,37 @@ extension RoutingPolicy {
             detail: "service name: \(service.utf8.count) bytes, expected at most \(maxBytes) and no NUL")
     }
 
-    /// Returns the write that sets this policy. Throws if the name is invalid or the tenant has too many policies.
+    /// Returns the writes that set this policy. Throws if the name is invalid or the tenant has too many policies.
     ///
     /// - Parameter limit: The most policies in the namespace, or nil not to count them.
     package func put(
         of service: String, in tenant: Namespace, _ registry: Registry, limit: Int?
-    ) throws(APIError) -> Intent {
+    ) throws(APIError) -> [Intent] {
         // Names are stored in lowercase, which takes three bytes instead of two for letters such as `İ`.
         try Self.check(service: service, maxBytes: Self.maxNameBytes * 3 / 2)
-        let (namespace, key) = (tenant.with(.policies), Self.key(of: service))
-        if var limit, registry.entry(namespace: namespace, key: key) == nil {
+        let namespace: Namespace = tenant.with(.policies)
+        let stored: [Entry] = registry.policyEntries(of: service, in: tenant)
+        if var limit, stored.isEmpty {
             let capacity: Int = registry.namespaceCapacity
             if capacity >= 0 { limit = min(capacity, limit) }
-            guard registry.range(namespace: namespace, lower: [], upper: nil, limit: 1).totalCount < limit else {
+            guard Self.hasFewerPolicies(than: limit, in: namespace, registry) else {
                 throw APIError(
                     .forbidden, Self.rejected.message,
                     detail: "the namespace has reached its limit of \(limit) policies; delete one first")
             }
         }
-        return .put(namespace: namespace, key: key, value: .bytes(json.serialized()), lease: .permanent)
+        return Part.allCases.compactMap { part in
+            let key: [UInt8] = Self.key(of: service, part: part)
+            guard let value = storedValue(of: part) else {
+                return stored.contains { $0.key == key } ? .delete(namespace: namespace, key: key) : nil
+            }
+            return .put(namespace: namespace, key: key, value: .bytes(value), lease: .permanent)
+        }
+    }
+
+    private static func hasFewerPolicies(than limit: Int, in namespace: Namespace, _ registry: Registry) -> Bool {
+        if registry.range(namespace: namespace, lower: [], upper: nil, limit: 1).totalCount < limit { return true }
+        let entries: [Entry] = registry.range(namespace: namespace, lower: [], upper: nil).entries
+        return Set(entries.map { encodedService(ofKey: $0.key) }).count < limit
     }
 }

@@ -63,6 +63,7 @@ extension ScopedAccess {
             let previous: Entry? = registry.entry(namespace: namespace, key: key)
             if let previous, previous.isVisibleInstance { try check(instance: previous) }
             try check(registration, over: previous)
+        case .service where target.kind == .policies: try check(service: RoutingPolicy.service(ofKey: key))
         case .service: try check(service: KeyLayout.decode(key))
         case .drain where value == nil && key.starts(with: DownService.keyPrefix):
             guard let record = registry.entry(namespace: target, key: key).flatMap(DownService.init) else { return }

@@ -20,9 +20,11 @@ extension AnswerEngine {
             return postpone(.handler(handler))
         }
         counters.composed &+= 1
+        let subnet: ClientSubnet? = unsafe trustedSubnet(in: parsed, query: request.query, from: request.client)
         let reply = view.resolve(
             foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,
-            deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
+            locatedAt: notes?.locatedAddress ?? subnet?.address, deadlines: deadlines, now: now,
+            unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
             flags: QueryFlags(
                 isRecursionDesired: parsed.recursionDesired, isFromStubZone: parsed.stubLoop,
                 isCheckingDisabled: parsed.checkingDisabled),
@@ -84,7 +86,12 @@ extension AnswerEngine {
     }
 
     private mutating func write(_ block: AnswerBlock, for request: RequestContext) -> AnswerResult {
-        unsafe write(anyVariant: block, for: request.parsed, query: request.query, to: request.output)
+        let local: LocalAnswer? = LocalAnswer(block)
+        let subnet: ClientSubnet? =
+            unsafe local?.isForClients == true
+            ? trustedSubnet(in: request.parsed, query: request.query, from: request.client) : nil
+        return unsafe write(
+            local?.response ?? block, scopedTo: subnet, for: request.parsed, query: request.query, to: request.output)
     }
 
     /// Parses a query that was not passed to `prepare`, and selects the first scratch slot for its name.

@@ -47,7 +47,7 @@ package struct AnswerEngine: ~Copyable {
     let view: DNSView
     let table: NameTable
     /// The table of synthesized names.
-    private let synthesizedTable: NameTable
+    let synthesizedTable: NameTable
     private let unavailableNames: UnavailableNames
     /// The table of `unavailableNames`, stored separately to avoid reference counting on each query.
     private let unavailableTable: NameTable
@@ -111,6 +111,7 @@ package struct AnswerEngine: ~Copyable {
     private var configurationCount: UInt64
     /// The client of the current query. Set only if `hasClientRestrictions`.
     var client = IPAddress.unspecified
+    private(set) var locator: ClientLocator
 
     /// Returns nil if the view has no free reader slot.
     init?(
@@ -144,6 +145,7 @@ package struct AnswerEngine: ~Copyable {
         self.version = Array(version.utf8)
         forwards = view.configuration.forwards
         rotatesAddresses = view.configuration.roundRobin
+        locator = ClientLocator(view.configuration.localities)
         zones = view.zones
         unsafe scratch = .allocate(Self.selectionOffset + RecordSelection.size)
         random = .random(in: 1 ... .max)
@@ -182,6 +184,7 @@ package struct AnswerEngine: ~Copyable {
         clients = view.domains.clients.copy
         forwards = view.configuration.forwards
         rotatesAddresses = view.configuration.roundRobin
+        locator = ClientLocator(view.configuration.localities)
     }
 
     /// Leaves the epoch. Call this after each batch.
@@ -351,9 +354,15 @@ package struct AnswerEngine: ~Copyable {
                     return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
                 }
                 return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
+                    ?? answerSynthesizedByLocality(parsed, hash: hash, query: query, to: output, client: client())
             }
         }
-        guard let node, let block = published(at: node, type: parsed.qtype, variant: variant) else { return nil }
+        guard let node else { return nil }
+        guard let block = published(at: node, type: parsed.qtype, variant: variant) else {
+            guard locator.isUsed else { return nil }
+            return unsafe answerByLocality(
+                at: node, type: parsed.qtype, for: parsed, query: query, to: output, client: client())
+        }
         return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
     }
 
@@ -381,14 +390,20 @@ package struct AnswerEngine: ~Copyable {
     /// Returns the cached response for a leading wildcard (`*.name`, `any.name`), if it is still valid.
     @inline(never)
     private mutating func publishedWildcard(_ parsed: ParsedQuery) -> AnswerBlock? {
+        guard let (node, type) = wildcardBase(parsed) else { return nil }
+        return published(at: node, type: type, variant: variant(for: parsed))
+    }
+
+    /// Returns where the responses for a leading wildcard are cached, and under which type.
+    @inline(__always)
+    mutating func wildcardBase(_ parsed: ParsedQuery) -> (NameNode, RRType)? {
         let size = unsafe Int(scratch.load(nameOffset, as: UInt8.self))
         guard parsed.nameLength > size &+ 1, isWildcard(at: nameOffset &+ 1, size: size),
             let type = WildcardPattern.cacheType(parsed.qtype, length: size)
         else { return nil }
         let base = unsafe foldedBytes + 1 + size
         let length = parsed.nameLength &- 1 &- size
-        guard let node = unsafe table.find(base, length, table.hash(base, length)) else { return nil }
-        return published(at: node, type: type, variant: variant(for: parsed))
+        return unsafe table.find(base, length, table.hash(base, length)).map { ($0, type) }
     }
 
     /// Whether `client` may query the name in the scratch buffer. Only the enclosing domain is examined, so the result
@@ -419,76 +434,4 @@ package struct AnswerEngine: ~Copyable {
     }
 
     func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(nameOffset, parsed.nameLength) }
-
-    /// The result of searching the zone files for a name that has no registration.
-    private enum NameInFile {
-        case found(NameNode)
-        /// The name is in one of our zones, does not exist and cannot be synthesized.
-        case missing(zone: Int)
-        /// The name is outside our zones.
-        case outside
-        /// The slow path must decide.
-        case undetermined
-    }
-
-    private mutating func nameInFile(_ parsed: ParsedQuery, _ hash: UInt64) -> NameInFile {
-        let zones = zones
-        let found = unsafe closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }
-        guard let (apex, apexOffset) = found else { return .outside }
-        if apex.number >= ZoneTable.aboveForwardZone {
-            return apex.number == ZoneTable.forwardZone ? .outside : .undetermined
-        }
-        guard view.isComplete else { return .undetermined }
-        let zone = Int(apex.number)
-        if apexOffset == 0 || zones.hasNames(zone) {
-            guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else {
-                return .undetermined
-            }
-            if offset == 0 { return .found(encloser) }
-            if encloser.flags != 0 { return .undetermined }
-        }
-        // The file has no covering wildcard or delegation, but query wildcards and synthesized names may still match.
-        var offset = 0
-        while offset < parsed.nameLength {
-            let size = unsafe Int(scratch.load(nameOffset &+ offset, as: UInt8.self))
-            if size == 0 { return isBelowDynamicWildcard(parsed) ? .undetermined : .missing(zone: zone) }
-            if isSpecial(at: nameOffset &+ offset &+ 1, size: size) { return .undetermined }
-            offset &+= 1 &+ size
-        }
-        return .undetermined
-    }
-
-    /// Returns the closest encloser of the query name in `slots`, and its offset in the query name. `mayBe` filters
-    /// candidates by their length in bytes.
-    @inline(__always)
-    private mutating func closest(
-        in slots: RawBlock, _ parsed: ParsedQuery, _ hash: UInt64, where mayBe: (Int) -> Bool = { _ in true }
-    ) -> (NameNode, offset: Int)? {
-        var offset = 0
-        while offset < parsed.nameLength {
-            let left = parsed.nameLength &- offset
-            let rest = unsafe foldedBytes + offset
-            if mayBe(left) {
-                let restHash = unsafe offset == 0 ? hash : table.hash(rest, left)
-                if let node = unsafe NameTable.find(rest, left, restHash, in: slots) { return (node, offset) }
-            }
-            unsafe offset &+= 1 &+ Int(scratch.load(nameOffset &+ offset, as: UInt8.self))
-        }
-        return nil
-    }
-
-    /// Whether a label may be a wildcard (`*`, `any`) or part of a synthesized name (`_…`).
-    @inline(__always)
-    private mutating func isSpecial(at label: Int, size: Int) -> Bool {
-        unsafe scratch.load(label, as: UInt8.self) == UInt8(ascii: "_") || isWildcard(at: label, size: size)
-    }
-
-    @inline(__always)
-    private mutating func isWildcard(at label: Int, size: Int) -> Bool {
-        let first = unsafe scratch.load(label, as: UInt8.self)
-        if size == 1 { return first == UInt8(ascii: "*") }
-        return unsafe size == 3 && first == UInt8(ascii: "a")
-            && scratch.load(label &+ 1, as: UInt8.self) == UInt8(ascii: "n")
-            && scratch.load(label &+ 2, as: UInt8.self) == UInt8(ascii: "y")
-    }
 }

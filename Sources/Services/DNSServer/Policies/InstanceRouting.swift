@@ -18,6 +18,7 @@ package enum InstanceRouting: Hashable, Sendable {
 package struct PolicyEffects: Sendable {
     package var standbys: Set<[UInt8]> = []
     /// The fraction of the responses for the service's name, of the instance's address family, that have it first.
+    /// Under prefer-local, these are the responses to clients in its own locality.
     package var shares: [[UInt8]: Double] = [:]
 
     package init() {}
@@ -27,6 +28,7 @@ package struct PolicyEffects: Sendable {
 private struct AddressSet: Hashable {
     let name: [UInt8]
     let isIPv6: Bool
+    let area: InstanceSelection.Area
 }
 
 extension ServedNames {
@@ -71,7 +73,11 @@ extension ServedNames {
         guard let policy = policy(of: entry), let service = entry.indexedService else { return effects }
         let instances: [Entry] = registry.instances(namespace: entry.namespace, service: service)
         let names: EntryNames = view.entryNames
+        let localities: LocalityMap? = policy.prefersLocal ? self.localities : nil
+        let selection: InstanceSelection = selection(among: policy.prefersLocal ? instances : [], policy: policy)
+            .selection
         var sets: [AddressSet: [(key: [UInt8], weight: Int)]] = [:]
+        var ownAreas: [[UInt8]: InstanceSelection.Area] = [:]
         for (instance, routing) in zip(instances, routing(of: instances) ?? []) {
             effects.shares[instance.key] = 0
             if case .standby = routing { effects.standbys.insert(instance.key) }
@@ -79,12 +85,16 @@ extension ServedNames {
                 let name = names.possibleNames(of: instance).first.flatMap(TreeName.parent(of:))
             else { continue }
             let isIPv6: Bool = if case .ipv6 = registration.host { true } else { false }
-            sets[AddressSet(name: name, isIPv6: isIPv6), default: []]
-                .append((instance.key, policy.weighted ? registration.unscaledWeight : 1))
+            let locality: Locality? = localities?.locality(of: registration)
+            if locality != nil { ownAreas[instance.key] = selection.area(for: locality) }
+            for area in InstanceSelection.Area.around(locality) + [.everywhere] {
+                sets[AddressSet(name: name, isIPv6: isIPv6, area: area), default: []]
+                    .append((instance.key, policy.weighted ? registration.unscaledWeight : 1))
+            }
         }
-        for members in sets.values {
+        for (set, members) in sets {
             let sum: Int = members.reduce(0) { $0 + $1.weight }
-            for (key, weight) in members {
+            for (key, weight) in members where ownAreas[key] ?? .everywhere == set.area {
                 effects.shares[key] = sum == 0 ? 1 / Double(members.count) : Double(weight) / Double(sum)
             }
         }

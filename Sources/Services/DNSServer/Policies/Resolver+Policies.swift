@@ -3,10 +3,18 @@ package import RegistryStore
 
 /// Applies `InstanceSelection` to the members of a name. `composeSelection` handles weights and max-answers.
 extension Resolver {
-    /// The query types that failover applies to. A CNAME query must agree with the address queries.
+    /// The service that the first label of a name spells.
+    struct NamedService {
+        let service: ServiceKey
+        /// The name in tree labels.
+        let name: [UInt8]
+        let policy: RoutingPolicy
+    }
+
+    /// The query types that the selection applies to. A CNAME query must agree with the address queries.
     static let failoverTypes: Set<RRType> = [.a, .aaaa, .srv, .cname]
 
-    /// Builds the sections for the members that remain after failover, and attaches the policy to them.
+    /// Builds the sections for the best tier of the members, and attaches the policy to them.
     package func policySections(
         of members: [NameMember], _ lookup: inout Lookup, build: ([NameMember], inout Lookup) -> Sections
     ) -> Sections {
@@ -17,46 +25,63 @@ extension Resolver {
         return sections
     }
 
-    /// Returns the members that remain after failover, and their policy. A policy applies only if the members
+    /// Returns the best tier of the members, and their policy. A policy applies only if the members
     /// have several names and all belong to its service.
     package func applyingPolicy(
         to members: [NameMember], _ lookup: inout Lookup
     ) -> (members: [NameMember], policy: RoutingPolicy?) {
-        guard hasPolicies else { return (members, nil) }
+        guard hasPolicies || lookup.locality.namedService != nil else { return (members, nil) }
+        let absent: [NameMember] = exchange(&lookup.locality.absent, with: [])
+        let isDecided: Bool = exchange(&lookup.locality.isDecided, with: false)
         let sample = lookup.sample.take()
         guard members.contains(where: { $0.name != members[0].name }),
             let service = view.entryNames.service(ofMemberAt: members[0].name),
-            let policy = view.read({ $0.tree.policies[service]?.selection })
+            let policy = policy(of: service, lookup)
         else { return (members, nil) }
         guard sample.map({ $0.service == service }) ?? true, belong(members, to: service) else {
             lookup.notes?.noteSeveralServices(including: service)
             return (members, nil)
         }
-        lookup.notes?.note(policy, of: service)
-        guard policy.failover else { return (members, policy) }
-        let candidates = members.map { InstanceSelection.Candidate($0.registration, configuration.defaults) }
-        let tiers: [InstanceSelection.Tier] = candidates.map(InstanceSelection(candidates, policy: policy).tier)
-        lookup.notes?.rank(members, in: tiers)
-        let preferred: [NameMember] = zip(members, tiers).compactMap { $1 == .selected ? $0 : nil }
-        return (preferred, policy)
+        if let notes = lookup.notes, let stored = view.read({ $0.tree.policies[service]?.selection }) {
+            notes.note(stored, of: service)
+        }
+        var remaining: RoutingPolicy = policy
+        if isDecided { remaining.prefersLocal = false }
+        let own: [NameMember] = absent.filter { view.entryNames.service(ofMemberAt: $0.name) == service }
+        return (bestTier(of: members, absent: own, policy: remaining, &lookup), policy)
     }
 
-    /// Whether the first label of a name is a service with failover, weights or max-answers.
+    /// Returns nil unless a policy applies to the service.
+    func service(namedBy node: NameNode, _ lookup: Lookup) -> NamedService? {
+        guard hasPolicies || lookup.locality.namedService != nil, let name = view.read({ $0.tree.ownName(of: node) }),
+            let service = view.entryNames.service(namedBy: name)
+        else { return nil }
+        return policy(of: service, lookup).map { NamedService(service: service, name: name, policy: $0) }
+    }
+
+    private func policy(of service: ServiceKey, _ lookup: Lookup) -> RoutingPolicy? {
+        var policy: RoutingPolicy = view.read { $0.tree.policies[service] } ?? RoutingPolicy()
+        if lookup.locality.namedService == service { policy.prefersLocal = true }
+        return policy.selection
+    }
+
+    /// Whether the first label of a name is a service with an option other than fail-open.
     func isServiceWithPolicy(_ node: NameNode) -> Bool {
         hasPolicies && view.read { $0.tree.serviceWithPolicy(namedBy: node) } != nil
     }
 
-    /// Returns the members with the best priority among all registrations of a sampled set, or nil if the name is not
-    /// that of a service with failover. A single sample might not contain that priority at all.
+    /// Returns the best tier among all registrations of a sampled set, or nil if the policy has only one tier. A single
+    /// sample might not contain that priority or zone at all.
     ///
     /// - Parameter first: The first sample. The scan continues after it, one tree read at a time.
-    func scanForBestPriority(
-        below node: NameNode, first: ViewTree.Part<ViewTree.Found>, filter: ViewTree.MemberFilter,
+    func scanForBestTier(
+        below node: NameNode, policy: RoutingPolicy, first: ViewTree.Part<ViewTree.Found>,
+        filter: ViewTree.MemberFilter,
         _ lookup: inout Lookup, choosing choose: (NameMember) -> NameMember?
     ) -> [NameMember]? {
-        guard hasPolicies else { return nil }
-        let (policy, total) = view.read { ($0.tree.policy(namedBy: node), $0.tree.memberCount(of: node)) }
-        guard let policy, policy.failover else { return nil }
+        let isLocal: Bool = policy.prefersLocal && lookup.locality.origin != nil
+        guard policy.failover || isLocal else { return nil }
+        let total: Int = view.read { $0.tree.memberCount(of: node) }
         var selection = InstanceSelection([], policy: policy)
         var preferred: [NameMember] = []
         var isSample: Bool { preferred.count > ViewTree.sampleMembers }
@@ -65,8 +90,8 @@ extension Resolver {
             for found in part.elements.prefix(remaining) {
                 guard let registration = found.entry.registration else { continue }
                 let candidate = InstanceSelection.Candidate(priority: configuration.defaults.priority(of: registration))
-                let isActive: Bool = candidate.priority == selection.activePriority
-                guard selection.tier(of: candidate) == .selected, !(isActive && isSample),
+                let isActive: Bool = !policy.failover || candidate.priority == selection.activePriority
+                guard selection.tier(of: candidate) == .selected, isLocal || !(isActive && isSample),
                     let member = choose(
                         NameMember(entry: found.entry, registration: registration, name: found.name.name)),
                     member.registration.host != .none
@@ -81,14 +106,18 @@ extension Resolver {
             else { break }
             part = next
         }
+        if isLocal {
+            preferred = bestTier(of: preferred, absent: lookup.locality.absent, policy: policy, &lookup)
+            lookup.locality.isDecided = true
+        }
         if remaining > 0 || isSample {
             noteSample(of: node, &lookup)
             // Let the next scan begin elsewhere, so that it collects other members.
             if let start = first.next { view.readTree { $0.continueSamples(below: node, at: start) } }
         } else if preferred.count > ViewTree.maxUnsampledMembers {
-            lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+            lookup.validUntil = min(lookup.validUntil, lookup.now + lookup.sampleMilliseconds)
         }
-        lookup.notes?.noteScan(of: node, total: total, priority: selection.activePriority ?? .max)
+        lookup.notes?.noteScan(of: node, total: total, priority: selection.activePriority)
         return Array(preferred.prefix(ViewTree.sampleMembers))
     }
 

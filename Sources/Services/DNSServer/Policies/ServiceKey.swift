@@ -43,6 +43,12 @@ extension EntryNames {
         return ServiceKey(tenant: tenant, label: label)
     }
 
+    /// Returns the service that the HTTP API lists an entry under, whose policy selects among its instances.
+    func ownService(of entry: Entry) -> ServiceKey? {
+        guard let service = entry.indexedService, let tenant = domains.number(of: entry.namespace) else { return nil }
+        return ServiceKey(tenant: tenant, name: service)
+    }
+
     /// Returns the service that an entry of `Namespace.Kind.policies` is about, or nil if it has no DNS name.
     func service(ofPolicy entry: Entry) -> ServiceKey? {
         guard let tenant = domains.number(of: entry.namespace.with(.registrations)) else { return nil }

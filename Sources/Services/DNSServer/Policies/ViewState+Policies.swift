@@ -13,7 +13,10 @@ extension ViewState {
                 return false
             }
             if failing.count(of: service) > 0 { unsettled.insert(service) }
-            tree.setPolicy(change.current.flatMap { RoutingPolicy($0) }, of: service)
+            let options: RoutingPolicy? = change.current.flatMap { RoutingPolicy($0) }
+            let policy: RoutingPolicy = (tree.policies[service] ?? RoutingPolicy())
+                .replacing(RoutingPolicy.Part(key: change.key), from: options ?? RoutingPolicy())
+            tree.setPolicy(options == nil && policy == RoutingPolicy() ? nil : policy, of: service)
             // The effects of a policy are evaluated at the end of the batch.
             return false
         }

@@ -51,7 +51,7 @@ extension ViewTree {
         guard !policies.isEmpty, members.count > 1, let service = service(of: members[0]),
             let policy = policies[service], service == self.service(of: members[members.count - 1])
         else { return false }
-        if policy.weighted || policy.maxAnswers ?? .max < members.count { return true }
+        if policy.prefersLocal || policy.weighted || policy.maxAnswers ?? .max < members.count { return true }
         let candidates = members.map { InstanceSelection.Candidate(priority: defaults.priority(Int($0.priority))) }
         let selection = InstanceSelection(candidates, policy: policy)
         return candidates.contains { selection.tier(of: $0) != .selected }

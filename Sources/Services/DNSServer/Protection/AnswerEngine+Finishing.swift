@@ -10,7 +10,7 @@ extension AnswerEngine {
         transport: Transport, client: @autoclosure () -> IPAddress
     ) -> AnswerResult {
         guard case .response(let responseLength) = result,
-            currentQuery.wantsResponseOptions
+            currentQuery.mayGetResponseOptions
                 || finisher.mayLimit(responseLength: responseLength, queryLength: length, transport: transport)
         else { return result }
         return unsafe finish(

@@ -22,6 +22,8 @@ struct ProtectionConfiguration: Sendable {
     /// The primary secret first. If there are none, those of the cluster or a random one are used.
     var cookieSecrets: [CookieSecret] = []
     var identifier = Identifier.nodeName
+    /// The clients whose client subnet option counts.
+    var trustedResolvers: [IPNetwork] = []
 }
 
 extension ProtectionConfiguration {
@@ -33,5 +35,6 @@ extension ProtectionConfiguration {
         amplificationLimit = values.value(ProtectionSettings.amplificationLimit) ?? amplificationLimit
         cookieSecrets = values.list(ProtectionSettings.cookieSecret)
         identifier = values.value(ProtectionSettings.nsid) ?? identifier
+        trustedResolvers = values.list(ProtectionSettings.trustedResolvers)
     }
 }

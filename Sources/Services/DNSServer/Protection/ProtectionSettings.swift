@@ -1,8 +1,11 @@
 import DNSWire
 package import Settings
 
-/// The settings of the rate limits, cookies and NSID.
+/// The settings of the rate limits and of the EDNS options.
 package enum ProtectionSettings {
+    static let trustedResolvers = Setting(
+        "trusted-resolvers", "CIDR", .network, list: true, reloadable: true,
+        help: "Resolvers whose EDNS client subnet option replaces their address when a client is located.")
     static let rateLimit = Setting(
         "rate-limit", "N", .integer(0...1_000_000), default: "0", reloadable: true,
         help: "Maximum UDP responses per second for each client network (/24 or /56); 0 means no limit.")
@@ -27,7 +30,8 @@ package enum ProtectionSettings {
 
     /// All of them, in help order.
     package static let all = [
-        rateLimit.spec, slip.spec, exempt.spec, amplificationLimit.spec, cookieSecret.spec, nsid.spec,
+        trustedResolvers.spec, rateLimit.spec, slip.spec, exempt.spec, amplificationLimit.spec, cookieSecret.spec,
+        nsid.spec,
     ]
 }
 

@@ -32,6 +32,16 @@ struct ResponseEditor {
     mutating func truncate(_ response: inout MutableRawSpan) {
         let flags = response.bytes.uint16(at: WireFormat.Header.flagsOffset)
         response.store(uint16: flags | WireFormat.Header.truncated, at: WireFormat.Header.flagsOffset)
+        removeRecords(&response)
+    }
+
+    /// Turns the response into FORMERR.
+    mutating func reject(_ response: inout MutableRawSpan) {
+        removeRecords(&response)
+        set(.formErr, in: &response)
+    }
+
+    private mutating func removeRecords(_ response: inout MutableRawSpan) {
         // ANCOUNT and NSCOUNT, then ARCOUNT.
         response.store(uint32: 0, at: 6)
         response.store(uint16: optOffset == nil ? 0 : 1, at: 10)
@@ -59,6 +69,20 @@ struct ResponseEditor {
         response.store(uint64: cookie.clientCookie, at: start)
         response.store(uint64: cookie.header, at: start &+ 8)
         response.store(uint64: cookie.hash, at: start &+ 16)
+    }
+
+    func hasOption(_ code: EDNSOptionCode, in response: RawSpan) -> Bool {
+        var offset: Int = optOffset.map { $0 + WireFormat.optSize } ?? length
+        while offset + WireFormat.optionHeaderSize <= length {
+            if response.uint16(at: offset) == code.rawValue { return true }
+            offset += WireFormat.optionHeaderSize + Int(response.uint16(at: offset + 2))
+        }
+        return false
+    }
+
+    mutating func append(_ subnet: ClientSubnet, scope: Int, to response: inout MutableRawSpan) {
+        guard let start = appendOption(.clientSubnet, dataLength: subnet.dataLength, to: &response) else { return }
+        subnet.write(scope: scope, to: &response, at: start)
     }
 
     mutating func append(identifier: Span<UInt8>, to response: inout MutableRawSpan) {

@@ -56,7 +56,15 @@ struct ResponseFinisher: ~Copyable, Sendable {
 
     /// The most bytes that `finish` adds to a response.
     var maxOptionsSize: Int {
-        ServerCookies.optionSize + 3 * WireFormat.optionHeaderSize + identifier.count + 2 + Self.paddingBlockSize
+        ServerCookies.optionSize + 4 * WireFormat.optionHeaderSize + identifier.count + 2 + Self.paddingBlockSize
+            + ClientSubnet.maxDataLength
+    }
+
+    /// Returns the offset of a query's client subnet, if it has one that counts.
+    @inline(__always)
+    func trustedSubnetOffset(in parsed: ParsedQuery, from client: IPAddress) -> Int? {
+        guard let offset = parsed.clientSubnetOffset else { return nil }
+        return configuration.trustedResolvers.contains { $0.contains(client) } ? offset : nil
     }
 
     /// Whether a limit may apply to a response. If not, and the query wants no options, `finish` can be skipped.
@@ -84,17 +92,28 @@ struct ResponseFinisher: ~Copyable, Sendable {
         let isVerified = request.transport.isStream || cookie?.status == .valid
         let action = isVerified ? .send : limit(request, responseLength: length &+ addedSize(for: request))
         if action == .drop { return 0 }
-        if action == .send, !parsed.wantsResponseOptions { return length }
+        if action == .send, !parsed.mayGetResponseOptions { return length }
 
         var editor = ResponseEditor(
             response.bytes, length: length, for: parsed, maxLength: min(maxLength(), response.byteCount))
         // Responses normally leave room for the cookie (`UDPSizes.limit`).
         let lacksRoom = cookie != nil && editor.room < ServerCookies.optionSize && !request.transport.isStream
         if action == .truncate || lacksRoom { editor.truncate(&response) }
+        let subnetOffset: Int? =
+            parsed.disposition.isAnswered ? trustedSubnetOffset(in: parsed, from: request.client) : nil
+        var subnet: ClientSubnet?
+        if let subnetOffset {
+            subnet = ClientSubnet(in: query, at: subnetOffset)
+            if subnet == nil { editor.reject(&response) }
+        }
         if let cookie {
             editor.append(cookie, to: &response)
             // Other queries are answered despite an invalid cookie, which RFC 7873 §5.2.4 allows.
             if parsed.isCookieOnly, cookie.status == .invalid { editor.set(.badCookie, in: &response) }
+        }
+        // The engine has already added the option to a response that depends on it.
+        if let subnet, !editor.hasOption(.clientSubnet, in: response.bytes) {
+            editor.append(subnet, scope: 0, to: &response)
         }
         // A truncated response must stay about as small as its query.
         if action == .send { appendOptionalOptions(for: request, to: &response, with: &editor) }

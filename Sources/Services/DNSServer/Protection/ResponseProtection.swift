@@ -87,7 +87,7 @@ package final class ResponseProtection: Sendable {
             var finisher = shared.take() ?? makeFinisher()
             if finisher.version != version { finisher = makeFinisher() }
             let isNeeded =
-                parsed.wantsResponseOptions
+                parsed.mayGetResponseOptions
                 || finisher.mayLimit(responseLength: response.count, queryLength: query.count, transport: transport)
             let finished =
                 isNeeded ? finish(response, for: parsed, query, transport, client, reserved, with: finisher) : response
@@ -103,7 +103,7 @@ package final class ResponseProtection: Sendable {
         let request = ResponseFinisher.Request(
             parsed: parsed, length: query.count, transport: transport, client: client,
             now: clock.monotonicMilliseconds(), unixSeconds: clock.unixMilliseconds() / 1000)
-        let room = parsed.wantsResponseOptions ? finisher.maxOptionsSize : 0
+        let room = parsed.mayGetResponseOptions ? finisher.maxOptionsSize : 0
         var buffer = response + repeatElement(0, count: room)
         var span = buffer.mutableSpan
         var bytes = span.octets

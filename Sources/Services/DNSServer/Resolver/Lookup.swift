@@ -23,8 +23,9 @@ package struct Lookup {
     package var type: RRType
     /// The variant of the response to compose.
     var variant = ResponseVariant.plain
-    /// The client's address. Cached responses must not depend on it.
+    /// The client's address. Cached responses may depend on it only through `locality`.
     package let client: IPAddress
+    var locality = LocalityContext()
     /// The tenant whose names the response may show. See `Domains`.
     package var tenant: Int?
     package var flags = QueryFlags()
@@ -85,6 +86,8 @@ package struct Lookup {
     var scalesWeights = true
     /// Set from reading a sample until its policy is looked up, if there are policies.
     var sample: Sample?
+    /// How long the response for a large set is cached.
+    var sampleMilliseconds: Int64 = Resolver.sampleMilliseconds
     /// The priorities of the zone file's SRV records at the name being resolved; their weights count as explicit.
     package var zoneFilePriorities: Set<Int> = []
     /// The number of aliases that may still be followed. This stops aliases to large sets of aliases from multiplying
@@ -140,7 +143,7 @@ package struct Lookup {
     /// Marks the response as a sample of a larger set, so that it is cached only briefly.
     package mutating func markSampled() {
         isPartial = true
-        let lifetime = variant == .dnssec ? Self.signedSampleMilliseconds : Resolver.sampleMilliseconds
+        let lifetime = variant == .dnssec ? Self.signedSampleMilliseconds : sampleMilliseconds
         validUntil = min(validUntil, now + lifetime)
     }
 
@@ -230,6 +233,8 @@ package struct NameLocation {
     var isWildcard = false
     /// Whether the name is synthesized, so that its responses are cached in `SynthesizedNames`.
     var isSynthesized = false
+    /// The zone of a `ZoneName` whose response is cached at the `node` of its service.
+    var namedZone: [UInt8]?
 
     package static var synthesized: NameLocation { NameLocation(isSynthesized: true) }
 

@@ -7,6 +7,8 @@ package protocol LookupObserver: AnyObject, Sendable {
     /// The lowercased query name.
     var queryName: [UInt8] { get }
     var caller: Caller { get }
+    /// The address that gives the client its locality.
+    var locatedAddress: IPAddress { get }
 
     /// Called before each attempt to compose the response.
     func begin()
@@ -44,8 +46,11 @@ package protocol LookupObserver: AnyObject, Sendable {
     func include(_ member: NameMember, priority: Int?, weights: SRVWeights?, records: ArraySlice<PlainRecord>)
     func note(_ policy: RoutingPolicy, of service: ServiceKey)
     func noteSeveralServices(including service: ServiceKey)
-    func rank(_ members: [NameMember], in tiers: [InstanceSelection.Tier])
-    func noteScan(of node: NameNode, total: Int, priority: Int)
+    func note(_ selection: InstanceSelection, for client: Locality?, isNamed: Bool)
+    func rank(
+        _ members: [NameMember], _ candidates: [InstanceSelection.Candidate], by selection: InstanceSelection,
+        in area: InstanceSelection.Area)
+    func noteScan(of node: NameNode, total: Int, priority: Int?)
     func noteSelection(among records: [PlainRecord], by policy: RoutingPolicy)
 }
 

@@ -25,6 +25,8 @@ enum NameProvider: CaseIterable {
     case serviceName
     /// The zone file's records, the dynamic records and the registrations at the name.
     case ownRecords
+    /// `ZONE._zone.SERVICE` and its parent.
+    case zoneName
     /// The names that `regdns doctor` looks up.
     case probeName
     /// A wildcard of the zone file or of a dynamic update (RFC 4592).
@@ -121,6 +123,9 @@ extension Resolver {
             else { return result }
             return nil
         case .ownRecords: return found.map { find(at: $0, isCacheable: isCacheable, &lookup) }
+        case .zoneName:
+            guard zone.authority.isDomain, !isForUpdate, let zoneName = ZoneName(name) else { return nil }
+            return find(zoneName, &lookup)
         case .probeName:
             guard isProbeName(name, in: zone) else { return nil }
             lookup.isOpenEnded = true
@@ -186,6 +191,7 @@ extension Resolver {
         if isLocalAlias(name) || (zone.authority.scheme != nil && name != zone.authority.apex) { return true }
         if isQueryWildcard(name, in: zone, &lookup) { return true }
         return VirtualName(name, in: zone) != nil || isProbeName(name, in: zone)
+            || zone.authority.isDomain && ZoneName(name) != nil
     }
 
     private func isProbeName(_ name: [UInt8], in zone: ServedZone) -> Bool {

@@ -69,13 +69,16 @@ extension Resolver {
             return []
         }
         if part.dependsOnOthers { lookup.dependsOnOthers = true }
-        if !part.isWhole, Self.failoverTypes.contains(lookup.type),
-            let preferred = scanForBestPriority(below: node, first: part, filter: filter, &lookup, choosing: choose)
+        let named: NamedService? = service(namedBy: node, lookup)
+        if let named, named.policy.prefersLocal { readAbsentMembers(of: named, &lookup, choosing: choose) }
+        if !part.isWhole, Self.failoverTypes.contains(lookup.type), let policy = named?.policy,
+            let preferred = scanForBestTier(
+                below: node, policy: policy, first: part, filter: filter, &lookup, choosing: choose)
         {
             lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
             return Self.collapse(preferred)
         }
-        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
+        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + lookup.sampleMilliseconds) }
         if !part.isWhole { noteSample(of: node, &lookup) }
         let members = Self.members(of: part.elements)
         if let notes = lookup.notes {
@@ -98,7 +101,7 @@ extension Resolver {
     package func noteSample(of node: NameNode, _ lookup: inout Lookup) {
         lookup.markSampled()
         if readTree(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
-        if hasPolicies { lookup.sample = .init(service: view.read { $0.tree.serviceWithPolicy(namedBy: node) }) }
+        if hasPolicies { lookup.sample = .init(service: service(namedBy: node, lookup)?.service) }
     }
 
     private static func members(of found: [ViewTree.Found]) -> [NameMember] {

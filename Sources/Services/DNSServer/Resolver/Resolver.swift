@@ -227,6 +227,7 @@ package struct Resolver {
             return domains.mayShow(local.wire, domains.tenant(ofName: name)) ? [local.wire] : []
         }
         if let pattern: WildcardPattern = WildcardPattern(name, in: zone) { return [pattern.base] }
+        if zone.authority.isDomain, let zoneName = ZoneName(name) { return [name, zoneName.base] }
         let apex: [UInt8] = zone.authority.apex
         let labels: [[UInt8]]
         let under: [UInt8]

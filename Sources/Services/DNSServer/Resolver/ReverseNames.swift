@@ -197,7 +197,7 @@ package struct ReverseNames {
         lookup.steps = forward.steps
         if forward.slowPriority != nil { lookup.slowPriority = .low }
         guard case .sections(let sections, _) = result,
-            sections.policy?.maxAnswers == nil || sections.answers.count == 1,
+            sections.policy.map({ $0.maxAnswers == nil && !$0.prefersLocal }) != false || sections.answers.count == 1,
             sections.answers.allSatisfy({ !$0.isAlias }), sections.answers.contains(where: { $0.data == wanted.data })
         else { return nil }
         return target

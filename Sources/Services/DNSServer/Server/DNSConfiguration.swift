@@ -29,6 +29,7 @@ package struct DNSConfiguration: Sendable {
     let udpSize: Int
     let udpSizeLocal: Int
     let stubZones: Bool
+    package let localities: LocalityMap
     let protection: ProtectionConfiguration
 
     package init(_ values: SettingValues) throws(UserError) {
@@ -50,6 +51,7 @@ package struct DNSConfiguration: Sendable {
         udpSize = values.value(DNSSettings.udpSize) ?? 1_232
         udpSizeLocal = max(udpSize, values.value(DNSSettings.udpSizeLocal) ?? 8_192)
         stubZones = values.value(DNSSettings.stubZones) ?? false
+        localities = try LocalitySettings.map(values)
         protection = ProtectionConfiguration(values)
         try validate(values)
     }
@@ -75,6 +77,7 @@ package struct DNSConfiguration: Sendable {
         view.subtreeAnswers = subtreeAnswers
         view.flattensAliases = flattensAliases
         view.ptrNames = ptrNames
+        view.localities = localities
         view.use(recursion)
         return view
     }

@@ -57,6 +57,14 @@ enum DNSMetrics {
                 "Removed services that lost their short negative TTL early because their namespace had too many.",
                 dns.view.departedNames.evictions),
             .gauge(
+                "regdns_dns_expired_instances",
+                "Instances with a locality that expired in the last ten minutes, and count as unhealthy for min-local.",
+                dns.view.read { $0.absent.expiredCount }),
+            .counter(
+                "regdns_dns_expired_instance_drops_total",
+                "Expired instances that min-local does not count because their namespace had too many.",
+                dns.view.read { $0.absent.dropCount }),
+            .gauge(
                 "regdns_dns_policies", "Routing policies in the namespaces that have a DNS domain.",
                 dns.view.policyCounts.policies),
             .gauge(

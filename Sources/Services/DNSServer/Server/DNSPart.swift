@@ -109,7 +109,8 @@ package final class DNSPart: Service, ServerPart {
         let changesResponses = change.concerns(
             DNSSettings.ttl.spec, DNSSettings.minTTL.spec, DNSSettings.priority.spec, DNSSettings.hostmaster.spec,
             DNSSettings.ndots.spec, DNSSettings.roundRobin.spec, DNSSettings.subtreeAnswers.spec,
-            DNSSettings.flattenAliases.spec, DNSSettings.ptrNames.spec, DNSSettings.namespaceClients.spec)
+            DNSSettings.flattenAliases.spec, DNSSettings.ptrNames.spec, DNSSettings.namespaceClients.spec,
+            LocalitySettings.network.spec)
         let (recursion, changesRecursion) = try forwarding.recursion(after: change)
         guard changesResponses || changesRecursion else { return nil }
         let view = try DNSConfiguration(change.values).viewConfiguration(recursion: recursion)

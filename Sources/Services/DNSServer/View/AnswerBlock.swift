@@ -202,6 +202,7 @@ package struct AnswerBlock {
     /// The size in bytes.
     var size: Int {
         guard flags & Flag.sole == 0 else { return Self.soleSize }
+        if let local = LocalAnswer(self) { return local.size }
         if flags & Flag.signed != 0 {
             return bodyOffset + bodyBytes + SignedTable.size(entries: SignedTable(of: self).count)
         }

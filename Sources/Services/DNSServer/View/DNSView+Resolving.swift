@@ -28,10 +28,12 @@ extension DNSView {
     ///
     /// Call this inside an epoch, after checking that `client` may query the domain. `zones` is set to the table that
     /// the reply's zone numbers refer to.
+    ///
+    /// - Parameter located: The address that gives the client its locality, if that is not its own.
     func resolve(
-        _ queryName: [UInt8], _ type: RRType, variant: ResponseVariant, client: IPAddress, deadlines: LeaseDeadlines,
-        now: Int64,
-        unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
+        _ queryName: [UInt8], _ type: RRType, variant: ResponseVariant, client: IPAddress,
+        locatedAt located: IPAddress? = nil, deadlines: LeaseDeadlines, now: Int64, unixSeconds: Int64,
+        externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
         flags: QueryFlags = QueryFlags(), maySign: Bool = false, stubs: StubMatcher? = nil, zones: inout ZoneReader,
         notes: (any LookupObserver)? = nil
     ) -> Reply {
@@ -43,6 +45,7 @@ extension DNSView {
                 queryName: queryName, type: type, client: client, tenant: domains.tenant(ofName: queryName),
                 deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
             lookup.variant = variant
+            lookup.locality.origin = .address(located ?? client)
             lookup.stepBudget = stepBudget
             lookup.flags = flags
             lookup.maySign = maySign
@@ -82,7 +85,7 @@ extension DNSView {
             case .signingFailed?: return .failure(.other)
             case nil: break
             }
-            if let reply = cacheProvided(resolution, lookup, base) { return reply }
+            if lookup.locality.audience == nil, let reply = cacheProvided(resolution, lookup, base) { return reply }
             switch resolution {
             case .nxdomain(let zone): return .nxdomain(zone: zone, maxTTL: lookup.maxNegativeTTL)
             case .forward: return .forward
@@ -117,7 +120,8 @@ extension DNSView {
         if lookup.dependsOnOthers || location?.isSynthesized == true { answer.viewStamp = base.changes }
         let cacheType = location.flatMap { Self.cacheType(lookup, at: $0) }
         if let cacheType { answer.type = cacheType }
-        let block = AnswerBlock.make(answer)
+        let audience: Audience? = location?.namedZone.map(Audience.namedZone) ?? lookup.locality.audience
+        let block = audience.map { LocalAnswer.make(answer, for: $0) } ?? AnswerBlock.make(answer)
         guard zone != nil, let location, cacheType != nil, publish(block, lookup, at: location, base) else {
             return .composed(block)
         }

@@ -108,7 +108,8 @@ package final class DNSView: RegistryObserver, Sendable {
                     retainedNames: retainedNames),
                 unavailable: isReplica
                     ? nil : UnavailableNames.Index(unavailableNames, departedNames: max(1, retainedNames / 8)),
-                clock: clock))
+                absent: AbsentInstances(maxBytes: responseBytes / 4), localities: configuration.localities, clock: clock
+            ))
     }
 
     private static func names(of domains: Domains, _ table: NameTable) -> FixedNames {
@@ -261,6 +262,7 @@ package final class DNSView: RegistryObserver, Sendable {
     ///
     /// - Parameter isNew: Whether to also invalidate the responses of unchanged zones.
     private func serve(_ parts: inout Parts, rebuilding isNew: Bool = false) {
+        let configuration: ViewConfiguration = configuration
         var apexes: Set<[UInt8]> = []
         var served = parts.files.filter { apexes.insert($0.authority.apex).inserted }
         served.insert(contentsOf: parts.own.filter { !apexes.contains($0.authority.apex) }, at: 0)
@@ -268,11 +270,11 @@ package final class DNSView: RegistryObserver, Sendable {
         let next = ZoneTable(
             served, hosts: parts.hosts, forwarding: configuration.forwarding, signing: parts.signing,
             authority: parts.authority, after: state.withLock { $0.zones }, names: table, rebuilding: isNew)
-        let defaults = configuration.defaults
         let previous = state.withLock { state in
             let previous = state.zones
             state.zones = next
-            state.tree.defaults = defaults
+            state.tree.defaults = configuration.defaults
+            state.localities = configuration.localities
             unsafe zonesAddress.store(next.reader.block.address, ordering: .sequentiallyConsistent)
             noteChange(&state)
             return previous
@@ -300,10 +302,13 @@ package final class DNSView: RegistryObserver, Sendable {
     /// SERVFAIL, so that a process that was paused does not serve instances that have since expired.
     package func markCurrent(until: Int64) { currentUntil.store(until, ordering: .relaxed) }
 
-    /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour. Call this
-    /// before the view observes the registry.
+    /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour, and
+    /// counts the recent expiries for min-local. Call this before the view observes the registry.
     package func restoreReservations(from registry: Registry) {
-        for (entry, time) in registry.removals(since: clock.monotonicMilliseconds() - ReservedNames.retention) {
+        for (entry, time, kind) in registry.removals(since: clock.monotonicMilliseconds() - ReservedNames.retention) {
+            if kind == .expiry, time > clock.monotonicMilliseconds() - AbsentInstances.retention {
+                state.withLock { $0.noteExpiry(of: entry, at: time) }
+            }
             for reservation in entryNames.reservations(of: entry) {
                 state.withLock { state in
                     _ = state.tree.reserved.hold(reservation)

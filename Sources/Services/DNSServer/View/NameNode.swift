@@ -254,19 +254,23 @@ package struct NameNode: Equatable {
 
     /// Retires the responses of all variants for one type.
     func dropAnswer(_ type: RRType, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        replace(type, variant: nil, by: nil, &retired, epochs)
+        replace(by: nil, &retired, epochs) { (LocalAnswer($0)?.type ?? $0.type) == type.rawValue }
     }
 
-    /// Publishes a response, replacing any of the same type and variant. The list takes ownership of the block.
+    /// Publishes a response, replacing any of the same type, variant and audience. The list takes ownership of it.
     func publish(_ answer: AnswerBlock, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        replace(RRType(rawValue: answer.type), variant: answer.variant, by: answer, &retired, epochs)
+        guard let local = LocalAnswer(answer) else {
+            return replace(by: answer, &retired, epochs) { $0.type == answer.type && $0.variant == answer.variant }
+        }
+        if answerList.count >= LocalAnswer.maxPerName { retired.answers.record(dropped: dropAnswers(&retired, epochs)) }
+        replace(by: answer, &retired, epochs) {
+            $0.variant == answer.variant && LocalAnswer($0).map(local.supersedes) == true
+        }
     }
 
-    /// Replaces the responses of a type and variant with `answer`, or removes them if it is nil. A nil `variant`
-    /// matches all variants.
+    /// Replaces the obsolete responses with `answer`, or removes them if it is nil.
     private func replace(
-        _ type: RRType, variant: ResponseVariant?, by answer: AnswerBlock?, _ retired: inout RetiredBlocks,
-        _ epochs: Epochs
+        by answer: AnswerBlock?, _ retired: inout RetiredBlocks, _ epochs: Epochs, isObsolete: (AnswerBlock) -> Bool
     ) {
         if let answer { retired.answers.record(added: answer) }
         var retained: [AnswerBlock] = []
@@ -274,7 +278,7 @@ package struct NameNode: Equatable {
         var address = answers
         while address != 0 {
             let old = unsafe AnswerBlock(address: address)
-            if old.type == type.rawValue, old.matches(variant) { replaces = true } else { retained.append(old) }
+            if isObsolete(old) { replaces = true } else { retained.append(old) }
             address = old.next
         }
         guard replaces else {

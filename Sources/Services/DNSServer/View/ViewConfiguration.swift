@@ -27,6 +27,7 @@ package struct ViewConfiguration: Sendable {
     package var flattensAliases = false
     /// The names that the PTR records of instances point to.
     package var ptrNames = PTRNames.instance
+    package var localities: LocalityMap = .empty
     /// The domains whose names are synthesized by a `NameScheme`.
     private(set) var nameSchemes: [any NameScheme] = []
     /// Those of them whose records come from a `RecordProvider`.
@@ -86,6 +87,7 @@ extension ViewConfiguration {
         subtreeAnswers = other.subtreeAnswers
         flattensAliases = other.flattensAliases
         ptrNames = other.ptrNames
+        localities = LocalityMap(node: localities.node, networks: other.localities.networks)
         forwards = other.forwards
         forwarding = other.forwarding
     }

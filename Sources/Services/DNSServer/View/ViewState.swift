@@ -17,6 +17,9 @@ package struct ViewState {
     /// Whether the registry has been loaded.
     var hasContent = true
     var failing = FailingInstances()
+    var absent: AbsentInstances
+    /// That of the configuration that the current zones were built with.
+    var localities: LocalityMap
     private(set) var updateSerials = UpdateSerials()
     /// Nil in a replica, which sends no negative responses.
     private(set) var unavailable: UnavailableNames.Index?
@@ -29,8 +32,11 @@ package struct ViewState {
     private let clock: RegistryClock
 
     init(
-        names: EntryNames, zones: ZoneTable, tree: ViewTree, unavailable: UnavailableNames.Index?, clock: RegistryClock
+        names: EntryNames, zones: ZoneTable, tree: ViewTree, unavailable: UnavailableNames.Index?,
+        absent: AbsentInstances, localities: LocalityMap, clock: RegistryClock
     ) {
+        self.absent = absent
+        self.localities = localities
         self.unavailable = unavailable
         self.clock = clock
         self.names = names
@@ -114,7 +120,8 @@ package struct ViewState {
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
-                if !entry.isAnswered, changes[index].isIndexedByKey || entry.isUnavailable {
+                if !entry.isAnswered, changes[index].isIndexedByKey || entry.isUnavailable || entry.isUnresolvedInstance
+                {
                     indexed.append(changes[index])
                     continue
                 }
@@ -152,7 +159,9 @@ package struct ViewState {
         noteForFailOpen(named.change)
         let staysServed: Bool = !isVisible && named.change.current.map { serves($0) } == true
         let now = clock.monotonicMilliseconds
+        let changesZones: Bool = updateAbsentInstances(named, now: now)
         return unavailable?.apply(named, staysServed: staysServed, &tree, zones, now: now) == true || isVisible
+            || changesZones
     }
 
     private mutating func apply(_ change: DynamicChange) -> Bool {
@@ -211,6 +220,7 @@ package struct ViewState {
     mutating func expireSomeReservations(now: Int64) -> Bool? {
         tree.upcomingChange = changes &+ 1
         if let isVisible = unavailable?.expire(now: now, count: Self.removalsPerLock, &tree, zones) { return isVisible }
+        if let isVisible = forgetSomeExpiries(now: now) { return isVisible }
         return tree.reserved.expire(now: now, count: Self.removalsPerLock).map { tree.reservationsDidChange($0) }
     }
 
@@ -231,8 +241,8 @@ package struct ViewState {
 
     /// Caches a response, or returns false if its inputs have changed since `base` or there is no room.
     ///
-    /// It is stored at the query name's tree node or placeholder, or else its zone file node. A wildcard response is
-    /// stored at the base node, and a synthesized one in `synthesizedNames`.
+    /// It is stored at the query name's tree node or placeholder, or else its zone file node. That of a wildcard or a
+    /// `ZoneName` is stored at the base node, and a synthesized one in `synthesizedNames`.
     mutating func publish(
         _ answer: AnswerBlock, _ lookup: Lookup, at location: NameLocation, _ base: DNSView.Base,
         _ synthesizedNames: SynthesizedNames
@@ -245,7 +255,7 @@ package struct ViewState {
                 && synthesizedNames.publish(
                     answer, at: lookup.queryName, &synthesizedUse, changes, &tree.retired, tree.epochs)
         }
-        let node = location.isWildcard ? location.node : lookup.node
+        let node = location.isWildcard || location.namedZone != nil ? location.node : lookup.node
         guard let name = node ?? location.file?.node else { return false }
         // This also checks that the node is still in the tree.
         if let node, !node.isPlaceholder, !tree.isUnchanged(node, since: base.changes) { return false }

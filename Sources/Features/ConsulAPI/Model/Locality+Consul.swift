@@ -1,0 +1,40 @@
+import Basics
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// Consul's form of a locality, an object with `Region` and `Zone`.
+extension Locality {
+    /// Reads the `Locality` field of a service or node. Returns nil if it is absent or empty.
+    static func read(from body: JSONMembers, status: HTTPStatus) throws(APIError) -> Locality? {
+        guard let fields = try body.object("Locality") else { return nil }
+        try BodyFields.locality.validate(fields)
+        let region: String = try fields.string("Region") ?? ""
+        let zone: String = try fields.string("Zone") ?? ""
+        guard !region.isEmpty || !zone.isEmpty else { return nil }
+        guard let locality = Locality(region: region, zone: zone) else {
+            throw APIError(
+                status, "Invalid Locality",
+                detail: "\(body.location(of: "Locality")): \(PlainText.quoted(region)) and \(PlainText.quoted(zone)), "
+                    + "expected \(expectedName)")
+        }
+        return locality
+    }
+
+    var consulJSON: JSONValue { ["Region": .string(region), "Zone": .string(zone)] }
+}
+
+extension ServiceRecord {
+    /// `meta` without the key that stores the locality.
+    var shownMeta: [(name: String, text: String)] {
+        locality == nil ? meta : meta.filter { $0.name != InstanceAttributes.localityKey }
+    }
+
+    /// Stores the locality of a registration in `meta`. A service that states none gets that of its node.
+    mutating func readLocality(_ body: JSONMembers, status: HTTPStatus, on node: NodeRecord) throws(APIError) {
+        let key: String = InstanceAttributes.localityKey
+        let inherited: Locality? = meta.contains { $0.name == "zone" || $0.name == key } ? nil : node.locality
+        guard let stated = try Locality.read(from: body, status: status) ?? inherited else { return }
+        meta = [(key, stated.description)] + meta.filter { $0.name != key }
+    }
+}

@@ -1,0 +1,85 @@
+import Basics
+import JSON
+
+/// An instance's locality is stored as a *mark*, in a place that releases up to 0.3.0 preserve: a leading field of
+/// `extra` or, because they rebuild the `extra` of a Consul service, a key of its metadata.
+///
+/// The mark is a `Locality`, or `REGION/*` if it only adds a region to the zone that the instance's own data names.
+extension InstanceAttributes {
+    /// The metadata key of a Consul service's mark.
+    package static let localityKey: String = "regdns-locality"
+    static let localityField: String = "_locality"
+    private static let impliedZoneSuffix: String = "/*"
+
+    /// The locality that the instance states, whether explicitly or in its own data.
+    package var locality: Locality? {
+        guard record.rare != nil else { return nil }
+        guard let mark = localityMark else { return impliedLocality }
+        let marked: Locality? = Locality(mark)
+        if marked?.zone.isEmpty == false { return marked }
+        let region: String? = (marked ?? Locality(String(mark.dropLast())))?.region
+        return impliedLocality?.withDefault(region: region) ?? marked
+    }
+
+    /// The locality that overrides the instance's own data.
+    package var explicitLocality: Locality? { localityMark.flatMap { Locality($0) } }
+
+    /// Returns a copy with another explicit locality, or without one.
+    package func replacing(locality: Locality?) -> InstanceAttributes { replacing(mark: locality?.description) }
+
+    /// Returns a copy in which a bare zone has the region.
+    package func withDefault(region: String?) -> InstanceAttributes {
+        guard let region, locality?.region.isEmpty == true else { return self }
+        let explicit: Locality? = explicitLocality?.withDefault(region: region)
+        return replacing(mark: explicit?.description ?? region + Self.impliedZoneSuffix)
+    }
+
+    /// Cheaper than comparing `locality`.
+    package func hasSameLocality(as other: InstanceAttributes) -> Bool {
+        metadata == other.metadata && extra == other.extra && origin == other.origin || locality == other.locality
+    }
+
+    private var hasMarkInMetadata: Bool { origin == "consul" }
+
+    private var localityMark: String? {
+        if hasMarkInMetadata { return Self.text(at: [Self.localityKey], in: metadata) }
+        guard let extra, extra.count > 2, extra[2] == UInt8(ascii: "_") else { return nil }
+        return Self.text(at: [Self.localityField], in: extra)
+    }
+
+    /// The metadata's `zone`, or else Eureka's availability zone. Either may be any text, which then does not count.
+    private var impliedLocality: Locality? {
+        if let zone = Self.text(at: ["zone"], in: metadata).flatMap({ Locality($0) }) { return zone }
+        guard !hasMarkInMetadata else { return nil }
+        return Self.text(at: ["dataCenterInfo", "metadata", "availability-zone"], in: extra).flatMap { Locality($0) }
+    }
+
+    private func replacing(mark: String?) -> InstanceAttributes {
+        guard mark != localityMark else { return self }
+        func fields(of document: [UInt8]?, marking name: String) -> [(String, JSONValue)] {
+            let stored: [(String, JSONValue)] = document.flatMap { try? JSONValue.parse($0) }?.objectValue ?? []
+            return (mark.map { [(name, .string($0))] } ?? []) + stored.filter { $0.0 != name }
+        }
+        if hasMarkInMetadata {
+            return replacing(metadata: JSONValue.object(fields(of: metadata, marking: Self.localityKey)).serialized())
+        }
+        let others: [(String, JSONValue)] = fields(of: ZeroFields().stored(in: extra), marking: Self.localityField)
+        let document: [UInt8]? = others.isEmpty ? nil : JSONValue.object(others).serialized()
+        return replacing(extra: ZeroFields(in: extra).stored(in: document))
+    }
+
+    private static func text(at path: [String], in document: [UInt8]?) -> String? {
+        // Searching is much cheaper than parsing.
+        guard let document, let last = path.last, document.contains(text: last) else { return nil }
+        return path.reduce(JSONSlice(document)) { $0?.fields.first(named: $1) }?.stringValue
+    }
+}
+
+extension Registration {
+    /// Gives a bare zone the region of the node that registers it, so that all nodes agree on it.
+    package func withDefault(region: String?) -> Registration {
+        var registration: Registration = self
+        registration.instance = instance?.withDefault(region: region)
+        return registration
+    }
+}

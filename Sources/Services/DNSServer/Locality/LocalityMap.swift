@@ -1,0 +1,76 @@
+package import DNSWire
+package import RegistryStore
+
+/// Locates clients and instances by the node's settings.
+package final class LocalityMap: Sendable {
+    /// One value of `--locality-network`.
+    package struct Network: Sendable {
+        package let network: IPNetwork
+        package let locality: Locality
+    }
+
+    package static let empty: LocalityMap = LocalityMap(node: nil, networks: [])
+
+    package let node: Locality?
+    /// The localities that clients can have, by their number in `table`. The first is that of the node.
+    let clientLocalities: [Locality?]
+    let table: NetworkTable
+    /// Differs between maps that number their localities differently.
+    let numbering: Int
+    let networks: [Network]
+    private let regionsByZone: [String: Set<String>]
+
+    init(node: Locality?, networks: [Network]) {
+        var localities: [Locality?] = [node]
+        var numbers: [Locality: Int] = [:]
+        var rows: [NetworkTable.Row] = []
+        for row in networks {
+            let number: Int = numbers[row.locality] ?? localities.count
+            if numbers.updateValue(number, forKey: row.locality) == nil { localities.append(row.locality) }
+            rows.append((row.network.addressRange, number))
+        }
+        self.node = node
+        self.networks = networks
+        clientLocalities = localities
+        table = NetworkTable(rows)
+        numbering = localities.hashValue
+        regionsByZone = localities.compactMap(\.self).reduce(into: [:]) { $0[$1.zone, default: []].insert($1.region) }
+    }
+
+    var hasNetworks: Bool { !networks.isEmpty }
+
+    /// Whether the node or a network is in a zone with this name.
+    func has(zone: String) -> Bool { regionsByZone[zone] != nil }
+
+    package func locality(ofClient address: IPAddress) -> Locality? { clientLocalities[table.number(of: address)] }
+
+    /// Returns the network that locates an address, for an explanation. O(networks).
+    package func network(containing address: IPAddress) -> Network? {
+        networks.filter { $0.network.contains(address) }.max { $0.network.prefixLength < $1.network.prefixLength }
+    }
+
+    /// Returns the locality that an instance states, or else that of its address. Its zone is still bare if an etcd
+    /// client or a node without a region has registered it.
+    package func locality(of registration: Registration) -> Locality? {
+        guard let stated = registration.instance?.locality else { return locality(ofHost: registration.host) }
+        return stated.withDefault(
+            region: (locality(ofHost: registration.host) ?? node)?.region ?? regionsByZone[stated.zone]?.min())
+    }
+
+    /// Gives a zone that a client has named the only region that has such a zone, or else the node's region.
+    func completing(_ named: Locality, for selection: InstanceSelection) -> Locality {
+        let regions: Set<String> = selection.regions(withZone: named.zone).union(regionsByZone[named.zone] ?? [])
+        return named.withDefault(region: regions.count == 1 ? regions.first : node?.region ?? regions.min())
+    }
+
+    private func locality(ofHost host: ServiceHost) -> Locality? {
+        guard hasNetworks else { return nil }
+        let number: Int =
+            switch host {
+            case .ipv4(let address): table.number(of: IPAddress(ipv4: address))
+            case .ipv6(let high, let low): table.number(of: IPAddress(high: high, low: low))
+            case .name, .none: 0
+            }
+        return number == 0 ? nil : clientLocalities[number]
+    }
+}

@@ -1,0 +1,63 @@
+import RegistryStore
+
+/// Maintains `AbsentInstances`, and invalidates the responses that count them.
+extension ViewState {
+    /// Returns whether any response may change.
+    mutating func updateAbsentInstances(_ named: NamedChange, now: () -> Int64) -> Bool {
+        let change: Change = named.change
+        // A replica serves no client.
+        guard unavailable != nil else { return false }
+        var affected: [Entry] = []
+        if let previous = change.previous, previous.isUnresolvedInstance, let service = names.ownService(of: previous) {
+            absent.remove(unhealthy: previous, of: service)
+            affected.append(previous)
+        }
+        if let current = change.current, current.isUnresolvedInstance, let service = names.ownService(of: current) {
+            absent.insert(unhealthy: current, of: service)
+            affected.append(current)
+        }
+        if change.current == nil, change.kind == .expiry, let previous = change.previous {
+            noteExpiry(of: previous, at: now())
+        } else if absent.hasExpired, let entry = change.current ?? change.previous,
+            let service = names.ownService(of: entry), let expired = absent.removeExpired(key: entry.key, of: service)
+        {
+            affected.append(expired)
+        }
+        return !named.hasSameRecords && invalidateServices(of: affected)
+    }
+
+    mutating func noteExpiry(of entry: Entry, at time: Int64) {
+        guard hasLocality(entry), let service = names.ownService(of: entry) else { return }
+        absent.insert(expired: entry, of: service, at: time)
+    }
+
+    /// Stops counting some of the instances that expired long enough ago.
+    ///
+    /// - Returns: Whether any response may change; nil if nothing was due.
+    mutating func forgetSomeExpiries(now: Int64) -> Bool? {
+        let entries: [Entry] = absent.forget(now: now, count: Self.removalsPerLock)
+        return entries.isEmpty ? nil : invalidateServices(of: entries)
+    }
+
+    private mutating func invalidateServices(of entries: [Entry]) -> Bool {
+        var isVisible: Bool = false
+        for entry in entries where hasLocality(entry) {
+            for name in names.possibleNames(of: entry) {
+                guard let service = TreeName.parent(of: name).flatMap({ tree.exactNode(of: $0) }) else { continue }
+                tree.dropAnswers(from: service)
+                isVisible = true
+            }
+        }
+        return isVisible
+    }
+
+    private func hasLocality(_ entry: Entry) -> Bool {
+        guard localities.hasNetworks else { return entry.instance?.locality != nil }
+        return entry.registration.flatMap(localities.locality(of:)) != nil
+    }
+}
+
+extension Entry {
+    /// Whether the entry has a host, but does not resolve because of its status, its checks or a drain.
+    var isUnresolvedInstance: Bool { !isAnswered && host.map { $0 != .none } == true }
+}
