@@ -33,6 +33,7 @@ from harness.heartbeats import heartbeats  # noqa: E402
 from harness.hosts import hosts  # noqa: E402
 from harness.kubernetes import kubernetes  # noqa: E402
 from harness.load import Tools  # noqa: E402
+from harness.locality import locality  # noqa: E402
 from harness.million import memory, restart  # noqa: E402
 from harness.missing import missing  # noqa: E402
 from harness.outage import outage  # noqa: E402
@@ -51,8 +52,8 @@ from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    alternatives, names, service, policy, missing, tcp, forward, cachemiss, outage, encrypted, hosts, dnssec, transfer,
-    churn, heartbeats, etcd, writes, history,
+    alternatives, names, service, policy, locality, missing, tcp, forward, cachemiss, outage, encrypted, hosts,
+    dnssec, transfer, churn, heartbeats, etcd, writes, history,
     eureka, discovery, fleet, memory, restart, fresh, zones, checks, growth, gossip,
     xdp, kubernetes)}
 WORKLOADS = {"discovery": DISCOVERY_WORKLOADS, "fleet": FLEET_WORKLOADS}

@@ -51,7 +51,7 @@ typedef struct {
 
 static struct {
     const char *host, *queries, *pids;
-    int port, connections, window, edns;
+    int port, connections, window, edns, networks;
     double seconds, warmup, rate;
     uint32_t first;
     Transport transport;
@@ -280,6 +280,11 @@ static Connection *openConnections(void) {
         connection->fd = socket(AF_INET, isStream ? SOCK_STREAM : SOCK_DGRAM, 0);
         if (connection->fd < 0) fail("socket");
         if (!isStream) setsockopt(connection->fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
+        if (option.networks > 0) {
+            uint32_t network = (uint32_t)(i * option.networks / option.connections);
+            struct sockaddr_in source = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7f010001 + (network << 8))};
+            if (bind(connection->fd, (struct sockaddr *)&source, sizeof source)) fail("bind");
+        }
         if (connect(connection->fd, (struct sockaddr *)&address, sizeof address)) fail("connect");
         if (isStream) connection->stream = streamOpen(connection->fd, option.transport, check, connection);
         connection->turn = (uint32_t)i * 7;
@@ -377,7 +382,7 @@ static void run(void) {
 }
 
 int main(int argc, char **argv) {
-    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:w:r:d:W:P:e:f:tLHoTayDS")) != -1;) switch (flag) {
+    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:w:r:d:W:P:e:f:n:tLHoTayDS")) != -1;) switch (flag) {
         case 's': option.host = optarg; break;
         case 'p': option.port = atoi(optarg); break;
         case 'q': option.queries = optarg; break;
@@ -389,6 +394,7 @@ int main(int argc, char **argv) {
         case 'P': option.pids = optarg; break;
         case 'e': option.edns = atoi(optarg); break;
         case 'f': option.first = (uint32_t)strtoul(optarg, NULL, 10); break;
+        case 'n': option.networks = atoi(optarg); break;
         case 't': option.transport = overTCP; break;
         case 'L': option.transport = overTLS; break;
         case 'H': option.transport = overHTTPS; break;
@@ -403,6 +409,7 @@ int main(int argc, char **argv) {
     if (!option.queries || option.port < 1 || option.connections < 1 || optind != argc) {
         fprintf(stderr, "usage: dnsload -p PORT -q FILE [-s ADDRESS] [-P PID,...] [-d SECONDS] [-W WARMUP]\n"
                         "  [-e EDNS-SIZE] [-c SOCKETS] [-w OUTSTANDING] [-r RATE] [-f FIRST]\n"
+                        "  [-n NETWORKS (spread the sockets over so many /24 from 127.1.0.0)]\n"
                         "  [-t (TCP) | -L (TLS) | -H (HTTPS)] [-o (each query once)] [-T (accept truncation)]\n"
                         "  [-a (accept any response)] [-y (yield the CPU to an upstream)]\n"
                         "  [-D (wait for outstanding queries at the end)] [-S (set the DO bit; needs -e)]\n");
