@@ -36,6 +36,9 @@ extension AnswerNotes {
         let ranked = zip(members, candidates).map {
             (member: $0, candidate: $1, tier: selection.tier(of: $1, in: area))
         }
+        if selection.policy.prefersLocal, members.contains(where: { !$0.entry.isAnswered }) {
+            note(.policy, "The service is failing open, so prefer-local counts its critical instances as healthy.")
+        }
         // The notes have a limit, so the best come first.
         for (member, candidate, tier) in ranked.sorted(by: { $0.tier < $1.tier }) {
             var place: String { candidate.locality.map { "it is in \($0)" } ?? "it has no locality" }

@@ -11,7 +11,7 @@ final class AnswerNotes: LookupObserver {
     struct Candidate: Sendable {
         let member: NameMember
         /// The name that was searched, in tree labels. Nil if the registration was found by its address.
-        let top: [UInt8]?
+        var top: [UInt8]?
         var use = Use.undecided
         /// Its address or SRV records, from which a policy may select.
         var records: [PlainRecord] = []
@@ -170,7 +170,10 @@ final class AnswerNotes: LookupObserver {
     private func position(of member: NameMember, _ top: [UInt8]?, _ state: inout Contents) -> Int? {
         guard isOwn, domains.number(of: member.entry.namespace) == caller.tenant else { return nil }
         let id = ObjectIdentifier(member.entry)
-        if let position = state.positions[id] { return position }
+        if let position = state.positions[id] {
+            if state.candidates[position].top == nil { state.candidates[position].top = top }
+            return position
+        }
         guard state.candidates.count < Self.maxCandidates else { return nil }
         state.positions[id] = state.candidates.count
         state.candidates.append(Candidate(member: member, top: top))

@@ -46,6 +46,8 @@ class Instances(ChangeTest):
         self.assertEqual(localities(node, "web"), ["eu/a"])
         body = {"Node": "x", "Address": "10.3.0.2", "Locality": locality, "Service": {"Service": "db"}}
         node.call("PUT", "/v1/catalog/register", body)
+        node.call("PUT", "/v1/catalog/register", {**body, "Service": {"Service": "mq", "Meta": {"zone": "d"}}})
+        self.assertEqual(localities(node, "mq"), ["us/d"])
         add(node, 3, service="db")
         self.assertEqual([row["ServiceLocality"] for row in node.call("GET", "/v1/catalog/service/db")], [locality] * 2)
         self.assertEqual(node.call("GET", "/v1/catalog/node/x")["Node"]["Locality"], locality)

@@ -35,6 +35,25 @@ class Clients(ChangeTest):
         self.assertEqual(zones_in(ask(node, "web", 3, tcp=True)), {3})
         self.assertEqual(zones_for(node, 1, "web-3-1.web"), {3})
 
+    def test_host_names_are_flattened_and_passed_over_if_they_do_not_resolve(self):
+        upstream = self.server("--domain", "hosts.example")
+        node = self.server(*NETWORKS, "--forward", upstream.dns)
+        for zone, locality in ZONES.items():
+            node.register("web", f"h{zone}.hosts.example:80", locality=locality)
+        for zone in (2, 3):
+            add(upstream, zone, service=f"h{zone}")
+        node.table("policy", "web", "--prefer-local")
+        for name, zone, zones in (("web", 1, {2}), ("web", 3, {3}), ("a._zone.web", 3, {2})) * 2:
+            response = ask(node, name, zone)
+            self.assertEqual((zones_in(response), len(response.answer)), (zones, 1), response)
+            self.assertEqual(ask(node, name, zone, "CNAME").answer, [])
+
+    def test_a_dot_in_a_zone_is_a_hyphen_in_its_name(self):
+        node = self.server()
+        fill(node)
+        add(node, 4, locality="eu/dc1.r1")
+        self.assertEqual(zones_for(node, 1, "dc1-r1._zone.web"), {4})
+
     def test_a_reload_moves_clients_and_instances(self):
         file = self.directory() / "regdns.yaml"
         file.write_text("locality-network: [127.1.0.0/16=eu/a, 10.1.0.0/16=eu/a, 10.2.0.0/16=eu/b]\n")
@@ -58,6 +77,9 @@ class Clients(ChangeTest):
         self.assertEqual((zones_for(node, 1), node.metric("regdns_dns_expired_instances")), ({1, 2}, 1))
         listed = node.call("GET", "/api/v1/services/web?locality=a")["instances"]
         self.assertEqual([instance["locality"] for instance in listed], ["eu/a", "eu/b"])
+        node.call("DELETE", f"/api/v1/instances/{add(node, 1, 2)}")
+        node.stop()
+        self.assertEqual(zones_for(node.start(), 1), {1})
 
     def test_explain_gives_the_locality_and_a_reason_for_each_instance(self):
         node = self.server(*NETWORKS)

@@ -90,6 +90,10 @@ struct PolicyCommand: AsyncParsableCommand {
             }
         }
         PolicyReport.print(policy, of: service, client.format)
+        if minLocal != nil, policy.minLocalPercent != nil, !policy.prefersLocal {
+            StandardStreams.printError(
+                "regdns: --min-local: affects only lookups that name a zone; add --prefer-local for the others")
+        }
     }
 
     private func list(_ api: APIClient) async throws(UserError) {

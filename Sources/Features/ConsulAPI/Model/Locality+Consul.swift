@@ -33,8 +33,12 @@ extension ServiceRecord {
     /// Stores the locality of a registration in `meta`. A service that states none gets that of its node.
     mutating func readLocality(_ body: JSONMembers, status: HTTPStatus, on node: NodeRecord) throws(APIError) {
         let key: String = InstanceAttributes.localityKey
-        let inherited: Locality? = meta.contains { $0.name == "zone" || $0.name == key } ? nil : node.locality
-        guard let stated = try Locality.read(from: body, status: status) ?? inherited else { return }
-        meta = [(key, stated.description)] + meta.filter { $0.name != key }
+        var mark: String? = try Locality.read(from: body, status: status)?.description
+        if mark == nil, let inherited = node.locality, !meta.contains(where: { $0.name == key }) {
+            let hasZone: Bool = meta.contains { $0.name == "zone" && Locality($0.text) != nil }
+            // A region without a zone completes the one in the metadata.
+            mark = (hasZone ? Locality(region: inherited.region, zone: "") : inherited)?.description
+        }
+        if let mark { meta = [(key, mark)] + meta.filter { $0.name != key } }
     }
 }

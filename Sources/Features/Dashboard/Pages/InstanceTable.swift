@@ -60,7 +60,7 @@ struct InstanceTable {
         html.table("Instances", columns, sorting: (order, filtered)) { html in
             for (index, instance) in instances.enumerated() {
                 if let zones, index == 0 || zones[instance.entry] != zones[instances[index - 1].entry] {
-                    heading(of: zones[instance.entry], width: columns.count, &html)
+                    heading(of: zones[instance.entry], columns, &html)
                 }
                 row(instance, hasWeights: hasWeights, &html)
             }
@@ -68,14 +68,17 @@ struct InstanceTable {
         html.pages(part, filtered.adding(order.query))
     }
 
-    private func heading(of locality: Locality?, width: Int, _ html: inout HTMLWriter) {
+    private func heading(of locality: Locality?, _ columns: [Column], _ html: inout HTMLWriter) {
         let title: String = locality?.description ?? "No locality"
+        // Narrow windows hide the later columns, and a cell that spanned them would bring them back.
+        let width: Int = 3
         html.add(.tr, .class("zone"), .init(.dataKey, "zone \(title)")) { html in
             html.add(.td, .init(.colspan, "\(width)")) { html in
                 html.add(.strong, text: title)
                 guard let locality, let summary = zones?.summary(of: locality) else { return }
                 html.add(.span, .class("hint"), text: " " + summary)
             }
+            for column in columns.dropFirst(width) { html.cell(column, "") }
         }
     }
 

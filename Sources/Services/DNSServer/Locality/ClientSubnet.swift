@@ -15,15 +15,15 @@ struct ClientSubnet {
 
     /// Reads the option whose data begins at `offset`. Returns nil if it is malformed.
     init?(in query: RawSpan, at offset: Int) {
-        let octets: Int = Int(query.uint16(at: offset - 2)) - Self.headerLength
-        guard octets >= 0 else { return nil }
+        let byteCount: Int = Int(query.uint16(at: offset - 2)) - Self.headerLength
+        guard byteCount >= 0 else { return nil }
         family = query.uint16(at: offset)
         sourceLength = Int(query.octet(at: offset + 2))
         // dig sends the family 0 to opt out.
         let width: Int = family == 1 ? 32 : family == 2 ? 128 : 0
-        guard family <= 2, sourceLength <= width, octets == (sourceLength + 7) / 8 else { return nil }
+        guard family <= 2, sourceLength <= width, byteCount == (sourceLength + 7) / 8 else { return nil }
         var bits: UInt128 = 0
-        for index in 0..<octets {
+        for index in 0..<byteCount {
             bits |= UInt128(query.octet(at: offset + Self.headerLength + index)) << (120 - 8 * index)
         }
         guard bits << sourceLength == 0 else { return nil }
@@ -49,8 +49,8 @@ struct ClientSubnet {
         response.store(octet: UInt8(sourceLength), at: offset + 2)
         response.store(octet: UInt8(clamping: scope), at: offset + 3)
         for index in 0..<dataLength - Self.headerLength {
-            let octet = UInt8(truncatingIfNeeded: prefix >> (120 - 8 * index))
-            response.store(octet: octet, at: offset + Self.headerLength + index)
+            let byte = UInt8(truncatingIfNeeded: prefix >> (120 - 8 * index))
+            response.store(octet: byte, at: offset + Self.headerLength + index)
         }
     }
 }

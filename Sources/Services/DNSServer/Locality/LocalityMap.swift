@@ -18,7 +18,7 @@ package final class LocalityMap: Sendable {
     /// Differs between maps that number their localities differently.
     let numbering: Int
     let networks: [Network]
-    private let regionsByZone: [String: Set<String>]
+    private let byZoneLabel: [String: [Locality]]
 
     init(node: Locality?, networks: [Network]) {
         var localities: [Locality?] = [node]
@@ -34,13 +34,13 @@ package final class LocalityMap: Sendable {
         clientLocalities = localities
         table = NetworkTable(rows)
         numbering = localities.hashValue
-        regionsByZone = localities.compactMap(\.self).reduce(into: [:]) { $0[$1.zone, default: []].insert($1.region) }
+        byZoneLabel = Dictionary(grouping: localities.compactMap(\.self), by: \.zoneLabel)
     }
 
     var hasNetworks: Bool { !networks.isEmpty }
 
-    /// Whether the node or a network is in a zone with this name.
-    func has(zone: String) -> Bool { regionsByZone[zone] != nil }
+    /// Whether the node or a network is in a zone with this label.
+    func has(zone: String) -> Bool { byZoneLabel[zone] != nil }
 
     package func locality(ofClient address: IPAddress) -> Locality? { clientLocalities[table.number(of: address)] }
 
@@ -54,13 +54,19 @@ package final class LocalityMap: Sendable {
     package func locality(of registration: Registration) -> Locality? {
         guard let stated = registration.instance?.locality else { return locality(ofHost: registration.host) }
         return stated.withDefault(
-            region: (locality(ofHost: registration.host) ?? node)?.region ?? regionsByZone[stated.zone]?.min())
+            region: (locality(ofHost: registration.host) ?? node)?.region
+                ?? byZoneLabel[stated.zoneLabel]?.map(\.region).min())
     }
 
     /// Gives a zone that a client has named the only region that has such a zone, or else the node's region.
     func completing(_ named: Locality, for selection: InstanceSelection) -> Locality {
-        let regions: Set<String> = selection.regions(withZone: named.zone).union(regionsByZone[named.zone] ?? [])
-        return named.withDefault(region: regions.count == 1 ? regions.first : node?.region ?? regions.min())
+        guard named.region.isEmpty else { return named }
+        let label: String = named.zoneLabel
+        let similar: [Locality] = selection.zones.filter { $0.zoneLabel == label } + (byZoneLabel[label] ?? [])
+        let exact: [Locality] = similar.filter { $0.zone == named.zone }
+        let known: Set<Locality> = Set(exact.isEmpty ? similar : exact)
+        guard known.count != 1, let node else { return known.min { $0.description < $1.description } ?? named }
+        return known.first { $0.region == node.region } ?? named.withDefault(region: node.region)
     }
 
     private func locality(ofHost host: ServiceHost) -> Locality? {
@@ -73,4 +79,9 @@ package final class LocalityMap: Sendable {
             }
         return number == 0 ? nil : clientLocalities[number]
     }
+}
+
+extension Locality {
+    /// The zone as it is written in a `ZoneName`.
+    var zoneLabel: String { zone.utf8.contains(UInt8(ascii: ".")) ? String(zone.map { $0 == "." ? "-" : $0 }) : zone }
 }

@@ -17,6 +17,11 @@ struct LocalityContext {
     var absent: [NameMember] = []
     /// Whether a scan has already limited those names to an area.
     var isDecided: Bool = false
+    /// Whether the last selection passed over instances because of their locality. A single host name then does not
+    /// become a CNAME, which a cache would apply to all record types, and with a negative result to all clients.
+    var isNarrowed: Bool = false
+    /// The hosts that have turned out to have no address of the queried type.
+    var unresolvedHosts: Set<ServiceHost> = []
     /// The clients that would get the same response so far. Nil for all.
     var audience: Audience?
 }
@@ -54,14 +59,18 @@ extension Resolver {
         guard policy.failover || localities != nil else { return members }
         let candidates: [InstanceSelection.Candidate] = members.map { member in
             var candidate = InstanceSelection.Candidate(member.registration, configuration.defaults, in: localities)
-            candidate.hasRecords = member.registration.mayHaveRecords(of: lookup.type)
+            candidate.hasRecords =
+                member.registration.mayHaveRecords(of: lookup.type)
+                && !lookup.locality.unresolvedHosts.contains(member.registration.host)
             return candidate
         }
         var selection = InstanceSelection(candidates, policy: policy)
         selection.add(absent: absent.map(\.registration), beside: members.lazy.map(\.registration), configuration)
         let area: InstanceSelection.Area = area(of: selection, &lookup)
         lookup.notes?.rank(members, candidates, by: selection, in: area)
-        return zip(members, candidates).compactMap { selection.tier(of: $1, in: area) == .selected ? $0 : nil }
+        let tiers: [InstanceSelection.Tier] = candidates.map { selection.tier(of: $0, in: area) }
+        if tiers.contains(.otherZone) || tiers.contains(.otherRegion) { lookup.locality.isNarrowed = true }
+        return zip(members, tiers).compactMap { $1 == .selected ? $0 : nil }
     }
 
     /// Returns the client's area, and limits the response's audience to the clients that get the same one.

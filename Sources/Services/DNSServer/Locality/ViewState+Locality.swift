@@ -26,7 +26,13 @@ extension ViewState {
         return !named.hasSameRecords && invalidateServices(of: affected)
     }
 
-    mutating func noteExpiry(of entry: Entry, at time: Int64) {
+    /// Replays a removal from before the view was created. An instance may have returned after an earlier one.
+    mutating func restoreRemoval(of entry: Entry, kind: OperationKind, at time: Int64) {
+        if let service = names.ownService(of: entry) { absent.removeExpired(key: entry.key, of: service) }
+        if kind == .expiry { noteExpiry(of: entry, at: time) }
+    }
+
+    private mutating func noteExpiry(of entry: Entry, at time: Int64) {
         guard hasLocality(entry), let service = names.ownService(of: entry) else { return }
         absent.insert(expired: entry, of: service, at: time)
     }

@@ -47,7 +47,7 @@ extension Resolver {
             return nil
         }
         guard let zone = name.zone?.zone else { return .sections(Sections(), .synthesized) }
-        let isKnown: Bool = isConfigured || zones.contains { $0.zone == zone }
+        let isKnown: Bool = isConfigured || zones.contains { $0.zoneLabel == zone }
         let location: NameLocation = isKnown ? NameLocation(node: node, namedZone: Array(zone.utf8)) : .synthesized
         return .sections(sections(of: members, owner: lookup.queryName, &lookup), location)
     }

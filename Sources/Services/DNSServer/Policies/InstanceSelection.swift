@@ -99,11 +99,8 @@ package struct InstanceSelection: Sendable {
     /// Counts the instances of a zone or region that remain after failover.
     package func census(of area: Area) -> Census { censuses[area]?[activePriority] ?? Census() }
 
-    func regions(withZone name: String) -> Set<String> {
-        var regions: Set<String> = []
-        for case .zone(let locality) in censuses.keys where locality.zone == name { regions.insert(locality.region) }
-        return regions
-    }
+    /// The zones that have instances, whether or not those are healthy.
+    var zones: [Locality] { censuses.keys.compactMap { if case .zone(let locality) = $0 { locality } else { nil } } }
 }
 
 extension InstanceSelection.Candidate {

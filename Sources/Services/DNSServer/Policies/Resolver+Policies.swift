@@ -18,11 +18,23 @@ extension Resolver {
     package func policySections(
         of members: [NameMember], _ lookup: inout Lookup, build: ([NameMember], inout Lookup) -> Sections
     ) -> Sections {
-        let (members, policy) = applyingPolicy(to: members, &lookup)
-        var sections = build(members, &lookup)
-        // If the one remaining member is an alias, the policy of its target takes precedence.
-        if sections.policy == nil { sections.policy = policy }
-        return sections
+        let before: LocalityContext = lookup.locality
+        defer { lookup.locality.unresolvedHosts = before.unresolvedHosts }
+        while true {
+            let (best, policy) = applyingPolicy(to: members, &lookup)
+            let mayWiden: Bool = lookup.locality.isNarrowed && !before.isDecided
+            var sections = build(best, &lookup)
+            lookup.locality.isNarrowed = false
+            guard mayWiden, sections.answers.isEmpty, lookup.missing.isEmpty else {
+                // If the one remaining member is an alias, the policy of its target takes precedence.
+                if sections.policy == nil { sections.policy = policy }
+                return sections
+            }
+            // Each round excludes one area, so there are at most three.
+            lookup.notes?.note(.policy, "None of their hosts has an address, so the selection is repeated.")
+            lookup.locality.unresolvedHosts.formUnion(best.map(\.registration.host))
+            lookup.locality.absent = before.absent
+        }
     }
 
     /// Returns the best tier of the members, and their policy. A policy applies only if the members
@@ -33,6 +45,7 @@ extension Resolver {
         guard hasPolicies || lookup.locality.namedService != nil else { return (members, nil) }
         let absent: [NameMember] = exchange(&lookup.locality.absent, with: [])
         let isDecided: Bool = exchange(&lookup.locality.isDecided, with: false)
+        lookup.locality.isNarrowed = isDecided && lookup.locality.isNarrowed
         let sample = lookup.sample.take()
         guard members.contains(where: { $0.name != members[0].name }),
             let service = view.entryNames.service(ofMemberAt: members[0].name),

@@ -168,7 +168,7 @@ extension Resolver {
     func cnameSections(of members: [NameMember], owner: [UInt8], depth: Int?, _ lookup: inout Lookup) -> Sections {
         guard !configuration.flattensAliases else { return Sections() }
         let grouped = applyingPolicy(to: self.grouped(members, &lookup), &lookup).members
-        guard grouped.count == 1, let member = grouped.first,
+        guard grouped.count == 1, !lookup.locality.isNarrowed, let member = grouped.first,
             member.registration.instance != nil || (members.count == 1 && member.depth == depth),
             let alias = aliasRecord(of: member, owner: owner)
         else { return Sections() }

@@ -19,7 +19,7 @@ extension Resolver {
         // Resolvers use only addresses from the additional section, so hosts keep their own names there, as in SkyDNS.
         let isQueriedType = types == [lookup.type]
         let isAlias =
-            mayAlias && !configuration.flattensAliases
+            mayAlias && !configuration.flattensAliases && !lookup.locality.isNarrowed
             && (members.count == 1 || (!isQueriedType && members.allSatisfy { $0.registration.host.isName }))
         var sections = Sections()
         sections.answers.reserveCapacity(members.count)

@@ -306,8 +306,8 @@ package final class DNSView: RegistryObserver, Sendable {
     /// counts the recent expiries for min-local. Call this before the view observes the registry.
     package func restoreReservations(from registry: Registry) {
         for (entry, time, kind) in registry.removals(since: clock.monotonicMilliseconds() - ReservedNames.retention) {
-            if kind == .expiry, time > clock.monotonicMilliseconds() - AbsentInstances.retention {
-                state.withLock { $0.noteExpiry(of: entry, at: time) }
+            if time > clock.monotonicMilliseconds() - AbsentInstances.retention {
+                state.withLock { $0.restoreRemoval(of: entry, kind: kind, at: time) }
             }
             for reservation in entryNames.reservations(of: entry) {
                 state.withLock { state in
