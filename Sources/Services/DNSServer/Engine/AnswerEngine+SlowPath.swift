@@ -186,6 +186,8 @@ extension AnswerEngine {
                 parsed, hash: hash, query: request.query, to: request.output, client: request.client)
         {
             result = cached
+        } else if externals.isEmpty {
+            result = unsafe answerByLocalityOrCompose(request, hash: hash)
         } else {
             result = unsafe compose(request, externals: externals)
         }

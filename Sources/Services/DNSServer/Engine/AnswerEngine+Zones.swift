@@ -13,6 +13,7 @@ extension AnswerEngine {
         case undetermined
     }
 
+    @inline(__always)
     mutating func nameInFile(_ parsed: ParsedQuery, _ hash: UInt64) -> NameInFile {
         let zones = zones
         let found = unsafe closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }

@@ -99,7 +99,7 @@ package struct AnswerEngine: ~Copyable {
     /// Whether any expired leases are being preserved.
     var hasPreservedLeases = false
     /// Whether the registry is known to be current, so that its cached responses may be served.
-    private var isRegistryCurrent = true
+    private(set) var isRegistryCurrent = true
     /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones,
     /// preserved leases or response variants.
     private var isSimple = false
@@ -317,7 +317,7 @@ package struct AnswerEngine: ~Copyable {
         if let result = unsafe answerFromCache(parsed, hash: hash(slot), query: query, to: output, client: client()) {
             return result
         }
-        return unsafe compose(request(from: client()))
+        return unsafe answerByLocalityOrCompose(request(from: client()), hash: hash(slot))
     }
 
     /// Answers for the name in the scratch buffer from the caches. Returns nil if the response must be composed.
@@ -354,15 +354,9 @@ package struct AnswerEngine: ~Copyable {
                     return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
                 }
                 return unsafe answerFromProvided(parsed, hash: hash, query: query, to: output)
-                    ?? answerSynthesizedByLocality(parsed, hash: hash, query: query, to: output, client: client())
             }
         }
-        guard let node else { return nil }
-        guard let block = published(at: node, type: parsed.qtype, variant: variant) else {
-            guard locator.isUsed else { return nil }
-            return unsafe answerByLocality(
-                at: node, type: parsed.qtype, for: parsed, query: query, to: output, client: client())
-        }
+        guard let node, let block = published(at: node, type: parsed.qtype, variant: variant) else { return nil }
         return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
     }
 

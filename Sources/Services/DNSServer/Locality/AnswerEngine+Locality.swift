@@ -17,35 +17,35 @@ struct ClientLocator {
 /// Serves the responses in `LocalAnswer` blocks, after a name has turned out to have no ordinary one. SAFETY: the
 /// invariants documented on `AnswerEngine` apply.
 extension AnswerEngine {
-    /// Answers with the response that a node has cached for the client's locality, if there is one.
+    /// Answers for the name in the scratch buffer. It finds the name again, which costs other queries less than passing
+    /// the node on would.
     @inline(never)
-    mutating func answerByLocality(
-        at node: NameNode, type: RRType, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer,
-        client: IPAddress
-    ) -> AnswerResult? {
-        let subnet: ClientSubnet? = unsafe trustedSubnet(in: parsed, query: query, from: client)
-        let number: Int = locator.table.number(of: subnet?.address ?? client)
+    mutating func answerByLocalityOrCompose(_ request: RequestContext, hash: UInt64) -> AnswerResult {
+        guard isRegistryCurrent, view.isFilled else { return unsafe compose(request) }
+        let parsed: ParsedQuery = request.parsed
+        var node: NameNode? = unsafe table.find(foldedBytes, parsed.nameLength, hash)
+        var type: RRType = parsed.qtype
+        if node == nil {
+            switch nameInFile(parsed, hash) {
+            case .found(let found): node = found
+            case .missing, .outside: break
+            case .undetermined:
+                if let block = publishedZoneName(parsed) {
+                    return unsafe write(anyVariant: block, for: parsed, query: request.query, to: request.output)
+                }
+                node = unsafe synthesizedTable.find(foldedBytes, parsed.nameLength, hash)
+                if let wildcard = wildcardBase(parsed) { (node, type) = wildcard }
+            }
+        }
+        guard locator.isUsed, let node else { return unsafe compose(request) }
+        let subnet: ClientSubnet? = unsafe trustedSubnet(in: parsed, query: request.query, from: request.client)
+        let number: Int = locator.table.number(of: subnet?.address ?? request.client)
         let numbering: Int = locator.numbering
         let block: AnswerBlock? = published(at: node, type: type, for: parsed) {
             $0.isFor(client: number, numbering: numbering)
         }
-        guard let block else { return nil }
-        return unsafe write(block, scopedTo: subnet, for: parsed, query: query, to: output)
-    }
-
-    /// The same for the name in the scratch buffer, which is not in the tree.
-    @inline(never)
-    mutating func answerSynthesizedByLocality(
-        _ parsed: ParsedQuery, hash: UInt64, query: UnsafeRawPointer, to output: ResponseBuffer, client: IPAddress
-    ) -> AnswerResult? {
-        guard view.isFilled else { return nil }
-        if let block = publishedZoneName(parsed) {
-            return unsafe write(anyVariant: block, for: parsed, query: query, to: output)
-        }
-        guard locator.isUsed else { return nil }
-        let synthesized: NameNode? = unsafe synthesizedTable.find(foldedBytes, parsed.nameLength, hash)
-        guard let (node, type) = wildcardBase(parsed) ?? synthesized.map({ ($0, parsed.qtype) }) else { return nil }
-        return unsafe answerByLocality(at: node, type: type, for: parsed, query: query, to: output, client: client)
+        guard let block else { return unsafe compose(request) }
+        return unsafe write(block, scopedTo: subnet, for: parsed, query: request.query, to: request.output)
     }
 
     /// Returns a query's client subnet if it is valid and comes from a trusted resolver.

@@ -9,10 +9,15 @@ extension AnswerEngine {
         _ result: AnswerResult, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
         transport: Transport, client: @autoclosure () -> IPAddress
     ) -> AnswerResult {
-        guard case .response(let responseLength) = result,
+        guard case .response(var responseLength) = result,
             currentQuery.mayGetResponseOptions
                 || finisher.mayLimit(responseLength: responseLength, queryLength: length, transport: transport)
         else { return result }
+        if currentQuery.clientSubnetOffset != nil {
+            responseLength = unsafe answerClientSubnet(
+                responseLength: responseLength, query: query, length: length, out: out, capacity: capacity,
+                transport: transport, client: client())
+        }
         return unsafe finish(
             responseLength: responseLength, query: query, length: length, out: out, capacity: capacity,
             transport: transport, client: client())
@@ -33,6 +38,19 @@ extension AnswerEngine {
         return finished > 0 ? .response(length: finished) : .drop
     }
 
+    /// Separate from `finish`, whose other queries it would slow down.
+    @inline(never)
+    private func answerClientSubnet(
+        responseLength: Int, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
+        transport: Transport, client: IPAddress
+    ) -> Int {
+        var response = unsafe MutableRawSpan(_unsafeStart: out, byteCount: capacity &- ResponseBuffer.padding)
+        return unsafe finisher.answerClientSubnet(
+            &response, length: responseLength, for: currentQuery, from: client,
+            query: RawSpan(_unsafeStart: query, byteCount: length),
+            maxLength: transport.isStream ? WireFormat.maxTCPSize : udpSizes.maxLength(currentQuery, client: client))
+    }
+
     /// The query that was last passed to `answerPrepared`.
     @inline(__always)
     private var currentQuery: ParsedQuery { unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self) }
@@ -40,6 +58,7 @@ extension AnswerEngine {
 
 extension UDPSizes {
     /// Returns the maximum size in bytes of a finished response. Unlike `limit`, it includes the cookie.
+    @inline(__always)
     func maxLength(_ parsed: ParsedQuery, client: IPAddress) -> Int {
         parsed.disposition == .answerSome
             ? Self.maxAnyResponse : limit(parsed, client: client) &+ parsed.cookieOptionSize

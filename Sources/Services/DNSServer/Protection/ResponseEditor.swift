@@ -16,6 +16,7 @@ struct ResponseEditor {
     /// - Parameters:
     ///   - response: Repeats the question of `parsed`.
     ///   - maxLength: The size limit for the response, which must not exceed the size of its buffer.
+    @inline(__always)
     init(_ response: RawSpan, length: Int, for parsed: ParsedQuery, maxLength: Int) {
         self.length = length
         self.maxLength = maxLength

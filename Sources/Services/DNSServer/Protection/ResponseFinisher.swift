@@ -92,31 +92,42 @@ struct ResponseFinisher: ~Copyable, Sendable {
         let isVerified = request.transport.isStream || cookie?.status == .valid
         let action = isVerified ? .send : limit(request, responseLength: length &+ addedSize(for: request))
         if action == .drop { return 0 }
-        if action == .send, !parsed.mayGetResponseOptions { return length }
+        if action == .send, !parsed.wantsResponseOptions { return length }
 
         var editor = ResponseEditor(
             response.bytes, length: length, for: parsed, maxLength: min(maxLength(), response.byteCount))
         // Responses normally leave room for the cookie (`UDPSizes.limit`).
         let lacksRoom = cookie != nil && editor.room < ServerCookies.optionSize && !request.transport.isStream
         if action == .truncate || lacksRoom { editor.truncate(&response) }
-        let subnetOffset: Int? =
-            parsed.disposition.isAnswered ? trustedSubnetOffset(in: parsed, from: request.client) : nil
-        var subnet: ClientSubnet?
-        if let subnetOffset {
-            subnet = ClientSubnet(in: query, at: subnetOffset)
-            if subnet == nil { editor.reject(&response) }
-        }
         if let cookie {
             editor.append(cookie, to: &response)
             // Other queries are answered despite an invalid cookie, which RFC 7873 §5.2.4 allows.
             if parsed.isCookieOnly, cookie.status == .invalid { editor.set(.badCookie, in: &response) }
         }
-        // The engine has already added the option to a response that depends on it.
-        if let subnet, !editor.hasOption(.clientSubnet, in: response.bytes) {
-            editor.append(subnet, scope: 0, to: &response)
-        }
         // A truncated response must stay about as small as its query.
         if action == .send { appendOptionalOptions(for: request, to: &response, with: &editor) }
+        return editor.length
+    }
+
+    /// Rejects a malformed option, and returns a valid one with the scope 0. The engine has already added it to a
+    /// response that depends on it. Call this before `finish`. Returns the new length.
+    func answerClientSubnet(
+        _ response: inout MutableRawSpan, length: Int, for parsed: ParsedQuery, from client: IPAddress, query: RawSpan,
+        maxLength: Int
+    ) -> Int {
+        guard parsed.disposition.isAnswered, length >= parsed.questionEnd,
+            let offset = trustedSubnetOffset(in: parsed, from: client)
+        else {
+            return length
+        }
+        // The cookie has precedence, because a missing option also means the scope 0.
+        let limit: Int = min(maxLength, response.byteCount) - parsed.cookieOptionSize
+        var editor = ResponseEditor(response.bytes, length: length, for: parsed, maxLength: limit)
+        if let subnet = ClientSubnet(in: query, at: offset) {
+            if !editor.hasOption(.clientSubnet, in: response.bytes) { editor.append(subnet, scope: 0, to: &response) }
+        } else {
+            editor.reject(&response)
+        }
         return editor.length
     }
 

@@ -108,8 +108,11 @@ package final class ResponseProtection: Sendable {
         var span = buffer.mutableSpan
         var bytes = span.octets
         let maxLength = transport.isStream ? WireFormat.maxTCPSize : server.udpSizes.maxLength(parsed, client: client)
+        let scoped: Int = finisher.answerClientSubnet(
+            &bytes, length: response.count, for: parsed, from: client, query: query.span.octets,
+            maxLength: maxLength - reserved)
         let length = finisher.finish(
-            &bytes, length: response.count, for: request, query: query.span.octets,
+            &bytes, length: scoped, for: request, query: query.span.octets,
             maxLength: maxLength - reserved)
         buffer.removeLast(buffer.count - length)
         return buffer
