@@ -84,7 +84,7 @@ paths:
         - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}, example: web}
         - {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
         - {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
-        - &locality {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE. Requires a service', schema: {type: string, pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$'}}
+        - &locality {name: locality, in: query, description: 'List only the instances that prefer-local selects for a client in this REGION/ZONE or ZONE', schema: {type: string, pattern: '^([A-Za-z0-9._-]{1,63}/)?[A-Za-z0-9._-]{0,63}$'}}
         - $ref: '#/components/parameters/fields'
         - $ref: '#/components/parameters/known'
       responses:

@@ -109,9 +109,6 @@ struct InstanceFilter {
                         + "locality or fields")
             }
         }
-        guard locality == nil || service != nil && id == nil else {
-            throw Self.malformed.with(detail: "locality: expected together with service_name, and without id")
-        }
     }
 
     func matches(tags own: [String]) -> Bool { tags?.allSatisfy { tag in own.contains { $0.isExactly(tag) } } ?? true }

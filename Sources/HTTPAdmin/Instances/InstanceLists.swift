@@ -51,7 +51,7 @@ struct InstanceLists: Sendable {
         try registry.checkSources(of: filter.service, in: namespace)
         sources.add(filter.service.map { .service(namespace, $0.lowercased()) } ?? .namespace(namespace))
         let entries: [Entry] =
-            if let id = filter.id {
+            if let id = filter.id, filter.locality == nil {
                 [registry.entry(namespace: namespace, id: id)].compactMap { $0 }
             } else {
                 registry.instances(namespace: namespace, service: filter.service)
@@ -80,16 +80,25 @@ struct InstanceLists: Sendable {
         return try await respond(listed, .standard, in: namespace, service: name, &sources) { _ in true }
     }
 
-    /// Returns the instances of a service that a client in a locality gets, or all of them for nil.
+    /// Returns the instances of each service that a client in a locality gets, or all of them for nil.
+    ///
+    /// - Parameter entries: Sorted by service.
     private func nearest(
         to locality: Locality?, among entries: [Entry], _ sources: inout ResponseSources,
         where isWanted: (Entry) -> Bool
     ) -> [Entry] {
-        guard let locality, let served = names?.served, let first = entries.first else { return entries }
+        guard let locality, let served = names?.served else { return entries }
         // The choice also depends on the policy, the settings and the time since an instance expired.
         sources.isCacheable = false
-        let policy: RoutingPolicy? = first.indexedService.flatMap { registry.policy(of: $0, in: first.namespace) }
-        return served.nearest(to: locality, among: entries, policy: policy, where: isWanted)
+        var selected: [Entry] = []
+        var rest: ArraySlice<Entry> = entries[...]
+        while let first = rest.first {
+            let instances: [Entry] = Array(rest.prefix { $0.indexedService == first.indexedService })
+            rest.removeFirst(instances.count)
+            let policy: RoutingPolicy? = first.indexedService.flatMap { registry.policy(of: $0, in: first.namespace) }
+            selected += served.nearest(to: locality, among: instances, policy: policy, where: isWanted)
+        }
+        return selected
     }
 
     private static func locality(_ query: String?) throws(APIError) -> Locality? {

@@ -95,8 +95,10 @@ class Instances(ChangeTest):
         self.assertEqual(listed("services/web?locality=eu%2Fa"), ["web-1-1", "web-2-1"])
         self.assertEqual(listed("instances?service_name=web&tags=v1&locality=a"), ["web-1-1"])
         self.assertEqual((zones_for(node, 3, "a._zone.web"), zones_for(node, 3, "a._zone.web.v1")), ({1, 2}, {1}))
-        for path in ("instances?locality=a", "services/web?locality=a/b/c"):
-            self.assertEqual(node.request("GET", f"/api/v1/{path}")[0], 400)
+        add(node, 2, service="db")
+        self.assertEqual(listed("instances?locality=c"), ["db-2-1", "web-3-1"])
+        self.assertEqual(listed("instances?locality=c&id=web-2-1"), [])
+        self.assertEqual(node.request("GET", "/api/v1/services/web?locality=a/b/c")[0], 400)
 
     def test_the_service_page_groups_by_zone(self):
         fill(self.node, prefer_local=True)
