@@ -19,7 +19,7 @@ authoritative+=,test_kea,test_transfer_content,test_transfer_protocol,test_incom
 integrations=integrations/test_clients,test_long_keys,test_prometheus,test_repeated_reads
 backup=backup/test_restore,test_full_servers
 changes=changes/test_set,test_down,test_restore,test_history,test_history_nodes,test_undo
-locality=locality/test_dns,test_apis,test_drill
+locality=locality/test_dns,test_apis,test_drill,test_min_local
 
 # The conformance suites of each tier, in two lanes of about the same duration. `make test-long` runs the others.
 quick_lanes=('released xdp archive' 'skydns amalgam8 compliance')

@@ -84,6 +84,7 @@ public enum QueryParser {
         return readOptions(message, at: at &+ 10, end: at &+ 10 &+ options, into: &query)
     }
 
+    @inline(__always)
     private static func readOptions(_ message: RawSpan, at start: Int, end: Int, into query: inout ParsedQuery) -> Bool
     {
         var at = start

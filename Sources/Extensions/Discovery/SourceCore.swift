@@ -44,6 +44,8 @@ struct SourceCore: Sendable {
     private(set) var listedAt: Int64?
     /// The desired registrations; nil before the first listing.
     private(set) var wanted: [SourceKey: SourceItem]?
+    /// The services whose `SourceReading.unready` instances are wanted too.
+    private var minLocalServices: Set<String> = []
     /// The IDs that several items had in the last full computation of `wanted`, and the IDs that they got instead.
     private var contested: Set<SourceKey> = []
     /// Instances that changed in the source and have not been written yet.
@@ -134,6 +136,25 @@ struct SourceCore: Sendable {
         return rules.relist + Int64.random(in: -tenth...tenth, using: &random)
     }
 
+    // MARK: Instances that are not ready
+
+    /// The services whose policy may change `wanted`.
+    var policyDependentServices: Set<String> {
+        minLocalServices.union(sourceObjects.values.lazy.flatMap(\.unready).map(\.service))
+    }
+
+    /// Records which of `policyDependentServices` have min-local.
+    mutating func take(minLocalServices services: Set<String>) {
+        guard services != minLocalServices else { return }
+        minLocalServices = services
+        recomputeWanted()
+    }
+
+    private func wantedItems(of reading: SourceReading) -> [SourceItem] {
+        let unready: [SourceItem] = reading.unready.filter { minLocalServices.contains($0.service) }
+        return unready.isEmpty ? reading.items : reading.items + unready
+    }
+
     // MARK: Shared sources
 
     /// Records that a new full listing was requested.
@@ -206,8 +227,9 @@ struct SourceCore: Sendable {
     /// Applies the change of one object without visiting the others. Returns false, and changes nothing, if the result
     /// may depend on other objects.
     private mutating func updateWanted(from old: SourceReading, to new: SourceReading) -> Bool {
-        let (oldKeys, newKeys) = (Set(old.items.map(\.key)), Set(new.items.map(\.key)))
-        guard old.warnings == new.warnings, old.retainedIDs == new.retainedIDs, newKeys.count == new.items.count,
+        let items: [SourceItem] = wantedItems(of: new)
+        let (oldKeys, newKeys) = (Set(wantedItems(of: old).map(\.key)), Set(items.map(\.key)))
+        guard old.warnings == new.warnings, old.retainedIDs == new.retainedIDs, newKeys.count == items.count,
             (wanted?.count ?? 0) + newKeys.count < rules.maxItems, !oldKeys.contains(where: contested.contains),
             newKeys.subtracting(oldKeys).allSatisfy({ wanted?[$0] == nil })
         else { return false }
@@ -217,7 +239,7 @@ struct SourceCore: Sendable {
             fresh.remove(key)
             if isWriter == true, !retained.contains(key) { removed.insert(key) }
         }
-        for item in new.items {
+        for item in items {
             if wanted?.updateValue(item, forKey: item.key) != item { fresh.insert(item.key) }
             removed.remove(item.key)
         }
@@ -234,7 +256,7 @@ struct SourceCore: Sendable {
         var skipped = 0
         for (id, object) in sourceObjects.sorted(by: { $0.key < $1.key }) {
             warnings += object.warnings
-            for item in object.items {
+            for item in wantedItems(of: object) {
                 var item = item
                 if let other = items[item.key] {
                     contested.insert(item.key)

@@ -68,6 +68,9 @@ package struct SourceError: Error, Hashable, Sendable {
 /// The registrations and warnings derived from one object of a source.
 package struct SourceReading: Hashable, Sendable {
     package var items: [SourceItem]
+    /// Instances in the default namespace that are not ready. They are registered only while their service has
+    /// min-local, which needs to count them.
+    package var unready: [SourceItem] = []
     /// Complete log lines that say what was skipped and why.
     package var warnings: [String]
     /// A namespace whose registrations cannot be determined now. Its existing entries are retained.
@@ -96,10 +99,12 @@ extension SourceReading {
     func withDefault(region: String?) -> SourceReading {
         guard region != nil else { return self }
         var reading: SourceReading = self
-        for (index, item) in items.enumerated() where item.registration.instance?.locality?.region.isEmpty == true {
-            reading.items[index] = SourceItem(
-                namespace: item.namespace, registration: item.registration.withDefault(region: region))
+        func complete(_ item: SourceItem) -> SourceItem {
+            guard item.registration.instance?.locality?.region.isEmpty == true else { return item }
+            return SourceItem(namespace: item.namespace, registration: item.registration.withDefault(region: region))
         }
+        reading.items = items.map(complete)
+        reading.unready = unready.map(complete)
         return reading
     }
 }

@@ -308,6 +308,9 @@ package final class SourceFollower: Sendable {
             return isSettled.store(true, ordering: .releasing)
         }
         if needsList { relistWakeup.withLock { _ = $0?.yield() } }
+        let services: Set<String> = core.withLock { $0.policyDependentServices }
+            .filter { registry.policy(of: $0, in: .default)?.minLocalPercent != nil }
+        core.withLock { $0.take(minLocalServices: services) }
         for attempt in 0..<Self.maxAttempts where !Task.isCancelled {
             let core = self.core.withLock { $0 }
             let now = time.clock.monotonicMilliseconds()

@@ -240,12 +240,18 @@ struct InstanceChanges: Sendable {
                     pairs.append((item.name, .string(item.value)))
                 }
             }
-            fields.recordChange(nil)
             // Other metadata must not undo tags that were set through the HTTP API.
             let tags: [String] = EurekaInstance.tags(of: pairs)
-            return instance.replacing(
+            var changed: InstanceAttributes = instance.replacing(
                 tags: instance.origin == EurekaInstance.origin && tags != formerTags ? tags : nil,
                 metadata: JSONValue.object(pairs).serialized())
+            // This API shows an explicit zone under the same key.
+            if items.contains(where: { $0.name == "zone" }) {
+                changed = changed.removingExplicitZone()
+                fields = InstanceFields(of: changed)
+            }
+            fields.recordChange(nil)
+            return changed
         }
     }
 
@@ -268,7 +274,7 @@ struct InstanceChanges: Sendable {
             }
             var fields = InstanceFields(of: instance)
             let changed = body(instance, &fields)
-            registration.instance = changed.replacing(extra: fields.extra(of: instance))
+            registration.instance = changed.replacing(extra: fields.extra(of: changed))
             return (registration, lease(of: existing.entry, changed, request.dialect))
         }
     }

@@ -27,6 +27,8 @@ struct SourceFile: Hashable, Sendable {
             case duplicate
             /// A priority or weight of 0, which selects the default.
             case zero
+            /// A value that releases up to 0.3.0 ignored, and which therefore must not invalidate the file.
+            case invalid(String)
         }
 
         /// The line and column of the first entry with this field, or of the field itself at the top level.
@@ -86,6 +88,7 @@ struct SourceFile: Hashable, Sendable {
         var omissions: [ParseError] = []
         for entry in entries {
             ignored.check(entry: entry.value, at: entry.location)
+            if let problem = entry.localityProblem { ignored.add("locality", .invalid(problem), at: entry.location) }
             do throws(Omission) {
                 items.append(try entry.item(in: namespace, targetPolicy: targetPolicy))
             } catch {
@@ -195,14 +198,16 @@ private struct FileEntry {
         var registration = item.registration
         registration.priority = try srvField("priority")
         registration.weight = try srvField("weight")
-        if let stated = try text("locality", of: value), !stated.isEmpty {
-            guard let locality = Locality(stated) else {
-                throw mismatch("locality", .string(stated), Locality.expectedForm)
-            }
-            registration.instance = registration.instance?.replacing(locality: locality)
-        }
+        if let locality { registration.instance = registration.instance?.replacing(locality: locality) }
         let health = InstanceHealth(checks: try checks(of: registration, targetPolicy))
         return SourceItem(namespace: namespace, registration: registration.withHealth(health))
+    }
+
+    private var locality: Locality? { value.member("locality").flatMap(text).flatMap { Locality($0) } }
+
+    var localityProblem: String? {
+        guard let member = value.member("locality"), member.stringValue != "", locality == nil else { return nil }
+        return mismatch("locality", member, Locality.expectedForm).reason
     }
 
     /// Parses the entry's checks and verifies their targets.

@@ -29,6 +29,9 @@ struct SourceFileWarnings: Sendable {
         return (file.content?.ignoredFields ?? []).map { field in
             let name = PlainText.quoted(field.prefix + field.name)
             let count = field.occurrences > 1 ? " (\(field.occurrences) occurrences)" : ""
+            if case .invalid(let problem) = field.reason {
+                return "\(file.path):\(field.location): \(problem); the field is ignored\(count)"
+            }
             if field.reason == .zero {
                 return
                     "\(file.path):\(field.location): \(name) is 0\(count), which selects the default; the lowest is 1"

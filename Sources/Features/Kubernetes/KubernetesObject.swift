@@ -95,6 +95,8 @@ struct Endpoint: Hashable, Sendable {
     /// An IP address, or a name.
     var address = ""
     var isReady = true
+    /// Whether its pod is being removed, which only an EndpointSlice shows.
+    var isTerminating: Bool = false
     /// The UID of the pod or other target.
     var targetID = ""
     /// The pod's name; empty if the target is not a pod.
@@ -188,6 +190,8 @@ extension Endpoint {
                     // An unset `ready` condition means ready.
                     if name == "ready" {
                         endpoint.isReady = try reader.readValue().boolValue ?? true
+                    } else if name == "terminating" {
+                        endpoint.isTerminating = try reader.readValue().boolValue ?? false
                     } else {
                         try reader.skipValue()
                     }

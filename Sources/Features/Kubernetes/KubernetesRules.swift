@@ -130,11 +130,14 @@ struct KubernetesRules: Sendable {
         _ service: ObjectName, _ groups: [EndpointGroup], publishesNotReady: Bool, pods: (String) -> Pod?
     ) -> SourceReading {
         var warnings = Set<String>()
-        let candidates = Self.candidates(of: service, groups, publishesNotReady: publishesNotReady, &warnings)
+        let candidates = Self.candidates(of: service, groups, &warnings) { $0.isReady || publishesNotReady }
+        let unready = Self.candidates(of: service, groups, &warnings) { !$0.isReady && !$0.isTerminating }
+            .filter { candidates[$0.key] == nil }
         var reading = SourceReading()
         reading.items.reserveCapacity(candidates.count)
         var ids = Set<String>(minimumCapacity: candidates.count)
-        for (instanceAddress, candidate) in candidates.sorted(by: { $0.key < $1.key }) {
+        for (instanceAddress, candidate) in [candidates, unready].flatMap({ $0.sorted { $0.key < $1.key } }) {
+            let isReady: Bool = unready[instanceAddress] == nil
             let endpoint = candidate.endpoint
             let pod =
                 endpoint.pod.isEmpty
@@ -143,7 +146,7 @@ struct KubernetesRules: Sendable {
                     // The pod may have been replaced by another with the same name.
                     endpoint.targetID.isEmpty || pod.id == endpoint.targetID ? pod : nil
                 }
-            for omission in pod?.omissions ?? [] {
+            for omission in pod?.omissions ?? [] where isReady {
                 warnings.insert("\(service): pod \(endpoint.pod) exceeds the registration limits; dropped \(omission)")
             }
             // Use the shortest ID that is still unused within the service.
@@ -158,12 +161,11 @@ struct KubernetesRules: Sendable {
             let extra = InstanceAttributes.extra(
                 kubernetesNamespace: service.namespace, hostName: endpoint.hostName,
                 portNames: candidate.portNames.sorted(), locality: Locality(endpoint.zone))
-            reading.items.append(
-                SourceItem(
-                    service: service.name, id: id, endpointType: candidate.type,
-                    endpoint: instanceAddress.text,
-                    tags: pod?.tags ?? tags(ofPod: endpoint.pod),
-                    metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL, beside: reading.items.last))
+            let item = SourceItem(
+                service: service.name, id: id, endpointType: candidate.type, endpoint: instanceAddress.text,
+                tags: pod?.tags ?? tags(ofPod: endpoint.pod), status: isReady ? "UP" : "DOWN",
+                metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL, beside: reading.items.last)
+            if isReady { reading.items.append(item) } else { reading.unready.append(item) }
         }
         reading.warnings = warnings.sorted()
         // Two services may have the same pods, and an address may be in two namespaces.
@@ -171,13 +173,14 @@ struct KubernetesRules: Sendable {
         return reading
     }
 
-    /// Returns the ready combinations of address and port. If the service has no usable port, they have the port 0.
+    /// Returns the combinations of address and port. If the service has no usable port, they have the port 0.
     private static func candidates(
-        of service: ObjectName, _ groups: [EndpointGroup], publishesNotReady: Bool, _ warnings: inout Set<String>
+        of service: ObjectName, _ groups: [EndpointGroup], _ warnings: inout Set<String>,
+        where isWanted: (Endpoint) -> Bool
     ) -> [InstanceAddress: Candidate] {
         var candidates: [InstanceAddress: Candidate] = [:]
         func add(_ group: EndpointGroup, _ port: EndpointPort, type: String) {
-            for endpoint in group.endpoints where endpoint.isReady || publishesNotReady {
+            for endpoint in group.endpoints where isWanted(endpoint) {
                 // An endpoint may appear twice while it moves between slices, and a port may have several names.
                 let address = InstanceAddress(endpoint.address, port.number, isDatagram: type == "udp")
                 var candidate = candidates[address] ?? Candidate(endpoint: endpoint, type: type)

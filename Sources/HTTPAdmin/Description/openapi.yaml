@@ -171,7 +171,7 @@ paths:
       summary: Deregister an instance
       description: With holder, removes that holder, and deregisters the instance only if it was the last.
       parameters:
-        - {name: exit_status, in: query, description: 'Other than 0 if the program crashed. Its service is then down if this was its last instance', schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: exit_status, in: query, description: 'Other than 0 if the program crashed. Its service is then down if this was its last instance. Otherwise, under min_local, the instance is DOWN until its lease expires', schema: {type: integer, minimum: 0, maximum: 255}}
         - $ref: '#/components/parameters/holder'
       responses:
         <<: *tenant

@@ -56,7 +56,7 @@ struct InstanceLists: Sendable {
             } else {
                 registry.instances(namespace: namespace, service: filter.service)
             }
-        let listed: [Entry] = nearest(to: filter.locality, among: entries, &sources) {
+        let listed: [Entry] = try await nearest(to: filter.locality, among: entries, &sources) {
             filter.matches(tags: $0.identity?.tags ?? [])
         }
         return try await respond(listed, filter.fields, in: namespace, &sources) { filter.matches($0) }
@@ -75,7 +75,7 @@ struct InstanceLists: Sendable {
             throw APIError(.notFound, Self.serviceFailure, detail: "service \"\(name)\" has no instances")
         }
         let local: LocalResults = registry.localHealth.results
-        let near: [Entry] = nearest(to: locality, among: entries, &sources) { _ in true }
+        let near: [Entry] = try await nearest(to: locality, among: entries, &sources) { _ in true }
         let listed: [Entry] = needsHealthy ? near.filter { local.shown($0).isHealthy } : near
         return try await respond(listed, .standard, in: namespace, service: name, &sources) { _ in true }
     }
@@ -86,19 +86,21 @@ struct InstanceLists: Sendable {
     private func nearest(
         to locality: Locality?, among entries: [Entry], _ sources: inout ResponseSources,
         where isWanted: (Entry) -> Bool
-    ) -> [Entry] {
-        guard let locality, let served = names?.served else { return entries }
+    ) async throws(APIError) -> [Entry] {
+        guard let locality, let served = names?.served, let namespace = entries.first?.namespace else { return entries }
         // The choice also depends on the policy, the settings and the time since an instance expired.
         sources.isCacheable = false
-        var selected: [Entry] = []
-        var rest: ArraySlice<Entry> = entries[...]
-        while let first = rest.first {
-            let instances: [Entry] = Array(rest.prefix { $0.indexedService == first.indexedService })
-            rest.removeFirst(instances.count)
-            let policy: RoutingPolicy? = first.indexedService.flatMap { registry.policy(of: $0, in: first.namespace) }
-            selected += served.nearest(to: locality, among: instances, policy: policy, where: isWanted)
+        return try await LargeListLimiter.shared.write(of: entries.count, for: namespace) { () async throws(APIError) in
+            var selected: [Entry] = []
+            var rest: ArraySlice<Entry> = entries[...]
+            while let first = rest.first {
+                let instances: [Entry] = Array(rest.prefix { $0.indexedService == first.indexedService })
+                rest.removeFirst(instances.count)
+                let policy: RoutingPolicy? = first.indexedService.flatMap { registry.policy(of: $0, in: namespace) }
+                selected += served.nearest(to: locality, among: instances, policy: policy, where: isWanted)
+            }
+            return selected
         }
-        return selected
     }
 
     private static func locality(_ query: String?) throws(APIError) -> Locality? {

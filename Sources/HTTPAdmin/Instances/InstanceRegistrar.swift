@@ -203,7 +203,10 @@ struct InstanceRegistrar: Sendable {
     ///
     /// - Parameter didDeregister: Called with the instance if it was removed.
     /// - Returns: The names of the remaining holders.
-    func release(_ id: String, holder name: String, in namespace: Namespace, didDeregister: (Entry) async -> Void)
+    func release(
+        _ id: String, holder name: String, hasCrashed: Bool, in namespace: Namespace,
+        didDeregister: (Entry) async -> Void
+    )
         async throws(RegistryError) -> [String]
     {
         try await retrying { () async throws(RegistryError) -> [String] in
@@ -212,6 +215,7 @@ struct InstanceRegistrar: Sendable {
             guard let entry = found, holders.names.contains(name) else { throw .notFound(key: []) }
             holders.remove(name, now: SystemTime.unixMilliseconds())
             if holders.names.isEmpty {
+                if hasCrashed, await retain(crashed: entry) { return [] }
                 try await writer.apply([
                     .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
                 ])
@@ -221,6 +225,22 @@ struct InstanceRegistrar: Sendable {
             }
             return holders.names
         }
+    }
+
+    /// Sets a crashed instance to `DOWN` and lets it expire, if its service has min-local. Other nodes could not tell a
+    /// delete from scaling down, and would send all clients of its zone to the survivors.
+    ///
+    /// - Returns: False if the instance must be deleted instead.
+    func retain(crashed entry: Entry) async -> Bool {
+        guard entry.isFromHTTPAPI, let service = entry.indexedService, let stored = entry.registration,
+            registry.policy(of: service, in: entry.namespace)?.minLocalPercent != nil,
+            registry.leaseInfo(of: entry)?.isSuspended == false,
+            registry.instances(namespace: entry.namespace, service: service).count > 1
+        else { return false }
+        // A restarted program must not inherit the results of these checks.
+        var down: Registration = InstanceHolders().stored(in: stored).withHealth(nil)
+        down.instance = down.instance?.replacing(status: "DOWN")
+        return (try? await store(down, over: entry)) != nil
     }
 
     private func holders(of entry: Entry?) -> InstanceHolders {

@@ -141,8 +141,9 @@ package struct InstancesAPI: Sendable {
         if let holder = try Self.holder(of: invocation, failing: failure) {
             let others: [String]
             do throws(RegistryError) {
-                others = try await registrar.release(invocation.parameters[0], holder: holder, in: invocation.namespace)
-                {
+                others = try await registrar.release(
+                    invocation.parameters[0], holder: holder, hasCrashed: exitStatus != 0, in: invocation.namespace
+                ) {
                     await reportExit(of: $0, status: exitStatus)
                 }
             } catch {
@@ -157,6 +158,7 @@ package struct InstancesAPI: Sendable {
         if let origin = entry.sourceOrigin {
             throw APIError(.gone, failure, detail: APIError.managedInstanceDetail(origin: origin))
         }
+        if exitStatus != 0, await registrar.retain(crashed: entry) { return HTTPResponse(status: .ok).withHistoryID }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await writer.apply([intent], failing: failure)
         await reportExit(of: entry, status: exitStatus)
@@ -234,7 +236,8 @@ package struct InstancesAPI: Sendable {
         _ body: RegistrationBody, id: String, replacing entry: Entry? = nil, for invocation: Invocation,
         failing message: String
     ) throws(APIError) -> Registration {
-        let registration = body.registration(id: id).withDefault(region: registry.region)
+        let registration = body.registration(id: id).withDefault(
+            region: registry.region, over: registry.entry(namespace: invocation.namespace, id: id))
         if body.checks.isEmpty { return registration }
         guard let health else {
             throw APIError(.badRequest, message, detail: "checks: this server does not run health checks")

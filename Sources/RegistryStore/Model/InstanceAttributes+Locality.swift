@@ -34,6 +34,21 @@ extension InstanceAttributes {
         return replacing(mark: explicit?.description ?? region + Self.impliedZoneSuffix)
     }
 
+    /// Returns a copy in which the instance's own data names the zone again, in the same region.
+    package func removingExplicitZone() -> InstanceAttributes {
+        guard let explicit = explicitLocality, impliedLocality != nil else { return self }
+        return replacing(mark: explicit.region.isEmpty ? nil : explicit.region + Self.impliedZoneSuffix)
+    }
+
+    /// A client that reads an instance and writes it back repeats the locality that was derived from its data. That
+    /// must not become explicit, or the client's changes to the metadata's `zone` would have no effect.
+    fileprivate func ignoringLocality(repeatedFrom stored: () -> InstanceAttributes?) -> InstanceAttributes {
+        guard let explicit = explicitLocality, impliedLocality != nil, let stored = stored(),
+            stored.explicitLocality?.zone.isEmpty != false, stored.locality == explicit
+        else { return self }
+        return replacing(mark: stored.localityMark)
+    }
+
     /// Cheaper than comparing `locality`.
     package func hasSameLocality(as other: InstanceAttributes) -> Bool {
         metadata == other.metadata && extra == other.extra && origin == other.origin || locality == other.locality
@@ -77,9 +92,11 @@ extension InstanceAttributes {
 
 extension Registration {
     /// Gives a bare zone the region of the node that registers it, so that all nodes agree on it.
-    package func withDefault(region: String?) -> Registration {
+    ///
+    /// - Parameter stored: The entry that a client's registration replaces.
+    package func withDefault(region: String?, over stored: @autoclosure () -> Entry? = nil) -> Registration {
         var registration: Registration = self
-        registration.instance = instance?.withDefault(region: region)
+        registration.instance = instance?.ignoringLocality { stored()?.instance }.withDefault(region: region)
         return registration
     }
 }

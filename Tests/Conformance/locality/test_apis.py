@@ -69,6 +69,36 @@ class Instances(ChangeTest):
         shown = node.call("GET", "/eureka/apps/WEB", None, JSON)["application"]["instance"]
         self.assertEqual(shown[0]["metadata"], {"zone": "c"})
 
+    def test_an_instance_that_is_written_back_follows_its_metadata(self):
+        node, catalog = self.node, {"Node": "x", "Address": "10.3.0.1"}
+        ids = [add(node, 9, metadata={"zone": "a"}), add(node, 1, metadata={"zone": "a"})]
+        service = {"Service": "db", "Meta": {"zone": "a"}}
+        node.call("PUT", "/v1/catalog/register", {**catalog, "Locality": {"Region": "us"}, "Service": service})
+        for zone in "abbc":
+            for id_ in ids:
+                node.call("PUT", f"/api/v1/instances/{id_}", {**node.instance(id_), "metadata": {"zone": zone}})
+            service = {**node.call("GET", "/v1/health/service/db")[0]["Service"], "Meta": {"zone": zone}}
+            node.call("PUT", "/v1/catalog/register", {**catalog, "Service": service})
+            self.assertEqual(localities(node, "web") + localities(node, "db"), ["eu/a", f"eu/{zone}", f"us/{zone}"])
+
+    def test_a_metadata_update_through_eureka_replaces_an_explicit_zone(self):
+        self.node.call("POST", "/eureka/apps/SHOP", eureka_instance("SHOP"))
+        output(self.node, "set", "SHOP/SHOP:e1", "--locality", "us/c")
+        for query, expected in [("team=a", "us/c"), ("zone=d", "us/d")]:
+            self.node.call("PUT", f"/eureka/apps/SHOP/e1/metadata?{query}")
+            self.assertEqual(localities(self.node, "SHOP"), [expected])
+
+    def test_an_invalid_locality_in_a_catalog_file_is_a_warning(self):
+        folder, values = self.directory(), ["Rack 1", "{zone: a}", "null", "''", "7"]
+        entry = "- {service_name: web, endpoint: {value: '10.3.0.%d:80'}, locality: %s}\n"
+        (folder / "default.yaml").write_text("instances:\n" + "".join(entry % pair for pair in enumerate(values)))
+        source = self.server("--catalog-files", folder)
+        wait_for(lambda: source.addresses("web"), "the file is read")
+        self.assertCountEqual(localities(source, "web"), [None] * 4 + ["7"])
+        warnings = [line for line in source.log().splitlines() if "locality:" in line]
+        self.assertEqual(len(warnings), 2, warnings)
+        self.assertRegex(warnings[0], 'default.yaml:2:3: locality: expected REGION/ZONE.* got .*Rack 1.* ignored')
+
     def test_a_catalog_file_and_its_export(self):
         folder = self.directory()
         entry = "{service_name: web, endpoint: {type: tcp, value: '10.3.0.1:80'}, locality: c}"

@@ -124,6 +124,13 @@ class ClientSubnets(ChangeTest):
             response = ask(self.node, "web", 1, **subnet(text))
             self.assertEqual((zones_in(response), scopes(response)), (zones, [scope]), text)
 
+    def test_it_is_not_forwarded(self):
+        upstream = self.server(*NETWORKS, "--domain", "up.example", "--trusted-resolvers", "127.0.0.0/8")
+        fill(upstream, prefer_local=True)
+        node = self.server("--forward", upstream.dns, "--trusted-resolvers", "127.0.0.0/8", *NETWORKS)
+        found = [zones_in(ask(one, "web.up.example.", 1, **subnet("127.3.0.0/24"))) for one in (upstream, node)]
+        self.assertEqual(found, [{3}, {1, 2, 3}])
+
     def test_responses_for_everyone_have_scope_0(self):
         for name in ("web-1-1.web", "b._zone.web", "missing") * 2:
             self.assertEqual(scopes(ask(self.node, name, 1, **subnet("127.3.0.0/24"))), [0], name)

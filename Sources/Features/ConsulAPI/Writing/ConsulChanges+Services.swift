@@ -18,7 +18,7 @@ extension ConsulChanges {
     ) -> [Intent] {
         var record = record
         let context = prepare(&record, in: namespace)
-        var base = record.baseRegistration.withDefault(region: registry.region)
+        var base = record.baseRegistration.withDefault(region: registry.region, over: entry)
         base.ttl = dnsTTL(of: record, context)
         if let stored = original?.registration {
             base.srvPriority = stored.srvPriority
