@@ -96,6 +96,8 @@ package struct SettingsFile: Sendable {
             }
             // A key without a value leaves the setting unset.
             if entry.value.isNull { continue }
+            // So does an empty list of networks. Other empty lists must not select a default or turn encryption off.
+            if spec.placeholder.hasPrefix("CIDR"), spec.shownDefault == nil, items(entry.value).isEmpty { continue }
             values[name] = Value(
                 text: try text(of: entry.value, for: spec, location: location), line: entry.location.line)
         }

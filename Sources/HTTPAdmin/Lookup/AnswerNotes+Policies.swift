@@ -63,10 +63,12 @@ extension AnswerNotes {
             noteClientLocality()
         }
         let chosen: InstanceSelection.Area = selection.area(for: client)
+        let family: String =
+            selection.family.map { selection.families.isSubset(of: [$0]) ? "" : " \($0.rawValue)" } ?? ""
         for area in InstanceSelection.Area.around(client) {
             let census: InstanceSelection.Census = selection.census(of: area)
             let priority: String = selection.activePriority.map { " with priority \($0)" } ?? ""
-            let count: String = "Healthy instances\(priority) in \(area): \(census.healthy) of \(census.total)"
+            let count: String = "Healthy\(family) instances\(priority) in \(area): \(census.healthy) of \(census.total)"
             guard area != chosen else { return note(.policy, "\(count), so it is selected.") }
             if census.hasRecords, let percent = selection.policy.minLocalPercent {
                 note(.policy, "\(count), which is less than \(percent) % (min-local).")

@@ -66,6 +66,9 @@ class Clients(ChangeTest):
         file.write_text("locality-network: [127.0.0.0/8=us/c, 10.0.0.0/8=us/c, 10.1.0.0/16=eu/a]\n")
         node.reload()
         wait_for(lambda: zones_for(node, 1) == zones_for(node, 2) == {2}, "the new networks apply")
+        file.write_text("locality-network: []\ntrusted-resolvers: []\n")
+        node.reload()
+        wait_for(lambda: zones_for(node, 1) == {1, 2}, "there are no networks")
 
     def test_expired_instances_still_count_after_a_restart(self):
         node = self.server(*NETWORKS, "--lease-min", "1s", persistent=True)

@@ -1,9 +1,9 @@
-"""Min-local counts the failures that would otherwise delete an instance."""
+"""Which instances min-local counts, and the zones of pods."""
 
-from changes.support import ChangeTest, output
+from changes.support import ChangeTest, output, page
 from kubernetes.api_server import ApiServer
 from servers import wait_for
-from zones import NETWORKS, add, fill, zones_for
+from zones import NETWORKS, add, ask, fill, zones_for
 
 
 class Crashes(ChangeTest):
@@ -28,6 +28,7 @@ class Crashes(ChangeTest):
         for node in (first, second):
             wait_for(lambda n=node: not n.instance("web-1-2"), "the crashed instance expires")
             self.assertEqual((zones_for(node, 1), zones_for(node, 2)), ({1, 2}, {2}))
+        self.assertIn("1 of 2 in service, counting recent expiries", page(first, "/ui/service?name=web"))
         output(first, "policy", "web", "--min-local", "off")
         exit_with(3, 3)
         self.assertFalse(first.instance("web-3-2"))
@@ -40,6 +41,19 @@ class Crashes(ChangeTest):
 
     def test_redis(self):
         self.check_crash("redis")
+
+
+class Families(ChangeTest):
+    def test_each_is_counted_separately(self):
+        node = self.server(*NETWORKS)
+        fill(node, 2, prefer_local=True, min_local=60)
+        for address, locality in [("fd00::1", "eu/a"), ("fd00::2", "eu/a"), ("fd00::3", "eu/b")]:
+            node.register("web", f"[{address}]:80", locality=locality)
+        node.table("drain", "web/web-1-2")
+        self.assertEqual((zones_for(node, 1), len(ask(node, "web", 1, "AAAA").answer[0])), ({1, 2}, 2))
+        text = node.table("lookup", "web.skydns.local", "--explain", "--client", "127.1.2.3")
+        self.assertIn("Healthy IPv4 instances in the zone eu/a: 1 of 2", text)
+        self.assertIn("the region eu over IPv4 and the zone eu/a over IPv6", page(node, "/ui/service?name=web"))
 
 
 def endpoint_slice(**conditions):
@@ -57,13 +71,22 @@ def endpoint_slice(**conditions):
 
 
 class Pods(ChangeTest):
-    def test_a_pod_that_is_not_ready_counts_unless_it_is_terminating(self):
+    def follow(self, *settings):
         api, token = ApiServer(["v1"]).start(), self.directory() / "token"
         self.addCleanup(api.stop)
         token.write_text("admin")
         api.put("endpointslices", endpoint_slice(ready=False))
         flags = ["--catalog-kubernetes", api.url, "--catalog-kubernetes-token-file", token]
-        node = self.server(*NETWORKS, "--locality", "eu/a", *flags)
+        return api, self.server(*NETWORKS, *settings, *flags)
+
+    def test_the_networks_override_the_region_of_the_writer(self):
+        _, node = self.follow("--locality", "us/a", "--locality-network", "10.1.0.0/16=eu/a,10.2.0.0/16=eu/b")
+        output(node, "policy", "shop", "--prefer-local")
+        wait_for(lambda: len(node.addresses("shop")) == 2, "the pods are registered, and not in the node's region")
+        self.assertEqual((zones_for(node, 1, "shop"), zones_for(node, 2, "shop")), ({1}, {2}))
+
+    def test_a_pod_that_is_not_ready_counts_unless_it_is_terminating(self):
+        api, node = self.follow("--locality", "eu/a")
 
         def expect(zones, count):
             path = "/api/v1/instances?service_name=shop&status=ALL"

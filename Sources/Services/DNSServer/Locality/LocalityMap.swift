@@ -53,6 +53,12 @@ package final class LocalityMap: Sendable {
     /// client or a node without a region has registered it.
     package func locality(of registration: Registration) -> Locality? {
         guard let stated = registration.instance?.locality else { return locality(ofHost: registration.host) }
+        // A pod's region is that of the node that happens to write it, which may be elsewhere.
+        if let network = locality(ofHost: registration.host), network.zone == stated.zone,
+            network.region == stated.region || registration.instance?.kubernetesNamespace != nil
+        {
+            return network
+        }
         return stated.withDefault(
             region: (locality(ofHost: registration.host) ?? node)?.region
                 ?? byZoneLabel[stated.zoneLabel]?.map(\.region).min())

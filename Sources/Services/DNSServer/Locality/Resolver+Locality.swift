@@ -60,11 +60,12 @@ extension Resolver {
         let candidates: [InstanceSelection.Candidate] = members.map { member in
             var candidate = InstanceSelection.Candidate(member.registration, configuration.defaults, in: localities)
             candidate.hasRecords =
-                member.registration.mayHaveRecords(of: lookup.type)
+                (lookup.type != .srv || !member.registration.isPortlessPod)
                 && !lookup.locality.unresolvedHosts.contains(member.registration.host)
             return candidate
         }
         var selection = InstanceSelection(candidates, policy: policy)
+            .limited(to: lookup.type == .a ? .ipv4 : lookup.type == .aaaa ? .ipv6 : nil)
         selection.add(absent: absent.map(\.registration), beside: members.lazy.map(\.registration), configuration)
         let area: InstanceSelection.Area = area(of: selection, &lookup)
         lookup.notes?.rank(members, candidates, by: selection, in: area)
@@ -95,15 +96,6 @@ extension Resolver {
             for number in others { bits[number / 8] &= ~(1 << (number % 8)) }
             lookup.locality.audience = .clients(bits: bits, numbering: localities.numbering)
             return area
-        }
-    }
-}
-
-extension Registration {
-    fileprivate func mayHaveRecords(of type: RRType) -> Bool {
-        switch (host, type) {
-        case (.ipv4, .aaaa), (.ipv6, .a): false
-        default: type != .srv || !isPortlessPod
         }
     }
 }

@@ -36,7 +36,7 @@ extension ServedNames {
             }
             let candidate = InstanceSelection.Candidate(
                 priority: configuration.defaults.priority(of: registration),
-                locality: configuration.localities.locality(of: registration))
+                locality: configuration.localities.locality(of: registration), family: registration.family)
             healthy.append((stored, candidate))
         }
         if let first = instances.first, let service = view.entryNames.ownService(of: first) {

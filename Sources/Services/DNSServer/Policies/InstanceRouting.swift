@@ -86,7 +86,9 @@ extension ServedNames {
             else { continue }
             let isIPv6: Bool = if case .ipv6 = registration.host { true } else { false }
             let locality: Locality? = localities?.locality(of: registration)
-            if locality != nil { ownAreas[instance.key] = selection.area(for: locality) }
+            if locality != nil {
+                ownAreas[instance.key] = selection.limited(to: registration.family).area(for: locality)
+            }
             for area in InstanceSelection.Area.around(locality) + [.everywhere] {
                 sets[AddressSet(name: name, isIPv6: isIPv6, area: area), default: []]
                     .append((instance.key, policy.weighted ? registration.unscaledWeight : 1))

@@ -9,9 +9,22 @@ package struct InstanceSelection: Sendable {
         /// Nil for a registration without a host, which does not compete with the others.
         let priority: Int?
         package var locality: Locality?
+        /// Nil for a host name, which counts for both families.
+        var family: Family?
         var isHealthy: Bool = true
-        /// False if it cannot have a record of the queried type, such as an IPv6 instance in an A query.
+        /// False if it has no record of the queried type, such as a host name that does not resolve.
         var hasRecords: Bool = true
+    }
+
+    package enum Family: String, CaseIterable, Sendable {
+        case ipv4 = "IPv4"
+        case ipv6 = "IPv6"
+    }
+
+    private struct Group: Hashable {
+        /// Nil without failover.
+        let priority: Int?
+        let family: Family?
     }
 
     /// An instance's rank and the reason for it. Lower tiers are better, and responses have only the first.
@@ -58,8 +71,11 @@ package struct InstanceSelection: Sendable {
     package let policy: RoutingPolicy
     /// The priority that failover has selected. Nil without failover or healthy instances.
     package private(set) var activePriority: Int?
-    /// By area, and with failover also by priority.
-    private var censuses: [Area: [Int?: Census]] = [:]
+    /// The families that have instances. Empty without prefer-local.
+    package private(set) var families: Set<Family> = []
+    /// The family that the client asks for. Nil for both.
+    package private(set) var family: Family?
+    private var censuses: [Area: [Group: Census]] = [:]
 
     package init(_ candidates: some Sequence<Candidate>, policy: RoutingPolicy) {
         self.policy = policy
@@ -70,9 +86,19 @@ package struct InstanceSelection: Sendable {
     mutating func add(_ candidate: Candidate) {
         guard let priority = candidate.priority else { return }
         if policy.failover, candidate.isHealthy { activePriority = min(activePriority ?? priority, priority) }
+        let group = Group(priority: policy.failover ? priority : nil, family: candidate.family)
         for area in Area.around(candidate.locality) {
-            censuses[area, default: [:]][policy.failover ? priority : nil, default: Census()].add(candidate)
+            censuses[area, default: [:]][group, default: Census()].add(candidate)
         }
+        if policy.prefersLocal, let family = candidate.family { families.insert(family) }
+    }
+
+    /// Returns the selection for clients of one family, whose load the instances of the other cannot take. Failover
+    /// still selects one priority for both.
+    package func limited(to family: Family?) -> InstanceSelection {
+        var selection: InstanceSelection = self
+        selection.family = family
+        return selection
     }
 
     /// Returns the smallest area around a client that has enough healthy instances.
@@ -97,7 +123,17 @@ package struct InstanceSelection: Sendable {
     }
 
     /// Counts the instances of a zone or region that remain after failover.
-    package func census(of area: Area) -> Census { censuses[area]?[activePriority] ?? Census() }
+    package func census(of area: Area) -> Census {
+        var sum = Census()
+        guard let groups = censuses[area] else { return sum }
+        for other: Family? in [nil, .ipv4, .ipv6] where family == nil || other == nil || other == family {
+            guard let part = groups[Group(priority: activePriority, family: other)] else { continue }
+            sum.healthy += part.healthy
+            sum.total += part.total
+            if part.hasRecords { sum.hasRecords = true }
+        }
+        return sum
+    }
 
     /// The zones that have instances, whether or not those are healthy.
     var zones: [Locality] { censuses.keys.compactMap { if case .zone(let locality) = $0 { locality } else { nil } } }
@@ -108,7 +144,17 @@ extension InstanceSelection.Candidate {
     package init(_ registration: Registration, _ defaults: RecordDefaults, in localities: LocalityMap? = nil) {
         self.init(
             priority: registration.host == .none ? nil : defaults.priority(of: registration),
-            locality: localities?.locality(of: registration))
+            locality: localities?.locality(of: registration), family: registration.family)
+    }
+}
+
+extension Registration {
+    var family: InstanceSelection.Family? {
+        switch host {
+        case .ipv4: .ipv4
+        case .ipv6: .ipv6
+        case .name, .none: nil
+        }
     }
 }
 
