@@ -233,6 +233,14 @@ struct SourceCore: Sendable {
             (wanted?.count ?? 0) + newKeys.count < rules.maxItems, !oldKeys.contains(where: contested.contains),
             newKeys.subtracting(oldKeys).allSatisfy({ wanted?[$0] == nil })
         else { return false }
+        // See `reserved` in `recomputeWanted`.
+        if !minLocalServices.isEmpty, old.unready != new.unready {
+            for item in old.unready + new.unready {
+                let isShared: Bool =
+                    contested.contains(item.key) || wanted?[item.key] != nil && !oldKeys.contains(item.key)
+                if isShared || minLocalServices.contains(item.service) { return false }
+            }
+        }
         eventCount += 1
         for key in oldKeys.subtracting(newKeys) {
             wanted?[key] = nil
@@ -254,13 +262,16 @@ struct SourceCore: Sendable {
         contested = []
         var warnings: [String] = []
         var skipped = 0
+        // An instance that is not ready needs the ID that it will have later, or its drain would move to another.
+        var reserved: Set<SourceKey> = []
         for (id, object) in sourceObjects.sorted(by: { $0.key < $1.key }) {
             warnings += object.warnings
+            defer { reserved.formUnion(object.unready.lazy.map(\.key)) }
             for item in wantedItems(of: object) {
                 var item = item
-                if let other = items[item.key] {
+                if items[item.key] != nil || minLocalServices.contains(item.service) && reserved.contains(item.key) {
                     contested.insert(item.key)
-                    if other.item != item, let marked = object.mark.flatMap(item.marked) { item = marked }
+                    if items[item.key]?.item != item, let marked = object.mark.flatMap(item.marked) { item = marked }
                     contested.insert(item.key)
                 }
                 if let other = items[item.key] {

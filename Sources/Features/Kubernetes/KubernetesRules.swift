@@ -163,7 +163,7 @@ struct KubernetesRules: Sendable {
                 portNames: candidate.portNames.sorted(), locality: Locality(endpoint.zone))
             let item = SourceItem(
                 service: service.name, id: id, endpointType: candidate.type, endpoint: instanceAddress.text,
-                tags: pod?.tags ?? tags(ofPod: endpoint.pod), status: isReady ? "UP" : "DOWN",
+                tags: pod?.tags ?? tags(ofPod: endpoint.pod), status: isReady ? "UP" : "OUT_OF_SERVICE",
                 metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL, beside: reading.items.last)
             if isReady { reading.items.append(item) } else { reading.unready.append(item) }
         }

@@ -204,7 +204,7 @@ struct InstanceRegistrar: Sendable {
     /// - Parameter didDeregister: Called with the instance if it was removed.
     /// - Returns: The names of the remaining holders.
     func release(
-        _ id: String, holder name: String, hasCrashed: Bool, in namespace: Namespace,
+        _ id: String, holder name: String, exitStatus: UInt8, in namespace: Namespace,
         didDeregister: (Entry) async -> Void
     )
         async throws(RegistryError) -> [String]
@@ -215,7 +215,7 @@ struct InstanceRegistrar: Sendable {
             guard let entry = found, holders.names.contains(name) else { throw .notFound(key: []) }
             holders.remove(name, now: SystemTime.unixMilliseconds())
             if holders.names.isEmpty {
-                if hasCrashed, await retain(crashed: entry) { return [] }
+                if await retainIfCrashed(entry, exitStatus: exitStatus) { return [] }
                 try await writer.apply([
                     .delete(namespace: namespace, key: entry.key, preconditions: [.modRevision(entry.modRevision)])
                 ])
@@ -231,14 +231,17 @@ struct InstanceRegistrar: Sendable {
     /// delete from scaling down, and would send all clients of its zone to the survivors.
     ///
     /// - Returns: False if the instance must be deleted instead.
-    func retain(crashed entry: Entry) async -> Bool {
-        guard entry.isFromHTTPAPI, let service = entry.indexedService, let stored = entry.registration,
+    func retainIfCrashed(_ entry: Entry, exitStatus: UInt8) async -> Bool {
+        guard exitStatus != 0, entry.isFromHTTPAPI, let service = entry.indexedService, let stored = entry.registration,
             registry.policy(of: service, in: entry.namespace)?.minLocalPercent != nil,
             registry.leaseInfo(of: entry)?.isSuspended == false,
             registry.instances(namespace: entry.namespace, service: service).count > 1
         else { return false }
-        // A restarted program must not inherit the results of these checks.
-        var down: Registration = InstanceHolders().stored(in: stored).withHealth(nil)
+        let crash = CheckResult(
+            id: "program", type: CheckResult.crashType, state: .critical, output: "exit status \(exitStatus)",
+            since: SystemTime.unixMilliseconds())
+        // This replaces the checks, whose results a restarted program must not inherit.
+        var down: Registration = InstanceHolders().stored(in: stored).withHealth(InstanceHealth(results: [crash]))
         down.instance = down.instance?.replacing(status: "DOWN")
         return (try? await store(down, over: entry)) != nil
     }

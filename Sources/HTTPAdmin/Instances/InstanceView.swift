@@ -57,7 +57,7 @@ struct InstanceView {
         if let health = entry.health, health.drain != nil || !health.checks.isEmpty && !health.state.isHealthy {
             return false
         }
-        return status != "STARTING" && status != "OUT_OF_SERVICE"
+        return entry.health?.crash == nil && status != "STARTING" && status != "OUT_OF_SERVICE"
     }
 
     /// The status that the owner set. A plain SkyDNS value has none, which counts as `UP`.

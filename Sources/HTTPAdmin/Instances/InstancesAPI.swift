@@ -142,7 +142,7 @@ package struct InstancesAPI: Sendable {
             let others: [String]
             do throws(RegistryError) {
                 others = try await registrar.release(
-                    invocation.parameters[0], holder: holder, hasCrashed: exitStatus != 0, in: invocation.namespace
+                    invocation.parameters[0], holder: holder, exitStatus: exitStatus, in: invocation.namespace
                 ) {
                     await reportExit(of: $0, status: exitStatus)
                 }
@@ -158,7 +158,9 @@ package struct InstancesAPI: Sendable {
         if let origin = entry.sourceOrigin {
             throw APIError(.gone, failure, detail: APIError.managedInstanceDetail(origin: origin))
         }
-        if exitStatus != 0, await registrar.retain(crashed: entry) { return HTTPResponse(status: .ok).withHistoryID }
+        if await registrar.retainIfCrashed(entry, exitStatus: exitStatus) {
+            return HTTPResponse(status: .ok).withHistoryID
+        }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await writer.apply([intent], failing: failure)
         await reportExit(of: entry, status: exitStatus)

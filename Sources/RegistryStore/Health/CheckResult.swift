@@ -59,6 +59,8 @@ package struct CheckResult: Hashable, Sendable {
 
     /// The type of the result that an instance gets when the only node that can check it has failed.
     package static let nodeType = "node"
+    /// The type of the result of an instance that stays registered after its program has crashed.
+    package static let crashType: String = "crash"
 
     package init(
         id: String, type: String, state: HealthState, output: String, since: Int64, isPending: Bool = false,

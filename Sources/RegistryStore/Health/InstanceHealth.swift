@@ -56,6 +56,8 @@ package struct InstanceHealth: Hashable, Sendable {
     /// Whether any result is unhealthy, regardless of the drain.
     package var isFailing: Bool { results.contains { !$0.state.isHealthy } }
 
+    package var crash: CheckResult? { results.first { $0.type == CheckResult.crashType } }
+
     /// Whether there is nothing to store.
     package var isEmpty: Bool { checks.isEmpty && results.isEmpty && drain == nil }
 

@@ -17,6 +17,9 @@ class Crashes(ChangeTest):
             holder = "&holder=h" if fields else ""
             first.call("DELETE", f"/api/v1/instances/{id_}?exit_status={status}{holder}")
 
+        output(first, "policy", "db", "--min-local", 60)
+        for id_ in [add(first, zone, service="db", lease=None, ttl=10) for zone in (1, 2)]:
+            first.call("DELETE", f"/api/v1/instances/{id_}?exit_status=9")
         exit_with(0, 1, holder="h")
         wait_for(lambda: not second.instance("web-1-2"), "a clean exit deregisters")
         self.assertEqual(zones_for(second, 1), {1})
@@ -24,14 +27,27 @@ class Crashes(ChangeTest):
         exit_with(3, 2)
         self.assertNotIn("10.1.0.2", first.addresses("web"))
         self.assertEqual(zones_for(first, 1), {1, 2, 3})
+        self.assertEqual(len(first.call("GET", "/api/v1/instances")["instances"]), 3)
         add(first, 2, 2, holder="restarted")
+        self.assertIn("10.2.0.2", first.addresses("web"))
         for node in (first, second):
             wait_for(lambda n=node: not n.instance("web-1-2"), "the crashed instance expires")
             self.assertEqual((zones_for(node, 1), zones_for(node, 2)), ({1, 2}, {2}))
+        wait_for(lambda: "crashed (exit status 9)" in second.table("list", "--down"), "the cause is recorded")
         self.assertIn("1 of 2 in service, counting recent expiries", page(first, "/ui/service?name=web"))
         output(first, "policy", "web", "--min-local", "off")
         exit_with(3, 3)
         self.assertFalse(first.instance("web-3-2"))
+
+    def test_a_restarted_program_with_a_check_recovers(self):
+        node, checks = self.server(), [{"type": "ttl", "ttl": "1h", "id": "c"}]
+        fill(node, min_local=60)
+        for _ in range(2):
+            id_ = add(node, 1, 2, lease=None, checks=checks)
+            self.assertNotIn("10.1.0.2", node.addresses("web"))
+            node.call("PUT", f"/api/v1/instances/{id_}/checks/c", {"state": "passing"})
+            wait_for(lambda: "10.1.0.2" in node.addresses("web"), "the instance resolves")
+            node.call("DELETE", f"/api/v1/instances/{id_}?exit_status=1")
 
     def test_gossip(self):
         self.check_crash("gossip")
@@ -56,10 +72,10 @@ class Families(ChangeTest):
         self.assertIn("the region eu over IPv4 and the zone eu/a over IPv6", page(node, "/ui/service?name=web"))
 
 
-def endpoint_slice(**conditions):
+def endpoint_slice(name="shop", **conditions):
     """Two pods in zone a, of which the second has the conditions, and one in zone b."""
     return {
-        "metadata": {"name": "shop-1", "namespace": "test", "labels": {"kubernetes.io/service-name": "shop"}},
+        "metadata": {"name": f"{name}-1", "namespace": "test", "labels": {"kubernetes.io/service-name": name}},
         "addressType": "IPv4",
         "endpoints": [
             {"addresses": ["10.1.0.1"], "zone": "a"},
@@ -85,6 +101,15 @@ class Pods(ChangeTest):
         wait_for(lambda: len(node.addresses("shop")) == 2, "the pods are registered, and not in the node's region")
         self.assertEqual((zones_for(node, 1, "shop"), zones_for(node, 2, "shop")), ({1}, {2}))
 
+    def test_a_pod_of_two_services_has_the_same_id_whether_or_not_it_is_ready(self):
+        api, node = self.follow()
+        output(node, "policy", "shop", "--min-local", 60)
+        for is_ready in (False, True, False):
+            for name in ("shop", "admin"):
+                api.put("endpointslices", endpoint_slice(name, ready=is_ready))
+            status = "UP" if is_ready else "OUT_OF_SERVICE"
+            wait_for(lambda s=status: (node.instance("10.1.0.2-80-shop.test") or {}).get("status") == s, status)
+
     def test_a_pod_that_is_not_ready_counts_unless_it_is_terminating(self):
         api, node = self.follow("--locality", "eu/a")
 
@@ -99,6 +124,7 @@ class Pods(ChangeTest):
         output(node, "policy", "shop", "--min-local", 60)
         expect({1, 2}, 3)
         self.assertNotIn("10.1.0.2", node.addresses("shop"))
+        self.assertNotIn("10.1.0.2", str(node.call("GET", "/api/v1/instances")))
         api.put("endpointslices", endpoint_slice(ready=True))
         expect({1}, 3)
         api.put("endpointslices", endpoint_slice(ready=False, terminating=True))

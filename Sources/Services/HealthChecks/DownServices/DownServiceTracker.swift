@@ -118,6 +118,10 @@ struct DownServiceTracker: Sendable {
 
     private mutating func take(expiryOf entry: Entry, at key: EntryKey, isLocal: Bool, now: Moment) {
         guard isLocal || !Self.isRecent(remoteDeletes[key], now: now) else { return }
+        if let crash = entry.health?.crash {
+            return add(
+                lossOf: entry, cause: .crashed, detail: crash.output, isLocal: isLocal, isReported: false, now: now)
+        }
         // An API that stores results without their checks has no heartbeats, and expires only failing instances.
         let isByCheck: Bool = entry.health.map { $0.checks.isEmpty && !$0.results.isEmpty } ?? false
         let cause: DownService.Cause = isByCheck && !entry.isFromSource ? .check : .expired
